@@ -4,9 +4,10 @@ There is one row for each event. It holds what lists are filtered and sorted by;
 is read from the journal. Nothing here may have to be erased.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import timedelta
 from decimal import Decimal
+from operator import attrgetter
 from typing import ClassVar
 
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
@@ -48,6 +49,7 @@ _SEASONED = 3
 _OF_A_SEASON = frozenset({"season", "guidance", "paper"})
 _CLUSTER_AT = {"cluster": 1, "year": 2, "criteria": 2, "calendar-feed": 2}
 """The index of the cluster in the stream's id, for streams about one cluster."""
+_criterion_of = attrgetter("criterion")
 _NOTHING = Decimal(0)
 _AHEAD = timedelta(hours=7)
 """Vietnam's clocks are so far ahead of the recorded instants, which are in UTC, all year round."""
@@ -69,29 +71,39 @@ class EventDraft(RowBuilder):
 
     def fold(self, recorded: AnyRecorded) -> None:
         """Add the event's row."""
-        facts, by, position = recorded.facts, recorded.by, recorded.position
-        fields = facts.__dict__  # getattr of a missing field is slow on a model
-        lines = lines_set(facts) if self.path[0] == "scorecard" else ()
-        if lines:
-            criteria = f" {' '.join([line.criterion for line in lines])} "
-        elif criteria := fields.get("criterion"):
-            criteria = f" {criteria} "
-        self.rows["event"][(position,)] = [
-            self.season,
-            self.cluster or fields.get("cluster"),
-            self.stream,
-            recorded.topic,
-            recorded.on,
-            (recorded.recorded_at + _AHEAD).date(),
-            by.person,
-            by.body,
-            by.role._value_,
-            criteria,
-            *cited(facts),
-            *_lost_and_gained(lines),
-            facts.position if type(facts) is EnteredInError else None,
-            position,
-        ]
+        self.fold_all((recorded,))
+
+    def fold_all(self, events: Sequence[AnyRecorded]) -> None:
+        """Add a row for each event."""
+        rows, season, cluster, stream = self.rows["event"], self.season, self.cluster, self.stream
+        for envelope in map(vars, events):  # the attributes of a model are slow to read
+            facts, position = envelope["facts"], envelope["position"]
+            fields, by = vars(facts), vars(envelope["by"])
+            lost = gained = None
+            if lines := lines_set(facts):
+                criteria = " ".join(map(_criterion_of, lines))
+                lost, gained = _lost_and_gained(lines)
+            else:
+                criteria = fields.get("criterion")
+            papers, words = cited(facts)
+            rows[(position,)] = [
+                season,
+                cluster or fields.get("cluster"),
+                stream,
+                envelope["topic"],
+                envelope["on"],
+                (envelope["recorded_at"] + _AHEAD).date(),
+                by["person"],
+                by["body"],
+                by["role"]._value_,
+                criteria and f" {criteria} ",
+                papers,
+                words,
+                lost,
+                gained,
+                facts.position if type(facts) is EnteredInError else None,
+                position,
+            ]
 
 
 def _lost_and_gained(lines: Iterable[LineMovement]) -> tuple[Decimal | None, Decimal | None]:

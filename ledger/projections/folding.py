@@ -10,13 +10,10 @@ import os
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from datetime import date
-from functools import lru_cache
 from itertools import pairwise
 from typing import Any, NamedTuple, Self
 
-from psycopg import Connection, adapters
-from psycopg.adapt import Dumper
+from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
@@ -24,11 +21,13 @@ from ledger.events import AnyRecorded
 from ledger.journal.connecting import connect
 from ledger.journal.mapper import decode
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of
+from ledger.projections.row_text import CSV, as_csv, supported
 from ledger.projections.tables import SHADOW, TableSet
 
-FLUSH_ROWS = 2_000
+FLUSH_ROWS = 4_000
+"""How many rows of a table one COPY writes."""
 FETCH = 400
-"""How many rows and events are held at a time: few enough for the processor's cache."""
+"""How many events are read at a time: few enough for the processor's cache."""
 SAMPLED = 1_000
 """How many events are looked at to divide the streams into spans."""
 
@@ -106,18 +105,8 @@ class Spans:
         os.close(self._waiting)
 
 
-class _DayDumper(Dumper):
-    """Writes a date, of which a history has few: the usual way costs as much as three columns."""
-
-    oid = adapters.types["date"].oid
-    dump = staticmethod(lru_cache(maxsize=10_000)(lambda day: str(day).encode()))
-
-
 class Copies:
-    """Rows on their way into tables, by COPY in batches.
-
-    As text, which is the cheaper way to write decimals.
-    """
+    """Rows on their way into tables, by COPY in batches."""
 
     def __init__(
         self,
@@ -126,32 +115,46 @@ class Copies:
         place: TableSet,
     ) -> None:
         """Take an open connection."""
-        connection.adapters.register_dumper(date, _DayDumper)
-        self._connection = connection
-        self._place = place
-        self._waiting: dict[Table, list[tuple[Any, ...]]] = {table: [] for table in tables}
+        self._copies = {table.name: _Copy(connection, table, place) for table in tables}
 
     def add(self, table: Table, rows: Rows) -> None:
         """Add the rows of one stream."""
-        waiting = self._waiting[table]
-        waiting += [(*key, *row) for key, row in rows.items()]
-        if len(waiting) >= FLUSH_ROWS:
-            self._flush(table)
+        if rows:
+            self._copies[table.name].add([[*key, *row] for key, row in rows.items()])
 
     def close(self) -> None:
         """Write the remaining rows."""
-        for table in self._waiting:
-            self._flush(table)
+        for copy in self._copies.values():
+            copy.flush()
 
-    def _flush(self, table: Table) -> None:
-        rows = self._waiting[table]
-        if not rows:
+
+class _Copy:
+    """The rows that wait for one table. They wait as text, so their events can be freed."""
+
+    def __init__(self, connection: Connection[TupleRow], table: Table, place: TableSet) -> None:
+        self._connection = connection
+        self._csv = all(supported(kind) for _, kind in table.columns)
+        options = SQL(CSV if self._csv else "")
+        self._statement = SQL("copy {} from stdin {}").format(place.of(table), options)
+        self._waiting: list[Any] = []
+        self._rows = 0
+
+    def add(self, rows: Sequence[Sequence[object]]) -> None:
+        self._waiting += [as_csv(rows)] if self._csv else rows
+        self._rows += len(rows)
+        if self._rows >= FLUSH_ROWS:
+            self.flush()
+
+    def flush(self) -> None:
+        if not self._rows:
             return
-        query = SQL("copy {} from stdin").format(self._place.of(table))
-        with self._connection.cursor().copy(query) as copy:
-            for row in rows:
-                copy.write_row(row)
-        rows.clear()
+        with self._connection.cursor().copy(self._statement) as copy:
+            if self._csv:
+                copy.write(b"".join(self._waiting))
+            else:
+                for row in self._waiting:
+                    copy.write_row(row)
+        self._waiting, self._rows = [], 0
 
 
 def streams_of(

@@ -61,6 +61,11 @@ class RowBuilder:
         if change is not None:
             change(self, recorded, recorded.facts)
 
+    def fold_all(self, events: Sequence[AnyRecorded]) -> None:
+        """Apply events in order."""
+        for recorded in events:
+            self.fold(recorded)
+
     def succeed(self, before: "RowBuilder", position: int) -> None:
         """Take the place of a draft after a declaration of error, which is at this position.
 
@@ -100,8 +105,7 @@ def carry_on(
     gives; those whose content that changes are moved by the declaration.
     """
     if draft.append_only:
-        for recorded in new:
-            draft.fold(recorded)
+        draft.fold_all(new)
         return draft
     for n, recorded in enumerate(new, start=1):
         if type(recorded.facts) is not EnteredInError:

@@ -2,7 +2,6 @@
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from decimal import Decimal
 from functools import cache
 from typing import Any
 
@@ -20,6 +19,7 @@ from ledger.projections.projection import (
     carry_on,
     kind_of,
 )
+from ledger.projections.row_text import as_array, supported
 from ledger.projections.tables import LIVE, TableSet
 
 
@@ -33,9 +33,8 @@ class Difference:
 
     def add(self, table: Table, was: Mapping[Key, tuple[Any, ...]], now: Rows) -> None:
         """Compare the rows of one stream before and after."""
-        for key, row in now.items():
-            if was.get(key) != (fresh := tuple(row)):
-                self.changed[table].append((*key, *fresh))
+        if changed := [(*key, *row) for key, row in now.items() if was.get(key) != tuple(row)]:
+            self.changed[table] += changed
         self.gone[table] += [key for key in was if key not in now]
 
     def write(self, cursor: Cursor[Any], place: TableSet = LIVE) -> None:
@@ -51,14 +50,9 @@ def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> W
     if len(rows) == 1:
         return _one(table, place), rows[0]
     return _many(table, place), [
-        _as_text(column) if kind.startswith("numeric") else column
+        as_array(column) if supported(kind) else column
         for (_, kind), column in zip(table.columns, columns(rows), strict=True)
     ]
-
-
-def _as_text(column: Sequence[Decimal | None]) -> str:
-    """Return decimals as an array in PostgreSQL's text: the driver takes ten times as long."""
-    return "{" + ",".join([str(n) if n is not None else "null" for n in column]) + "}"
 
 
 @cache
@@ -84,9 +78,7 @@ def _one(table: Table, place: TableSet) -> str:
 
 @cache
 def _many(table: Table, place: TableSet) -> str:
-    arrays = ", ".join(
-        f"%{'s' if kind.startswith('numeric') else 'b'}::{kind}[]" for _, kind in table.columns
-    )
+    arrays = ", ".join(f"%{'s' if supported(kind) else 'b'}::{kind}[]" for _, kind in table.columns)
     return _insert(table, place, f"select * from unnest({arrays})")
 
 
