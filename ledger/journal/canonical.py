@@ -1,10 +1,11 @@
 """Canonical JSON. It needs no event classes, so a process that only checks bytes starts fast."""
 
 import json
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Mapping
+from typing import Any, NoReturn
 
-from pydantic_core import from_json, to_json
+from msgspec.json import Decoder, Encoder
+from pydantic_core import from_json
 
 _CANONICAL = json.JSONEncoder(
     sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False
@@ -29,30 +30,30 @@ def read_canonical(data: bytes) -> dict[str, Any] | None:
     (None, None)
     """
     try:
-        value = from_json(data, cache_strings="keys")
-        if type(value) is not dict or to_json(value) != data or not _in_order(value):
+        value = _read(data)
+        if type(value) is not dict or _write(value) != data:
             return None
+        if len(data) > 2 * _DEEPEST and data.count(b"{") + data.count(b"[") > _DEEPEST:
+            from_json(data)  # refuses what is nested too deeply to be read as an event
     except (ValueError, RecursionError):
         return None
     return value
 
 
-def _in_order(value: object) -> bool:
-    """Say whether the keys of every nested object are sorted and no number is a float.
+def all_canonical(texts: list[bytes]) -> bool:
+    """Say whether each text is canonical JSON without a float; its depth is not checked."""
+    try:
+        return [*map(_write, map(_read, texts))] == texts
+    except (ValueError, RecursionError):
+        return False
 
-    Compact JSON that fulfils this is canonical, whatever program wrote it.
-    """
-    if type(value) is dict:
-        keys = [*value]
-        if keys != sorted(keys):
-            return False
-        values: Iterable[object] = value.values()
-    elif type(value) is list:
-        values = value
-    else:
-        return type(value) is not float
-    for one in values:
-        kind = type(one)
-        if kind is not str and kind is not int and not _in_order(one):
-            return False
-    return True
+
+def no_float(number: str) -> NoReturn:
+    """Refuse a number with a fraction or an exponent, for a parser of JSON."""
+    raise ValueError(f"số thực {number}")
+
+
+_read = Decoder(float_hook=no_float).decode
+_write = Encoder(order="sorted").encode
+_DEEPEST = 200
+"""JSON may be nested this deep in any case."""

@@ -122,10 +122,16 @@ def oid_of(stream_key: bytes, stream: str) -> bytes:
 
 def unsigned_entry(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
     """Return an entry without its signature; `oid` in hexadecimal."""
-    linked = b"" if p is None else b',"p":"%b"' % b2a_base64(p, newline=False)
-    return b'{"at":"%b","c":"%b","k":"%b","oid":"%b","ov":%d%b,"v":1}' % (
-        instant(at).encode(), b2a_base64(c, newline=False), k, oid, ov, linked,
-    )  # fmt: skip
+    return _beginning(at, c, k, oid, ov, p) + b',"v":1}'
+
+
+def _beginning(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
+    """Return the part of an entry that comes before its signature."""
+    linked = b"" if p is None else b',"p":"' + b2a_base64(p, newline=False) + b'"'
+    return b"".join((
+        b'{"at":"', instant(at).encode(), b'","c":"', b2a_base64(c, newline=False), b'","k":"', k,
+        b'","oid":"', oid, b'","ov":%d' % ov, linked,
+    ))  # fmt: skip
 
 
 Signature = tuple[bytes, bytes, bytes]
@@ -141,8 +147,8 @@ def signature_if_made(
     `oid` is in hexadecimal.
     """
     k, signature = data[_KEY], data[_SIG]
-    unsigned = unsigned_entry(at, c, k, oid, ov, p)
-    if b'%b,"sig":"%b"%b' % (unsigned[:-_END], signature, unsigned[-_END:]) != data:
+    beginning = _beginning(at, c, k, oid, ov, p)
+    if b"".join((beginning, b',"sig":"', signature, b'","v":1}')) != data:
         return None
     try:
         sig = a2b_base64(signature)
@@ -152,7 +158,7 @@ def signature_if_made(
         return None
     if not 1 <= ov <= _VERSION_MAX or (p is None) != (ov == 1):
         return None  # built like an entry, but from values that no entry has
-    return k, unsigned, sig
+    return k, beginning + b',"v":1}', sig
 
 
 def leaf_linked(data: bytes) -> bytes:

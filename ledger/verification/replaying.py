@@ -37,7 +37,7 @@ def replay(stream: str, history: Sequence[AnyRecorded]) -> Iterator[tuple[int, s
         return
     state, totals = kind(stream=stream), _Totals()
     for n, recorded in enumerate(history):
-        if isinstance(recorded.facts, EnteredInError):
+        if type(recorded.facts) is EnteredInError:
             state, totals = kind.folded(stream, history[: n + 1]), _Totals()
             continue
         after = state.after(recorded)

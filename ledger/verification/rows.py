@@ -8,18 +8,42 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import date, datetime
-from typing import NoReturn
+from operator import itemgetter
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.events import AnyRecorded
-from ledger.journal.canonical import canonical, read_canonical
+from ledger.journal.canonical import all_canonical, canonical, no_float, read_canonical
 from ledger.journal.mapper import UPCASTERS, commitment, decode
 from ledger.projections.folding import EVERYTHING
 from ledger.signing.entry import instant
 from ledger.verification.finding import ERASED, UNREADABLE, Discrepancy
+
+Columns = tuple[int, str, int, str, datetime, date]
+
+
+def read_sound_rows(
+    columns: list[Columns], states: list[bytes], *, signed: bool
+) -> list[AnyRecorded] | None:
+    """Return the events of rows in which `read_row` would find nothing; None if it may.
+
+    Each check runs over all rows before the next one begins, which is much faster.
+    """
+    joined = b"".join(states)
+    if b"\\" in joined and _NUL in joined:  # one byte is found much faster, and is rare
+        return None
+    if not signed and not all_canonical(states):
+        return None
+    topics = [topic for _, _, _, topic, _, _ in columns]
+    if UPCASTERS.keys() & topics:
+        return None
+    try:
+        events = [*map(decode, topics, states)]
+    except (ValueError, LookupError, RecursionError):
+        return None
+    return events if [*map(itemgetter(*_NAMES), map(vars, events))] == columns else None
 
 
 def read_row(
@@ -78,7 +102,6 @@ _ESCAPED_NUL = re.compile(rb"(?<!\\)(?:\\\\)*\\u0000")
 """The escape of U+0000 in JSON, after an even number of backslashes."""
 
 
-Columns = tuple[int, str, int, str, datetime, date]
 _NAMES = ("position", "stream", "version", "topic", "recorded_at", "on")
 """The fields of an event that the columns repeat."""
 
@@ -133,11 +156,7 @@ def _part(
         yield "phần được xóa không ở dạng chuẩn"
 
 
-def _no_float(number: str) -> NoReturn:
-    raise ValueError(f"số thực {number}")
-
-
-_STRICT = json.JSONDecoder(parse_float=_no_float)
+_STRICT = json.JSONDecoder(parse_float=no_float)
 
 
 _KINDS = {

@@ -36,10 +36,10 @@ from ledger.verification.forked import Worker
 from ledger.verification.marks import NO_COMMAND, Marks, command_mark
 from ledger.verification.read_models import compare_rows
 from ledger.verification.replaying import replay
-from ledger.verification.rows import check_part, read_row
+from ledger.verification.rows import check_part, read_row, read_sound_rows
 
 T = TypeVar("T")
-FETCH = 1_000
+FETCH = 400
 WORTH_HELP = 4_000
 """With fewer events, starting worker processes takes longer than they save."""
 SPANS = 256
@@ -119,7 +119,9 @@ _Seen = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | No
 and the signature if that entry is exactly the one that this event must have."""
 _Checked = tuple[str, _Seen, bool]
 """A stream, a row of it, and whether the row has the entry it must have, with a valid signature."""
-_stream_of = itemgetter(0)
+_stream_of, _position_of, _state_of, _salt_of, _entry_of = map(itemgetter, (0, 1, 4, 7, 10))
+_columns_of = itemgetter(1, 0, 2, 3, 5, 6)
+"""Of a row of `_ROWS`, the columns that repeat fields of its event."""
 
 
 class _Entries:
@@ -134,18 +136,23 @@ class _Entries:
         self._oid = b""
         self._leaf: bytes | None = None
 
-    def seen(self, row: TupleRow) -> _Seen:
-        """Return a row with what its entry shows."""
-        stream, _, version, _, state, at, _, salt, _, _, entry, stored_leaf = row
+    def seen(self, rows: Sequence[TupleRow]) -> list[_Seen]:
+        """Return the next rows with what their entries show."""
+        commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows))]
+        leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
+        return [*map(self._seen, rows, commitments, leaves)]
+
+    def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _Seen:
+        stream, _, version, _, _, at, _, _, _, _, entry, stored_leaf = row
         if stream != self._stream:
             self._stream, self._leaf = stream, self._leaves.get(stream)
             self._key = key = self._keys.get(stream)
             self._oid = b"" if key is None else oid_of(key, stream).hex().encode()
         key, previous = self._key, self._leaf
-        leaf = self._leaf = None if entry is None else leaf_hash(entry)
+        self._leaf = leaf
         if leaf is None or leaf != stored_leaf or (previous is None) != (version == 1):
             return row, key, previous, leaf, None
-        made = signature_if_made(entry, at, committed(salt, state), self._oid, version, previous)
+        made = signature_if_made(entry, at, commitment, self._oid, version, previous)
         return row, key, previous, leaf, made
 
 
@@ -279,8 +286,8 @@ class Pass:
         if not self.tail:
             connection.execute(_IN_ORDER)
         for span in spans:
-            for stream, rows in groupby(self._rows(connection, span), _stream_of):
-                history = self._stream(stream, rows, found)
+            for stream, (*rows,) in groupby(self._rows(connection, span), _stream_of):
+                history = self._sound_stream(rows) or self._stream(stream, rows, found)
                 read += len(history or ())
                 report(read)
                 if self.tail or history is None or not self._replayed(stream, history, found):
@@ -319,7 +326,7 @@ class Pass:
         with connection.cursor(name="rows", binary=True) as cursor:
             cursor.execute(_ROWS.format(after=after, some=some), (*span, self.marks.upto))
             while rows := cursor.fetchmany(FETCH):
-                seen = [entries.seen(row) for row in rows]
+                seen = entries.seen(rows)
                 # All of a batch at once: a loop that does nothing else keeps the processor's cache.
                 signed = [holds(one[-1]) for one in seen]
                 yield from zip(map(_stream_of, rows), seen, signed, strict=True)
@@ -341,8 +348,29 @@ class Pass:
     def _verify(self) -> Verify:
         return self.verify or _accept
 
+    def _sound_stream(self, rows: Sequence[_Checked]) -> list[AnyRecorded] | None:
+        """Mark and return the events of a stream without faults; else None, and mark nothing.
+
+        Also None if the stream began before the starting position.
+        """
+        _, seen, signed = zip(*rows, strict=True)
+        stored, _, _, leaves, _ = zip(*seen, strict=True)
+        if not all(signed) or min(map(_position_of, stored)) <= self.marks.after:
+            return None
+        columns, states = [*map(_columns_of, stored)], [*map(_state_of, stored)]
+        history = read_sound_rows(columns, states, signed=self.signed_form)
+        if history is not None:
+            put, bind = self.marks.put, self.marks.bind
+            for (position, _, _, _, at, _), leaf, recorded in zip(
+                columns, leaves, history, strict=True
+            ):
+                put(position, leaf, at, _command_of(recorded), sound=True)
+                if (commitment := recorded.commitment) is not None:
+                    bind(position, commitment)
+        return history
+
     def _stream(
-        self, stream: str, rows: Iterator[_Checked], found: Found
+        self, stream: str, rows: Sequence[_Checked], found: Found
     ) -> list[AnyRecorded] | None:
         """Check the rows of a stream; return its history, or None if a row cannot be read."""
         history: list[AnyRecorded] = []
@@ -360,8 +388,7 @@ class Pass:
                 readable = False
             else:
                 history.append(recorded)
-                if recorded.command is not None:
-                    command = command_mark(recorded.by.person, recorded.command)
+                command = _command_of(recorded)
                 if position <= marks.after:
                     wrong += check_part(
                         position, recorded.commitment, body, body_salt, self.orders.get(position),
@@ -399,6 +426,11 @@ class Pass:
             found.add([Discrepancy(UNREADABLE, stream, f"chuỗi không dựng lại được: {error!r}")])
             return False
         return True
+
+
+def _command_of(recorded: AnyRecorded) -> int:
+    command = recorded.command
+    return NO_COMMAND if command is None else command_mark(recorded.by.person, command)
 
 
 def _accept(_public: bytes, _message: bytes, _signature: bytes) -> bool:
