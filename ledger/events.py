@@ -185,7 +185,7 @@ def voided(history: Sequence[AnyRecorded], without: Iterable[int] = ()) -> froze
     """
     gone = set(without)
     for recorded in reversed(history):
-        if isinstance(recorded.facts, EnteredInError) and recorded.position not in gone:
+        if type(recorded.facts) is EnteredInError and recorded.position not in gone:
             gone.add(recorded.facts.position)
     return frozenset(gone)
 

@@ -11,7 +11,6 @@ import unicodedata
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
 from decimal import Decimal
-from functools import lru_cache
 from typing import Annotated, Any, NewType
 from zoneinfo import ZoneInfo
 
@@ -346,9 +345,9 @@ def fold_marks(given: str) -> str:
 
 
 _PRINTED = str.maketrans({",": ".", ".": ",", "-": "−"})
+_THOUSAND = len("1000.00")
 
 
-@lru_cache(maxsize=16_384)
 def viet(number: Decimal | None) -> str:
     """Return points in Vietnamese format: decimal comma, thousands dot; a dash for None.
 
@@ -357,6 +356,9 @@ def viet(number: Decimal | None) -> str:
     """
     if number is None:
         return "—"
+    plain = str(number)
+    if plain[-3:-2] == "." and len(plain) < _THOUSAND and plain[0] != "-":  # nearly all points
+        return plain.replace(".", ",")
     return f"{number:,.2f}".translate(_PRINTED)
 
 

@@ -1,10 +1,12 @@
 """Text as it enters: nothing in it may be read as something else than what is stored."""
 
+from decimal import Decimal
+
 import pytest
 
 from ledger.aggregates.unit import UnitRegistered
 from ledger.refusals import Invalid
-from ledger.values import text
+from ledger.values import text, viet
 
 STORED = '{"from_day":"2024-01-01","name":"Phường \u202eA\u2069\u2028B\u200e"}'
 
@@ -28,3 +30,14 @@ def test_lines_and_tabs_of_a_text_stay():
 
 def test_what_was_stored_before_is_read_as_it_stands():
     assert UnitRegistered.model_validate_json(STORED).name == "Phường \u202eA\u2069\u2028B\u200e"
+
+
+@pytest.mark.parametrize(
+    ("number", "printed"),
+    [
+        ("0.00", "0,00"), ("999.99", "999,99"), ("1000.00", "1.000,00"), ("-5.00", "−5,00"),
+        ("7", "7,00"), ("7.5", "7,50"), ("1.234", "1,23"), ("1E+2", "100,00"),
+    ],
+)  # fmt: skip
+def test_points_are_printed_with_two_decimals_however_many_they_have(number, printed):
+    assert viet(Decimal(number)) == printed

@@ -79,11 +79,15 @@ def made(kind: type[R], *of: object, **more: object) -> R:
     Together they must be all its fields. This is faster than its constructor, and an explanation
     makes hundreds of them.
     """
+    for other in reversed(of):
+        more = other.__dict__ | more
+    return _holding(kind, more)
+
+
+def _holding(kind: type[R], fields: dict[str, object]) -> R:
+    """Return a frozen dataclass that takes a dictionary as its fields, without copying it."""
     record = object.__new__(kind)
-    fields = record.__dict__
-    for other in of:
-        fields.update(other.__dict__)
-    fields.update(more)
+    object.__setattr__(record, "__dict__", fields)
     return record
 
 
@@ -123,7 +127,8 @@ def event_told(recorded: AnyRecorded, voided_by: int | None = None) -> EventView
     fields["reason"] = getattr(facts, shape.reason) if shape.reason else None
     fields["documents"] = documents_of(facts) if shape.papers else ()
     fields["conflict"] = getattr(facts, "conflict", None) if shape.conflict else None
-    return made(EventView, **fields, voided_by=voided_by)
+    fields["voided_by"] = voided_by
+    return _holding(EventView, fields)
 
 
 @lru_cache(maxsize=1_024)
@@ -159,17 +164,17 @@ def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
     found: list[DocumentRef] = []
     for name in _shape(type(facts)).papers:
         value = getattr(facts, name)
-        found += [
-            one if isinstance(one, DocumentRef) else one.document
-            for one in (value if isinstance(value, tuple) else (value,))
-            if one is not None
-        ]
+        for one in value if isinstance(value, tuple) else (value,):
+            if one is not None:
+                found.append(one if isinstance(one, DocumentRef) else one.document)  # noqa: PERF401 — few
     return tuple(found)
 
 
 def voiders(history: Sequence[AnyRecorded]) -> Mapping[int, int]:
     """Return, for each event declared entered in error, the position of the valid declaration."""
     gone = voided(history)
+    if not gone:
+        return {}
     return {
         r.facts.position: r.position
         for r in history

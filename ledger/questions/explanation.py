@@ -40,7 +40,7 @@ from ledger.questions.scorecard import (
 )
 from ledger.refusals import Unknown
 from ledger.rulebook.formulas import Computed
-from ledger.rulebook.scale import Rescaling, total_of
+from ledger.rulebook.scale import NOTHING, Rescaling, total_of
 from ledger.values import DocumentRef, Points, total
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
@@ -225,21 +225,21 @@ def _way(
     self-score there is no total.
     """
     lines: dict[str, Decimal] = {}
-    exact = shown = Decimal("0.00")
-    for told_, moves in counted:
-        if told_.topic == SelfScoreSubmitted.topic:
+    exact = shown = NOTHING
+    for event, moves in counted:
+        if event.topic == SelfScoreSubmitted.topic:
             lines = {m.criterion: m.after for m in moves}
-            exact = sum(lines.values(), Decimal("0.00"))
+            exact = sum(lines.values(), NOTHING)
             was, shown = shown, total_of(lines, rescaling)
-            yield _step(told_, None, "SELF", was, shown)
+            yield _step(event, None, "SELF", was, shown)
             continue
         if not lines:
             continue
         for layer, criterion, _, after, _ in moves:
-            exact += after - lines.get(criterion, Decimal("0.00"))
+            exact += after - lines.get(criterion, NOTHING)
             lines[criterion] = after
             was, shown = shown, total_of(lines, rescaling) if rescaling else total([exact])
-            yield _step(told_, criterion, layer, was, shown)
+            yield _step(event, criterion, layer, was, shown)
 
 
 def _step(
@@ -348,7 +348,7 @@ def _goes_back(facts: Event) -> bool:
     """Return whether an event can have causes in other events."""
     if isinstance(facts, CriterionAdjusted):
         return facts.explanation is not None
-    return isinstance(facts, _GO_BACK)
+    return type(facts) in _GO_BACK
 
 
 _GO_BACK = (CouncilScoreDetermined, ReprimandApplied, ReprimandReversed, *MOVED_BY_OTHERS)

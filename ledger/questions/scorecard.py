@@ -201,16 +201,20 @@ def scorecard_told(of: CardHistory, season: str, unit: str, valid_on: date | Non
     rows = in_memory(CardDraft, stream, of.history)
     stage, *sums, figure, layer = (rows["score"][season, unit] if rows["score"] else _NO_CARD)[:7]
     due = _due(of.history) if stage in LOCKED else {}
-    lines = {
-        key[2]: made(
+    criteria = of.issued.criteria if of.issued else ()
+    names = {criterion.code: (criterion.name, criterion.parent) for criterion in criteria}
+    lines: dict[str, LineView] = {}
+    for (_, _, code), row in rows["score_line"].items():
+        _, kind, most, scored_by, own, review, agreed, council, position = row
+        if kind is None:  # the card no longer has it
+            continue
+        name, parent = names.get(code, ("", None))
+        lines[code] = made(
             LineView,
-            criterion=key[2], type=row[1], max=row[2], scored_by=row[3], own=row[4], review=row[5],
-            agreed=row[6], council=row[7], position=row[8], name="", parent=None, heading=False,
-            due=due.get(key[2]),
-        )
-        for key, row in rows["score_line"].items()
-        if row[1] is not None  # else the card no longer has it
-    }  # fmt: skip
+            criterion=code, type=kind, max=most, scored_by=scored_by, own=own, review=review,
+            agreed=agreed, council=council, position=position, name=name, parent=parent,
+            heading=False, due=due.get(code),
+        )  # fmt: skip
     return ScorecardView.model_construct(
         season=season,
         unit=unit,
@@ -235,7 +239,7 @@ def scorecard_told(of: CardHistory, season: str, unit: str, valid_on: date | Non
 def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
     """Return, by criterion, the new points of a locked card that await the council's decision."""
     found: dict[str, Decimal] = {}
-    if not any(isinstance(r.facts, RecomputationFlagged) for r in history):
+    if not any(type(r.facts) is RecomputationFlagged for r in history):
         return found
     for recorded in standing(history):
         facts = recorded.facts
@@ -284,7 +288,7 @@ def _lacking(lines: dict[str, LineView], layer: str | None) -> tuple[str, ...]:
 
 
 def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...]:
-    """Return the lines under the headings and with the names of their criteria set."""
+    """Return the lines in the order and under the headings of their criteria set."""
     issued = of.issued
     if issued is None:
         return tuple(lines.values())
@@ -292,7 +296,7 @@ def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...
     for criterion in issued.criteria:
         line = lines.get(criterion.code)
         if line is not None:
-            ordered.append(made(LineView, line, name=criterion.name, parent=criterion.parent))
+            ordered.append(line)
         elif criterion.type is None:
             ordered.append(
                 LineView(

@@ -274,7 +274,8 @@ class Figures(State):
         """Return the card after one more event."""
         at = recorded.position
         match recorded.facts:
-            case CriterionAdjusted(criterion=c, after=points) as e:
+            case CriterionAdjusted() as e:
+                c, points = e.criterion, e.after
                 card = self._known(c, e.measured, e.computed)
                 if e.layer == "AGREED":
                     return card.but(settled={**self.settled, c: points}, figures_at=at)

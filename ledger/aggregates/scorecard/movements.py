@@ -6,6 +6,7 @@ steps. What the card then holds is folded in `figures`.
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from decimal import Decimal
+from functools import partial
 from typing import Any, NamedTuple
 
 from ledger.aggregates.scorecard.events import (
@@ -42,16 +43,21 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
+_movement: Callable[[tuple[str, str, Decimal | None, Decimal, Computed | None]], LineMovement]
+_movement = partial(tuple.__new__, LineMovement)
+"""Makes a movement from all its fields, in half the time that the constructor takes."""
+
+
 def _changed(e: CriterionAdjusted | LineRecomputed, _: Container[str]) -> Sequence[LineMovement]:
-    return (LineMovement(e.layer, e.criterion, e.before, e.after, e.computed),)
+    return (_movement((e.layer, e.criterion, e.before, e.after, e.computed)),)
 
 
 def _scored(e: CriterionScored, _: Container[str]) -> Sequence[LineMovement]:
-    return (LineMovement("REVIEW", e.criterion, e.self_scored, e.after, e.computed),)
+    return (_movement(("REVIEW", e.criterion, e.self_scored, e.after, e.computed)),)
 
 
 def _sent(e: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
-    return [LineMovement("SELF", n.criterion, None, n.points, n.computed) for n in e.lines]
+    return [_movement(("SELF", n.criterion, None, n.points, n.computed)) for n in e.lines]
 
 
 def _reprimanded(
@@ -87,17 +93,18 @@ def movements(
     sent again: frozen hearing files were made by this rule and are worked out again by it.
     """
     counting = {recorded.position for recorded in standing(history)}
-    idle = _idle(stream, history) if any(_recomputed(r) for r in history) else set()
+    idle = _idle(stream, history) if any(map(_recomputed, history)) else set()
     settled: set[str] = set()
     for recorded in history:
         moves = () if recorded.position in idle else lines_set(recorded.facts, settled)
         yield recorded, moves
-        if recorded.position in counting:
-            settled.update(move.criterion for move in moves if move.layer == "AGREED")
+        for move in moves:
+            if move.layer == "AGREED" and recorded.position in counting:
+                settled.add(move.criterion)
 
 
 def _recomputed(recorded: AnyRecorded) -> bool:
-    return isinstance(recorded.facts, LineRecomputed)
+    return type(recorded.facts) is LineRecomputed
 
 
 def _idle(stream: str, history: Sequence[AnyRecorded]) -> set[int]:
