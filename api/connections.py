@@ -30,6 +30,8 @@ SECONDS_FOR_EACH = 0.0001
 of connections that it has. So the process with fewer connections takes more."""
 SECONDS_MOST = 0.002
 """The longest such pause: new clients must not wait either."""
+AT_ONCE = 4
+"""How many connections a process takes at most when work has kept it beyond its pause."""
 SECONDS_WITHOUT_FILES = 1.0
 """How long it waits where no more files can be opened."""
 QUEUE = 1024
@@ -90,7 +92,7 @@ class Connections(ServerState):
 
 
 class Accepting:
-    """Takes new connections from a socket on which several processes listen, one at a time.
+    """Takes new connections from a socket on which several processes listen, a few at a time.
 
     asyncio takes all that are waiting. Then the process that wakes first serves a whole crowd, and
     the others have nothing to do.
@@ -123,22 +125,33 @@ class Accepting:
         if not self._closed:
             self._loop.add_reader(self._listening, self._accept)
 
-    def _accept(self) -> None:
-        pause = min(len(self._held) * SECONDS_FOR_EACH, SECONDS_MOST)
+    def _after_pause(self, began: float) -> None:
+        """Make up for the turns that a busy loop has missed, so that new clients wait less."""
+        missed = int((self._loop.time() - began) / SECONDS_MOST)
+        if self._closed or not self._accept(min(missed, AT_ONCE)):
+            self._go_on()
+
+    def _accept(self, most: int = 1) -> bool:
+        """Take waiting connections; return whether a pause has begun."""
+        pause = None
         try:
-            taken, _ = self._listening.accept()
+            for _ in range(most):
+                taken, _ = self._listening.accept()
+                pause = min(len(self._held) * SECONDS_FOR_EACH, SECONDS_MOST)
+                taken.settimeout(0)
+                beginning = self._loop.connect_accepted_socket(self._made, taken)
+                task = self._loop.create_task(beginning)
+                self._begun.add(task)
+                task.add_done_callback(self._begun.discard)
         except (BlockingIOError, InterruptedError, ConnectionAbortedError):
-            return  # another process has taken it, or the client has left
+            pass  # another process has taken it, or the client has left
         except OSError:
             pause = SECONDS_WITHOUT_FILES
-        else:
-            taken.settimeout(0)
-            beginning = self._loop.connect_accepted_socket(self._made, taken)
-            task = self._loop.create_task(beginning)
-            self._begun.add(task)
-            task.add_done_callback(self._begun.discard)
+        if pause is None:
+            return False
         self._loop.remove_reader(self._listening)
-        self._loop.call_later(pause, self._go_on)
+        self._loop.call_later(pause, self._after_pause, self._loop.time())
+        return True
 
 
 class PatientProtocol(H11Protocol):

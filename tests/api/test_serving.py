@@ -17,7 +17,7 @@ import httpx2
 import psycopg
 import pytest
 
-from api.connections import Accepting
+from api.connections import AT_ONCE, Accepting
 from api.main import CannotServe, address_of, believed, demo_token, listening, serve
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonOpened
 from ledger.aggregates.unit import Unit
@@ -384,3 +384,26 @@ def test_processes_that_listen_together_share_the_connections_of_a_crowd():
     with listening("127.0.0.1", 0) as made, made.dup() as same:
         asyncio.run(crowd([made, same]))
     assert min(map(len, shares)) >= many / 3, [*map(len, shares)]
+
+
+def test_a_busy_process_takes_several_waiting_connections_in_each_turn_of_its_loop():
+    many, turn, taken_in = 1 + 3 * AT_ONCE, [0], []
+
+    class Taken(asyncio.Protocol):
+        def connection_made(self, transport):
+            transport.abort()
+            taken_in.append(turn[0])
+
+    async def busy(made):
+        asyncio.get_running_loop().time = lambda: turn[0]  # each turn takes a second
+        taking = Accepting(made, Taken, ())
+        clients = [socket.create_connection(made.getsockname()) for _ in range(many)]
+        while len(taken_in) < many:
+            turn[0] += 1
+            await asyncio.sleep(0)
+        for opened in (taking, *clients):
+            opened.close()
+
+    with listening("127.0.0.1", 0) as made:
+        asyncio.run(busy(made))
+    assert max(map(taken_in.count, taken_in)) == AT_ONCE
