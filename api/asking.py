@@ -77,9 +77,9 @@ AskedFor = Annotated[QueryCut, Depends(_cut)]
 By = Annotated[Caller, Depends(_caller)]
 
 
-async def reader(caller: By) -> None:
+async def reader(request: Request) -> None:
     """Allow reading only for people with a role today. NotAllowed: the caller has none."""
-    if not caller.reads:
+    if not caller_of(request).reads:
         raise NotAllowed(_WHO_MAY_READ)
 
 

@@ -18,6 +18,7 @@ _OK, _NOT_MODIFIED, _NOT_ALLOWED = 200, 304, 405
 _TAG = r'(?:W/)?"[!\x23-\x7e\x80-\xff]*"'
 _TAGS = re.compile(rf"[ \t]*(?:\*|(?:,[ \t]*)*{_TAG}(?:[ \t]*,(?:[ \t]*{_TAG})?)*)[ \t]*")
 _ABSOLUTE = re.compile(rb"(?i:https?)://([^/?#]+)(/.*)?", re.DOTALL)
+_CONDITIONS = frozenset({b"if-none-match", b"if-modified-since"})
 _OF_CONTENT = ("content-length", "content-type", "content-disposition", "content-encoding")
 
 
@@ -103,7 +104,7 @@ class Exchange:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass a request on, and remove content that the client does not need."""
-        if scope["type"] != "http":
+        if scope["type"] != "http" or _unconditional_get(scope):
             await self.app(scope, receive, send)
             return
         asked, without = Headers(scope=scope), scope["method"] == "HEAD"
@@ -133,3 +134,7 @@ class Exchange:
         passed = {**scope, "method": "GET"} if without else scope
         await self.app(passed, receive, answer)
         scope["route"] = passed.get("route")  # by which the request is counted
+
+
+def _unconditional_get(scope: Scope) -> bool:
+    return scope["method"] == "GET" and _CONDITIONS.isdisjoint(dict(scope["headers"]))

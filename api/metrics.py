@@ -85,6 +85,7 @@ class Metrics:
             buckets=SECONDS,
             registry=self.registry,
         )
+        self._series: dict[tuple[str, str, int], tuple[Counter, Histogram]] = {}
         self._other = CollectorRegistry(auto_describe=False) if _SHARED in os.environ else None
         if self._other:
             MultiProcessCollector(self._other)  # type: ignore[no-untyped-call]
@@ -96,8 +97,12 @@ class Metrics:
     def answered(self, method: str, route: str, status: int, seconds: float) -> None:
         """Count a request."""
         method = method if method in METHODS else "other"
-        self._requests.labels(method, route, str(status)).inc()
-        self._seconds.labels(route).observe(seconds)
+        if (key := (method, route, status)) not in self._series:
+            counted = self._requests.labels(method, route, str(status))
+            self._series[key] = counted, self._seconds.labels(route)
+        counted, timed = self._series[key]
+        counted.inc()
+        timed.observe(seconds)
 
     def written(self, accept: str) -> tuple[bytes, str]:
         """Return all metrics and their media type, in the format that the reader asks for."""

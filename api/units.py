@@ -3,9 +3,10 @@
 from typing import Annotated, NamedTuple
 
 from fastapi import APIRouter, Depends, Header, Path, Query
+from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, Sees, etag, marked, reader
+from api.asking import Asked, AskedFor, AsOf, Sees, ValidOn, etag, ledger_of, marked, reader
 from api.contract import READ, Responses, headers
 from ledger.questions import award_register as registers
 from ledger.questions import comparison as comparisons
@@ -65,14 +66,16 @@ NOT_CHANGED: Responses = {304: {"description": "Phiếu chưa thay đổi so v�
     },
 )
 def scorecard(
-    ledger: Asked,
+    request: Request,
     season: Season,
     unit: Unit,
-    cut: AskedFor,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
     if_none_match: Annotated[str | None, Header()] = None,  # noqa: ARG001 — for the description
 ) -> Response:
     """Return a unit's scorecard in all its layers."""
-    answer = scorecards.scorecard(ledger, season, unit, **cut._asdict())
+    # No route is asked more often, and FastAPI takes long to resolve `Asked` and `AskedFor`.
+    answer = scorecards.scorecard(ledger_of(request), season, unit, as_of=as_of, valid_on=valid_on)
     content = answer.model_dump_json(by_alias=True)  # once, for the tag and for the answer
     response = Response(content, media_type="application/json")
     response.headers["ETag"] = etag(answer.version, content)

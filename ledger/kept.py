@@ -10,6 +10,7 @@ everybody else nothing is kept, and each question goes to the database.
 
 from collections.abc import Callable, Collection, Hashable
 from contextvars import ContextVar
+from itertools import repeat
 from threading import Lock
 from time import monotonic
 from typing import Any, TypeVar
@@ -23,7 +24,7 @@ MOST = 20_000
 _FAR = 1_000
 """After more events than this everything is asked anew."""
 _CHANGED = (
-    "select position, array(select distinct split_part(originator_id, '/', 1) from ledger.events"
+    "select position, array(select distinct originator_id from ledger.events"
     " where notification_id > greatest(%s, position - %s)) from ledger.head"
 )
 _LOOKED: ContextVar["Kept | None"] = ContextVar("looked", default=None)
@@ -54,13 +55,14 @@ class Kept:
         known = self._upto
         with self._recorder.reading() as connection:
             row = connection.execute(_CHANGED, (known, _FAR), prepare=True).fetchone()
-        upto, kinds = row or (0, [])
+        upto, streams = row or (0, [])
+        changed = {*streams, *(stream.partition("/")[0] for stream in streams)}
         with self._lock:
-            if known < 0 or upto - known > _FAR:
+            if known < 0 or upto - known > _FAR or len(self._changed) > MOST:
+                self._begun = max(self._upto, upto)  # first: other threads read without the lock
                 self._answers, self._changed = {}, {}
-                self._begun = max(self._begun, upto)
             else:
-                self._changed |= {kind: max(upto, self._changed.get(kind, 0)) for kind in kinds}
+                self._changed |= {name: max(upto, self._changed.get(name, 0)) for name in changed}
             self._upto = max(self._upto, upto)
             self._looked = max(self._looked, looked)
         self.go_on()
@@ -74,12 +76,13 @@ class Kept:
     ) -> T:
         """Return the answer to a question that rests on some kinds of streams only.
 
-        `at` is the position that it is asked for, if not the present one.
+        `kinds` may name single streams too. `at` is the position that it is asked for, if not the
+        present one.
         """
         if _LOOKED.get() is not self:
             return ask()
         now = self._upto
-        last = max([self._begun, *(self._changed.get(kind, 0) for kind in kinds)])
+        last = max([*map(self._changed.get, kinds, repeat(0)), self._begun])
         if at is not None and not last <= at <= now:
             return ask()
         since, answer = self._answers.get(key, (-1, None))

@@ -81,3 +81,15 @@ def test_a_crowd_is_never_told_less_than_was_recorded_before_it_asked(stand, ask
     with ThreadPoolExecutor(8) as crowd:
         list(crowd.map(one, range(24)))
     assert asked()[0] == 24
+
+
+def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand):
+    def request(answer):
+        stand.ledger.kept.look()
+        return stand.ledger.kept.answer({"unit/PA"}, "name", lambda: answer)
+
+    assert copy_context().run(request, "first") == "first"
+    add_unit(stand, "PB")
+    assert copy_context().run(request, "second") == "first"
+    add_unit(stand, "PA")
+    assert copy_context().run(request, "third") == "third"

@@ -9,6 +9,7 @@ from contextvars import ContextVar
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from functools import lru_cache
+from threading import RLock
 from types import CodeType
 from typing import Annotated, Any, NamedTuple
 from urllib.parse import quote, urlencode
@@ -306,6 +307,8 @@ def escaped(value: object) -> str:
     """
     if type(value) is str:
         return value if _SPECIAL.search(value) is None else escape(value)
+    if type(value) is Markup:
+        return value
     return str(value) if type(value) in _NUMBERS else escape(value)
 
 
@@ -359,6 +362,21 @@ class _Context(Context):
 class _Environment(Environment):
     template_class = _Template
     context_class = _Context
+    _loading = RLock()
+
+    def get_template(
+        self,
+        name: str | Template,
+        parent: str | None = None,
+        globals: MutableMapping[str, Any] | None = None,  # noqa: A002 — as Jinja calls it
+    ) -> Template:
+        """Return a template. When a crowd opens a page first, only one thread compiles it."""
+        with self._loading:
+            return super().get_template(name, parent, globals)
+
+    def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:
+        """Return the globals of a template; Jinja's chain of maps is slow to copy for each page."""
+        return {**self.globals, **d} if d else self.globals
 
 
 def _environment() -> Environment:

@@ -10,6 +10,7 @@ from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Depends, Query
+from markupsafe import Markup, escape
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
@@ -28,7 +29,7 @@ from ledger.questions.history import History, history
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.questions.standings import standings
 from ledger.refusals import Unknown
-from ledger.values import SCALE, Code
+from ledger.values import SCALE, Code, viet
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -149,7 +150,8 @@ def scorecard_page(
         sums=_by_layer(explained.sums) if explained.sums else None,
         uncut=_by_layer(explained.uncut) if explained.uncut else None,
         drawn=drawn,
-        events={position: page.link(f"/events/{position}") for position in given},
+        events={position: escape(page.link(f"/events/{position}")) for position in given},
+        figure_cells=figure_cells,
         changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
         common=named_for_most(explained.lines),
         moves=moves_of(explained),
@@ -217,6 +219,20 @@ def shown(line: LineExplained) -> LineShown:
     voided = "Ghi nhầm, đã vô hiệu." if later and not valid else ""
     changed = line.due is not None or any(step.before != step.after for step in later)
     return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided)
+
+
+def figure_cells(cells: Sequence[Cell], links: Mapping[int, Markup]) -> Markup:
+    """Return a line's figures as table cells, each with the link to its event.
+
+    A card has hundreds of them, which a template draws slowly.
+    """
+    drawn = []
+    for points, position, moved in cells:
+        text = viet(points)
+        if position:
+            text = f'<a class="event" href="{links[position]}">{text}</a>'
+        drawn.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
+    return Markup("\n".join(drawn))  # noqa: S704 — numbers, and addresses that are escaped
 
 
 def void_reasons(happened: History) -> Mapping[int, str | None]:

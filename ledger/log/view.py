@@ -11,13 +11,14 @@ This reads only files that are written once or replaced atomically, so readers n
 """
 
 import json
+import os
 from bisect import bisect_left
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -29,6 +30,7 @@ from ledger.merkle.proofs import consistency_proof, inclusion_proof
 from ledger.merkle.reading import HASH_BYTES, MerkleError, NoteError, ProofError
 from ledger.merkle.tiles import WIDTH, Bundle, Tile, entries_path, tile_path
 
+_READ_BYTES = 65_536
 _PROOFS_KEPT = 64
 """How many verified checkpoints are cached."""
 
@@ -265,8 +267,13 @@ def _number(path: Path) -> int:
 
 
 def _content(path: Path) -> bytes | None:
+    """Return a file's bytes in few system calls: each one lets another thread take over."""
     try:
-        return path.read_bytes()
+        file = os.open(path, os.O_RDONLY)
+        try:
+            return b"".join(iter(partial(os.read, file, _READ_BYTES), b""))
+        finally:
+            os.close(file)
     except (FileNotFoundError, NotADirectoryError, IsADirectoryError):
         return None
 

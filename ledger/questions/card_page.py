@@ -98,10 +98,20 @@ def card_page(
         lambda: ledger.journal.histories([of_award], until)[of_award],
         at=until.position,
     )
+    seasons = [stream.partition("/")[2] for stream in around if stream.startswith("season/")]
+    papers, disagreements = ledger.kept.answer(
+        {*_AROUND, *(f"scorecard/{code}/{unit}" for code in seasons)},
+        ("around a card", season, unit, valid_on),
+        lambda: (
+            reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
+            _disagreements(around, unit, of.cut),
+        ),
+        at=until.position,
+    )
     return CardPage(
         explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
-        papers=reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
-        disagreements=_disagreements(around, unit, of.cut),
+        papers=papers,
+        disagreements=disagreements,
         awards=_awards([r for r in awards if of.cut.keeps(r)]),
         names=names_in_season(
             ledger,
