@@ -27,10 +27,10 @@ from ledger.merkle.reading import MalformedText, NoteError
 from ledger.system_errors import account_name, why
 
 APP, LOG, WITNESS = "app", "log", "witness"
-NEXT = "app-moi"
-"""The file name of the prepared key that will replace the application's key."""
 """The three keys: of the application (signs entries), of the log (signs checkpoints), and of the
 witness on the spot (cosigns them)."""
+NEXT = "app-moi"
+"""The file name of the prepared key that will replace the application's key."""
 
 _ALGORITHM = {APP: ED25519, LOG: ED25519, WITNESS: COSIGNATURE}
 _SUFFIX = {APP: "/app", LOG: "", WITNESS: "/nhan-chung-tai-cho"}

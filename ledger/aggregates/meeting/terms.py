@@ -15,9 +15,8 @@ from ledger.values import Code, DocumentRef, EffectiveDay, PastDay
 class MeetingKind(StrEnum):
     """What a meeting is for.
 
-    A new kind has a row in `_KINDS` below. What the guidance asks of it, if anything, is in two
-    other places: who comes and what is treated in `ledger.rulebook.sessions`, and by when it is
-    held in `CONFERENCES` of `ledger.questions.duties.working_year`.
+    A new kind has a row in `_KINDS` below. If a regulation says who attends it or by when it is
+    held, see "Add a code" in docs/changing.md.
     """
 
     PREPARATORY = "PREPARATORY"
