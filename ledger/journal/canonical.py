@@ -21,6 +21,14 @@ def canonical(value: Mapping[str, Any]) -> bytes:
     return _CANONICAL.encode(value).encode()
 
 
+def canonical_event(value: Mapping[str, Any]) -> bytes:
+    """Return the same bytes as `canonical` for values without floats, which events never have.
+
+    It is many times faster, which counts while the append lock is held.
+    """
+    return _write(value)
+
+
 def read_canonical(data: bytes) -> dict[str, Any] | None:
     r"""Return the object that canonical JSON holds; None for other bytes, or if it has a float.
 

@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from ledger.events import AnyRecorded, Event
-from ledger.journal.mapper import Mandate, Stored, seal
+from ledger.journal.mapper import Mandate, Sealer, Stored
 
 Decided = Event | Callable[[int], Event]
 """An event, or a function that makes it from the first position of its act."""
@@ -38,17 +38,17 @@ def sealing_of(
     """Return the function that serialises events, given the first position and the time."""
 
     def sealing(first: int, at: datetime) -> tuple[Sequence[AnyRecorded], Sequence[Stored]]:
-        sealed = [
-            seal(
-                d.decided if isinstance(d.decided, Event) else d.decided(first),
-                d.mandate(first),
-                d.stream,
-                d.version,
-                first + n,
-                at,
-            )
-            for n, d in enumerate(drafts)
-        ]
-        return [r for r, _ in sealed], [s for _, s in sealed]
+        recorded: list[AnyRecorded] = []
+        rows: list[Stored] = []
+        sealer: Sealer | None = None
+        for position, draft in enumerate(drafts, first):
+            mandate = draft.mandate(first)
+            if sealer is None or sealer.mandate is not mandate:
+                sealer = Sealer(mandate, at)
+            event = draft.decided(first) if callable(draft.decided) else draft.decided
+            envelope, row = sealer.seal(event, draft.stream, draft.version, position)
+            recorded.append(envelope)
+            rows.append(row)
+        return recorded, rows
 
     return sealing

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from ledger.actors import Actor
 from ledger.events import TOPICS, AnyRecorded, Event, Recorded
-from ledger.journal.canonical import canonical
+from ledger.journal.canonical import canonical, canonical_event
 from ledger.merkle.reading import base64_of
 from ledger.signing.entry import committed, instant
 
@@ -62,40 +62,54 @@ def seal(
     event: Event, mandate: Mandate, stream: str, version: int, position: int, recorded_at: datetime
 ) -> tuple[AnyRecorded, Stored]:
     """Return an event in its envelope and its stored bytes, for a known position and time."""
-    facts = event.model_dump(mode="json", exclude_none=True)
-    private = {name: facts.pop(name) for name in event.erasable if facts.get(name)}
-    facts = {k: v for k, v in facts.items() if k not in event.erasable}
-    body = salt = None
-    entry: dict[str, Any] = {
-        "by": {"body": mandate.by.body, "person": mandate.by.person, "role": mandate.by.role.value},
-        "facts": facts,
-        "on": mandate.on.isoformat(),
-        "position": position,
-        "recorded_at": instant(recorded_at),
-        "stream": stream,
-        "topic": event.topic,
-        "version": version,
-    }
-    if clause := event.happens_under():
-        entry["clause"] = clause
-    if private:
-        body, salt = canonical(private), secrets.token_bytes(32)
-        entry["commitment"] = commitment(salt, body)
-    for name in ("on_behalf_of", "command", "correlation", "causation", "regulation", "dated"):
-        if (value := getattr(mandate, name)) is not None:
-            entry[name] = value
-    # `getattr` of a missing field is slow on a pydantic model.
-    if mandate.causation is None and _goes_back(type(event)):
-        cause = getattr(event, "because_of")  # noqa: B009 — not every event has it
-        if cause is not None:
-            entry["causation"] = cause  # the event itself names its cause
-    meant = {"by": mandate.by, "on": mandate.on, "recorded_at": recorded_at, "facts": event}
-    recorded = _blank(type(event)).model_copy(update={**entry, **meant})
-    stored = Stored(
-        stream, version, event.topic, canonical(entry), position, recorded_at, mandate.on,
-        secrets.token_bytes(32), body, salt,
-    )  # fmt: skip
-    return recorded, stored
+    return Sealer(mandate, recorded_at).seal(event, stream, version, position)
+
+
+class Sealer:
+    """Seals events with one mandate and time; what their envelopes share is prepared once."""
+
+    def __init__(self, mandate: Mandate, recorded_at: datetime) -> None:
+        """Take the metadata of the command, and the time at which it is recorded."""
+        self.mandate, self._recorded_at = mandate, recorded_at
+        by = mandate.by
+        given = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
+        self._fields = {**given, "by": by, "on": mandate.on, "recorded_at": recorded_at}
+        self._written = {
+            **given,
+            "by": {"body": by.body, "person": by.person, "role": by.role.value},
+            "on": mandate.on.isoformat(),
+            "recorded_at": instant(recorded_at),
+        }
+
+    def seal(
+        self, event: Event, stream: str, version: int, position: int
+    ) -> tuple[AnyRecorded, Stored]:
+        """Return an event in its envelope, and its stored bytes."""
+        blank, topic, erasable, names_cause = _kind(type(event))
+        facts = event.model_dump(mode="json", exclude_none=True)
+        private = {name: value for name in erasable if (value := facts.pop(name, None))}
+        own: dict[str, object]
+        own = {"position": position, "stream": stream, "topic": topic, "version": version}
+        if clause := event.happens_under():
+            own["clause"] = clause
+        body = salt = None
+        if private:
+            body, salt = canonical_event(private), secrets.token_bytes(32)
+            own["commitment"] = commitment(salt, body)
+        if names_cause and self.mandate.causation is None:
+            cause = getattr(event, "because_of")  # noqa: B009 — not every event has it
+            if cause is not None:
+                own["causation"] = cause
+        state = canonical_event({**self._written, **own, "facts": facts})
+        stored = Stored(
+            stream, version, topic, state, position, self._recorded_at, self.mandate.on,
+            secrets.token_bytes(32), body, salt,
+        )  # fmt: skip
+        return blank.model_copy(update={**self._fields, **own, "facts": event}), stored
+
+
+_OPTIONAL = ("on_behalf_of", "command", "correlation", "causation", "regulation", "dated")
+"""The fields of a mandate that are stored only if they are given."""
 
 
 UPCASTERS: dict[str, Callable[[dict[str, Any]], tuple[str, dict[str, Any]]]] = {}
@@ -109,20 +123,25 @@ def _envelope(kind: type[Event]) -> type[AnyRecorded]:
     return Recorded[kind]  # type: ignore[valid-type]
 
 
-@cache
-def _goes_back(kind: type[Event]) -> bool:
-    """Tell whether events of a class name their cause, as a field or a property."""
-    return "because_of" in kind.model_fields or hasattr(kind, "because_of")
+class _Kind(NamedTuple):
+    """What sealing needs to know of a class of events."""
+
+    blank: AnyRecorded
+    """An empty envelope; copying and filling it is faster than creating a new one."""
+    topic: str
+    erasable: tuple[str, ...]
+    names_cause: bool
+    """Whether its events have `because_of`, as a field or a property."""
 
 
 @cache
-def _blank(kind: type[Event]) -> AnyRecorded:
-    """Return an empty envelope; copying and filling it is faster than creating a new one."""
+def _kind(kind: type[Event]) -> _Kind:
     envelope = _envelope(kind)
     required: dict[str, Any] = {
         n: None for n, f in envelope.model_fields.items() if f.is_required()
     }
-    return envelope.model_construct(**required)
+    names_cause = "because_of" in kind.model_fields or hasattr(kind, "because_of")
+    return _Kind(envelope.model_construct(**required), kind.topic, kind.erasable, names_cause)
 
 
 @cache
@@ -175,6 +194,7 @@ def _upcast(topic: str, state: bytes) -> AnyRecorded:
 __all__ = [
     "UPCASTERS",
     "Mandate",
+    "Sealer",
     "Stored",
     "canonical",
     "commitment",

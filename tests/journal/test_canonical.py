@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ledger.journal.canonical import all_canonical, canonical, read_canonical
+from ledger.journal.canonical import all_canonical, canonical, canonical_event, read_canonical
 
 VALUES = st.recursive(
     st.none() | st.booleans() | st.integers() | st.text(),
@@ -20,12 +20,14 @@ VALUES = st.recursive(
 def test_what_is_written_is_accepted(value):
     assert read_canonical(canonical(value)) == value
     assert all_canonical([canonical(value)])
+    assert canonical_event(value) == canonical(value)
 
 
 def test_every_character_is_accepted_as_it_is_written_and_keys_go_by_code_points():
     text = "".join(chr(n) for n in range(sys.maxunicode + 1) if not 0xD800 <= n <= 0xDFFF)
     value = {"\uffff": text, "😀": 2**80, "a": 1, "B": 2, "đ": 3, "a\0": 4}
     assert read_canonical(canonical(value)) == value
+    assert canonical_event(value) == canonical(value)
 
 
 @pytest.mark.parametrize(
