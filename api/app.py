@@ -25,7 +25,7 @@ from api import (
     years,
 )
 from api import open as open_questions
-from api.contract import told_by
+from api.contract import describer
 from api.exchange import AbsoluteForm, Exchange
 from api.finding import FoundByPath
 from api.incidents import Incidents
@@ -75,7 +75,7 @@ def create_app(
     app.state.health = health
     app.state.monitor_secret = monitor_secret
     app.state.metrics = metrics = Metrics(lambda: app.state.ledger, incidents.unwell)
-    app.openapi = told_by(app)  # type: ignore[method-assign]
+    app.openapi = describer(app)  # type: ignore[method-assign]
     install(app)
     remember_errors(app)
     for router in (

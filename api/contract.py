@@ -83,7 +83,7 @@ READ = errors(403, 404, 422)
 """The error responses that a query may give."""
 
 
-def told_by(app: FastAPI) -> Callable[[], dict[str, Any]]:
+def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
     """Return the function that describes the application; it computes the description once."""
 
     def describe() -> dict[str, Any]:

@@ -10,8 +10,8 @@ from api.contract import READ
 from api.units import Season
 from ledger.questions import dispute as disputes
 from ledger.questions.dispute import DisputeView, HearingFileView
-from ledger.questions.disputes import Disputes, StateAsked, TurnAsked
-from ledger.questions.disputes import disputes as disputes_of_season
+from ledger.questions.dispute_list import Disputes, StateAsked, TurnAsked
+from ledger.questions.dispute_list import disputes as disputes_of_season
 from ledger.questions.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.values import Code, Points
 

@@ -15,7 +15,7 @@ from api.asking import Asked, AsOf, link_next, marked, reader
 from api.contract import NEXT, errors, headers
 from api.problems import NotServed
 from ledger.ledger import Ledger
-from ledger.questions.feed_files import Form, kept_file, text_of
+from ledger.questions.feed_files import FeedFormat, kept_file, text_of
 from ledger.questions.feeds import FEEDS, LIMIT, LIMIT_MAX, FeedPage, feed, whole_feed
 from ledger.values import LAST_POSITION
 
@@ -37,9 +37,9 @@ class Format(StrEnum):
 
 
 _FORMS_ASKED = {
-    Format.JSON: Form(JSON),
-    Format.JSONL: Form(LINES),
-    Format.CSV: Form(CSV, for_people=True),
+    Format.JSON: FeedFormat(JSON),
+    Format.JSONL: FeedFormat(LINES),
+    Format.CSV: FeedFormat(CSV, for_people=True),
 }
 
 FeedName = StrEnum("FeedName", {name.upper(): name for name in FEEDS})  # type: ignore[misc]
@@ -92,7 +92,7 @@ def rows(
     A page that is the last for now has no next; later changes are asked for after its cut. What is
     gone comes with its key and nothing else. The pages of a cut that was asked for are all of it.
     """
-    form = _FORMS_ASKED[format] if format else Form(chosen(accept))
+    form = _FORMS_ASKED[format] if format else FeedFormat(chosen(accept))
     if form.media_type != JSON and limit is None and cursor is None:
         return _whole(ledger, feed.value, form, _media(form, accept), after=after, as_of=as_of)
     limit = limit or LIMIT
@@ -108,7 +108,7 @@ def rows(
 
 
 def _whole(
-    ledger: Ledger, name: str, form: Form, media: str, *, after: int, as_of: AsOf
+    ledger: Ledger, name: str, form: FeedFormat, media: str, *, after: int, as_of: AsOf
 ) -> Response:
     """Return a whole feed as a file.
 
@@ -133,7 +133,7 @@ def _whole(
 page_of = feed
 
 
-def _media(form: Form, accept: str) -> str:
+def _media(form: FeedFormat, accept: str) -> str:
     """Return the media type of an answer, by the name under which it was asked for."""
     named = accept.lower()
     older = form.media_type == LINES and OLDER_LINES in named and LINES not in named
@@ -177,12 +177,12 @@ def _quality(parameters: list[str]) -> float:
     return 1.0
 
 
-def _page_text(form: Form, page: FeedPage) -> str:
+def _page_text(form: FeedFormat, page: FeedPage) -> str:
     if form.media_type == JSON:
         return page.model_dump_json()
     return "".join(text_of(form, FEEDS[page.feed].columns, page.rows))
 
 
-WRITERS = {media_type: partial(_page_text, Form(media_type)) for media_type in FORMS}
+WRITERS = {media_type: partial(_page_text, FeedFormat(media_type)) for media_type in FORMS}
 """How a page is written in each form, for programs that import it."""
 MEDIA = {JSON: JSON, LINES: f"{LINES}; charset=utf-8", CSV: f"{CSV}; charset=utf-8; header=present"}

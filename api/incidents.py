@@ -50,7 +50,7 @@ class _Incident:
     last: datetime
     times: int = 0
     """How many failures it has caused."""
-    told_times: int = 0
+    reported_times: int = 0
     ids: deque[str] = field(default_factory=lambda: deque(maxlen=IDS_SHOWN))
     words: str | None = None
     """What was reported of the cause; None: nothing yet."""
@@ -162,7 +162,7 @@ class Incidents:
                 incident.words, _, more = cause.partition("\n")
                 incident.remind_at = time.monotonic() + incident.interval
             incident.named = request is not None
-            incident.told_times = incident.times
+            incident.reported_times = incident.times
             asked = f" (yêu cầu {request})" if request else ""
             _write(f"sự cố, {_named(name, incident)}{asked}", more and f"{more}\n")
 
@@ -170,10 +170,10 @@ class Incidents:
         """Report that it continues, with its present cause, unless nothing has happened since."""
         incident.interval = min(incident.interval * REMINDERS_GROW, LAST_REMINDER_SECONDS)
         incident.remind_at = time.monotonic() + incident.interval
-        if words is None and incident.times == incident.told_times:
+        if words is None and incident.times == incident.reported_times:
             return
         incident.words = self._clean(words) if words else incident.words
-        incident.told_times = incident.times
+        incident.reported_times = incident.times
         _write(f"vẫn còn, {_named(name, incident)}{_counted(incident)}")
 
     def _end(self, name: str, incident: _Incident, times: int) -> None:
@@ -233,7 +233,7 @@ an issuer by the check that also reports when new keys arrive."""
 
 
 @contextmanager
-def told(incidents: Incidents) -> Iterator[None]:
+def reporting_to(incidents: Incidents) -> Iterator[None]:
     """Within a `with` block, report what libraries log, and errors that end a thread."""
     handler, before = IncidentHandler(incidents), threading.excepthook
 

@@ -17,7 +17,7 @@ from api.contract import errors
 from api.problems import NotServed
 from ledger.merkle.reading import LARGEST, MalformedText, MerkleError, base64_of
 from ledger.merkle.tiles import read_path
-from ledger.questions.proof import LogStateView, log_told, proof, published_log
+from ledger.questions.proof import LogStateView, log_state_view, proof, published_log
 from ledger.questions.proof import consistency as proven_consistency
 from ledger.values import LAST_POSITION
 
@@ -124,7 +124,7 @@ def tile(
 )
 def state(ledger: Asked) -> LogStateView:
     """Return the log's progress and witnesses, and why it stopped if it has."""
-    return log_told(ledger)
+    return log_state_view(ledger)
 
 
 @proofs.get(

@@ -19,7 +19,7 @@ from starlette.applications import Starlette
 
 from api.app import create_app
 from api.connections import Accepting, Connections, PatientProtocol, room
-from api.incidents import Incidents, told
+from api.incidents import Incidents, reporting_to
 from api.metrics import shared_counters
 from api.sign_in.demo_issuer import demo_issuer
 from api.sign_in.identity import Identity, identity
@@ -42,7 +42,7 @@ from ledger.bootstrap import (
     refuse_lost,
     refuse_owner,
 )
-from ledger.desk import choice, delivery
+from ledger.desk import delivery, person_choice
 from ledger.desk.delivery import Delivering, Mail, MailUnusable
 from ledger.health import ServiceHealth, ServicePart
 from ledger.journal.migrations import EditedMigration
@@ -224,15 +224,15 @@ def serve(
     and no other. `worker` is the command of a further process, which calls `work`; without it there
     is one process only, whatever the settings say.
     """
-    told_to_stop = threading.Event()
+    stop_requested = threading.Event()
 
     def stop(_number: int, _frame: FrameType | None) -> None:
-        told_to_stop.set()  # Python drops what is raised while it removes an object
+        stop_requested.set()  # Python drops what is raised while it removes an object
         raise _Stopped
 
     before = {number: signal.signal(number, stop) for number in _SIGNALS}
     try:
-        _serve(settings, fill, greet, demo_only, worker, told_to_stop.is_set)
+        _serve(settings, fill, greet, demo_only, worker, stop_requested.is_set)
     except _Stopped:
         return 0
     except (
@@ -285,7 +285,7 @@ def _serve(
         fill(where, ledger)
         _sound(where, keys)
         if (settings.issuer or settings.public_url) and not settings.demo:
-            choice.end(ledger)
+            person_choice.end(ledger)
         greeting = greet(ledger)
         if warning := people.warning(ledger):
             _complain(warning)
@@ -323,7 +323,7 @@ def _serve(
         with (
             Running(log, say=_complain) if log else contextlib.nullcontext(),
             incidents,
-            told(incidents),
+            reporting_to(incidents),
             counted,
             Delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
             Workers(further, worker, handed, made, incidents),
@@ -360,7 +360,7 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             incidents=incidents,
             monitor_secret=settings.monitor_secret,
         )
-        with incidents, told(incidents):
+        with incidents, reporting_to(incidents):
             run(app, taken_socket(handed["socket"]))
 
 

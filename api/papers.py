@@ -13,11 +13,11 @@ from api.downloads import download
 from api.units import Cluster, Season
 from ledger.desk import letterheads, papers
 from ledger.desk.papers import IssuedPaper
-from ledger.documents.drawing import Drawing, Wanted
+from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.folder import ZIP, meeting_folder, plain_name
 from ledger.documents.kinds import PaperKind
 from ledger.documents.office import OfficeSettings, Particulars
-from ledger.documents.parts import Paper
+from ledger.documents.parts import PrintedPaper
 from ledger.documents.printing import PDF, printed
 from ledger.documents.word import DOCX, written
 from ledger.refusals import Refused
@@ -99,7 +99,7 @@ def draft(
 ) -> Response:
     """Return a draft: number and day are open."""
     drawing = papers.drawing(ledger, season, **cut._asdict())
-    wanted = Wanted(paper, about)
+    wanted = WantedPaper(paper, about)
     return paper_file(drawing, wanted, drawing.paper(wanted), as_)
 
 
@@ -122,7 +122,7 @@ def issue(
 ) -> IssuedPaper:
     """Make a paper to be signed, and keep it as it is. The same key gets the same paper."""
     id_ = sha256(f"{by.person} {idempotency_key}".encode()).hexdigest()[:16]
-    wanted = Wanted(paper, about)
+    wanted = WantedPaper(paper, about)
     return papers.issue(ledger, season, wanted, body, by=by, id=id_, **cut._asdict())
 
 
@@ -194,7 +194,7 @@ def save_letterhead(
     return LetterheadView(office=office, version=stored.version, settings=stored.settings)
 
 
-def paper_file(drawing: Drawing, wanted: Wanted, paper: Paper, as_: Format) -> Response:
+def paper_file(drawing: Drawing, wanted: WantedPaper, paper: PrintedPaper, as_: Format) -> Response:
     """Return a paper as a download. Refused: it has no Word file."""
     if as_ == "docx" and not wanted.kind.trait.word:
         raise Refused(f"{wanted.kind.trait.viet} chỉ có bản PDF", field="format")

@@ -264,13 +264,13 @@ def _validation(request: Request, error: Exception) -> Response:
         request,
         problem(
             status,
-            says or together([_told(d) for d in details]),
+            says or together([_fault_in_words(d) for d in details]),
             errors=field_problems(lacking or details),
         ),
     )
 
 
-def _told(detail: Mapping[str, Any]) -> str:
+def _fault_in_words(detail: Mapping[str, Any]) -> str:
     """Return what is wrong with one part of a request, with its place as people count."""
     where = place(tuple(detail["loc"])[1:])[:200]
     says = in_vietnamese(detail)

@@ -9,11 +9,11 @@ from api.asking import Asked, AsOf, Sees, marked, reader
 from api.contract import READ
 from ledger.questions import body as bodies
 from ledger.questions import document as documents
-from ledger.questions import person as persons
+from ledger.questions import person_record
 from ledger.questions import search as searches
 from ledger.questions.body import BodyView
 from ledger.questions.document import DocumentView
-from ledger.questions.person import PersonView
+from ledger.questions.person_record import PersonView
 from ledger.questions.search import SearchResult
 from ledger.values import Code
 
@@ -68,7 +68,7 @@ def person(
     as_of: AsOf = None,
 ) -> PersonView:
     """Return a person by code, with the name for those who may see it."""
-    return marked(response, persons.person(ledger, person, as_of=as_of, to=to))
+    return marked(response, person_record.person(ledger, person, as_of=as_of, to=to))
 
 
 @router.get(

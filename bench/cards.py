@@ -155,16 +155,16 @@ def _closing(cluster: str, stream: str, rng: Random) -> Iterator[Turn]:
     meeting = f"meeting/{season}/{cluster}-TB"
     head = actor(f"{cluster}-01", Role.HEAD)
     council = actor("HD", Role.COUNCIL)
-    told = (Addressee(kind="UNIT", code=unit), Addressee(kind="COUNCIL", code="HD"))
+    addressees = (Addressee(kind="UNIT", code=unit), Addressee(kind="COUNCIL", code="HD"))
     yield Turn(lambda card: card.complete_review(with_deputy=True), head)
-    yield Turn(lambda card: card.notify(told, document=paper(rng.randint(1, 99), "TB")), head)
+    yield Turn(lambda card: card.notify(addressees, document=paper(rng.randint(1, 99), "TB")), head)
     for _ in range(_MEETING_LINES):
         yield Turn(partial(_adjust, rng=rng, meeting=meeting), head)
     yield Turn(
         lambda card: card.agree(meeting=meeting, quorate=True, document=paper(rng.randint(1, 99))),
         head,
     )
-    yield Turn(lambda card: card.notify(told, document=paper(rng.randint(1, 99), "TB")), head)
+    yield Turn(lambda card: card.notify(addressees, document=paper(rng.randint(1, 99), "TB")), head)
     if rng.random() < _MOVED_BY_COUNCIL:
         yield Turn(partial(_determine, rng=rng), council)
     else:
@@ -210,13 +210,13 @@ def _adjust(card: Scorecard, *, rng: Random, meeting: str | None = None) -> Even
 
 def adjusted(card: Scorecard, criterion: str, rng: Random, *, meeting: str | None = None) -> Event:
     """Return an adjustment of one line to other points, with its reason and paper."""
-    told = adjustment(card, criterion, rng)
+    line = adjustment(card, criterion, rng)
     return card.adjust(
         criterion,
-        told.points,
-        seen=told.seen,
-        reason=told.reason,
-        documents=told.documents,
+        line.points,
+        seen=line.seen,
+        reason=line.reason,
+        documents=line.documents,
         meeting=meeting,
         with_deputy=True,
     )

@@ -43,7 +43,7 @@ def peak(on: Ground) -> Peak:
     return Peak(most, processes, int(row[0]) if row else 0)
 
 
-def watched(module: str, told: str, *, every: float = _PAUSE_SECONDS) -> tuple[int, int]:
+def watched(module: str, given: str, *, every: float = _PAUSE_SECONDS) -> tuple[int, int]:
     """Run a module in a process of its own, told this on standard input.
 
     Returns the peak of what it and all below it held, in KiB, and of how many processes they were.
@@ -53,7 +53,7 @@ def watched(module: str, told: str, *, every: float = _PAUSE_SECONDS) -> tuple[i
     process = subprocess.Popen(command, stdin=subprocess.PIPE, text=True)  # noqa: S603 — our own
     if process.stdin is None:
         raise RuntimeError("a process without its input")
-    process.stdin.write(told)
+    process.stdin.write(given)
     process.stdin.close()
     most = processes = 0
     while process.poll() is None:

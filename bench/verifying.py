@@ -119,8 +119,8 @@ def _filled(on: Ground, size: Size, rng: Random) -> None:
 def _verification(on: Ground, *, signatures: bool) -> tuple[float, int]:
     """Verify in a process of its own; return the seconds that took, and its peak in KiB."""
     began = time.perf_counter()
-    told = f"{on.directory}\n{int(signatures)}\n{KEY.vkey}\n{on.owner}"
-    kib, _ = watched("bench.verifying", told, every=_PAUSE_SECONDS)
+    given = f"{on.directory}\n{int(signatures)}\n{KEY.vkey}\n{on.owner}"
+    kib, _ = watched("bench.verifying", given, every=_PAUSE_SECONDS)
     return time.perf_counter() - began, kib
 
 

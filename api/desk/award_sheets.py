@@ -20,7 +20,7 @@ from api.asking import Asked, reader
 from api.desk.fields import Filled, FormField, drawn, elsewhere, every, plain
 from api.desk.hats import Hat, Worn
 from api.desk.line_names import LineNames
-from api.desk.sheets import SHEETS, Sheet, begun
+from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, called, render
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
@@ -30,7 +30,7 @@ from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, kept_until
 from ledger.fields import words_of
 from ledger.ledger import Ledger
-from ledger.questions.award_candidates import Candidate, candidates
+from ledger.questions.award_candidates import AwardCandidate, candidates
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.directory import names_in_season
 from ledger.values import Code
@@ -43,7 +43,7 @@ _GRANTS: Mapping[str, str] = {str(level): who for level, who in GRANTS.items()}
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 
 
-class Step(NamedTuple):
+class AwardSheetStep(NamedTuple):
     """A step towards an award: its act, and what its sheet says."""
 
     act: str
@@ -59,28 +59,28 @@ class Step(NamedTuple):
 _OF_CLUSTER = "/seasons/{season}/clusters/{cluster}/awards"
 _PICK = "Chọn mức cho từng đơn vị; đơn vị để trống thì không ghi gì."
 STEPS = (
-    Step(
+    AwardSheetStep(
         "cluster.receive-files",
         "Hồ sơ",
         f"{_OF_CLUSTER}/files",
         f"{_PICK} Giấy tờ đã đánh dấu đủ, hãy bỏ dấu ở giấy tờ còn thiếu.",
         lambda award: award.file is not None,
     ),
-    Step(
+    AwardSheetStep(
         "cluster.find-standards",
         "Tiêu chuẩn",
         f"{_OF_CLUSTER}/standards",
         f"{_PICK} Đơn vị không đạt tiêu chuẩn nào thì ghi tiêu chuẩn đó ở dòng của đơn vị.",
         lambda award: award.standards_met is not None,
     ),
-    Step(
+    AwardSheetStep(
         "cluster.publish-awards",
         "Công khai",
         f"{_OF_CLUSTER}/publication",
         _PICK,
         lambda award: award.published_from is not None,
     ),
-    Step(
+    AwardSheetStep(
         "award.propose-all",
         "Đề nghị",
         "/seasons/{season}/awards/proposals",
@@ -88,7 +88,7 @@ STEPS = (
         "Anh/chị đổi được; đơn vị để trống thì không đề nghị.",
         lambda award: bool(award.proposed_by),
     ),
-    Step(
+    AwardSheetStep(
         "award.decide-all",
         "Quyết định",
         "/seasons/{season}/awards/decisions",
@@ -106,14 +106,16 @@ class AwardRow:
 
     name: str
     """Begins the names of its fields."""
-    candidate: Candidate
+    candidate: AwardCandidate
     award: AwardProgress | None
     """The award that the row is about; None if somebody chooses it there."""
     fields: Mapping[str, FormField]
     faults: tuple[str, ...]
 
 
-def page(step: Step, request: Request, ledger: Ledger, hat: Hat, place: dict[str, str]) -> Response:
+def page(
+    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, place: dict[str, str]
+) -> Response:
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
     files = uploads.listed(ledger, form) if form.id else []
@@ -121,7 +123,7 @@ def page(step: Step, request: Request, ledger: Ledger, hat: Hat, place: dict[str
 
 
 def draw(
-    step: Step, request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled
+    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled
 ) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, cluster = form.place["season"], form.place.get("cluster")
@@ -167,10 +169,10 @@ def draw(
 
 
 def _rows(
-    step: Step,
+    step: AwardSheetStep,
     hat: Hat,
     form: Form,
-    found: Sequence[Candidate],
+    found: Sequence[AwardCandidate],
     choices: Choices,
     filled: Filled,
 ) -> Iterator[AwardRow]:
@@ -196,7 +198,7 @@ def _rows(
             yield AwardRow(name=name, candidate=one, award=award, fields=fields, faults=faults)
 
 
-def _about(step: Step, hat: Hat, one: Candidate) -> Sequence[AwardProgress | None]:
+def _about(step: AwardSheetStep, hat: Hat, one: AwardCandidate) -> Sequence[AwardProgress | None]:
     """Return what the rows of a unit are about: one row in which its award is chosen, or awards.
 
     These are the ones that wait for the step, as far as the role grants them.
@@ -211,7 +213,9 @@ def _about(step: Step, hat: Hat, one: Candidate) -> Sequence[AwardProgress | Non
     ]
 
 
-def _suggested(filled: Filled, name: str, step: Step, one: Candidate, choices: Choices) -> Filled:
+def _suggested(
+    filled: Filled, name: str, step: AwardSheetStep, one: AwardCandidate, choices: Choices
+) -> Filled:
     """Return a new row, filled in for the award that a nominated unit may be proposed for."""
     if not step.chooses_level:
         return filled
@@ -242,16 +246,16 @@ def _wrong(
     """Yield everything that is wrong, with its field."""
     for field in every(fields):
         yield from ((field.name, f"{field.label}: {says}") for says in field.faults)
-    told: set[str] = set()
+    reported: set[str] = set()
     for row in rows:
         unit = called(row.candidate.unit, names)
         for field in every([*row.fields.values()]):
             yield from ((field.name, f"{unit}, {field.label}: {says}") for says in field.faults)
-            told.update(field.faults)
+            reported.update(field.faults)
         yield from ((f"u-{row.name}", f"{unit}: {says}") for says in row.faults)
-        told.update(row.faults)
+        reported.update(row.faults)
     for says in elsewhere(fields, filled):
-        if says not in told:
+        if says not in reported:
             yield "", says
 
 
@@ -266,13 +270,13 @@ def _may(hat: Hat, act: str) -> bool:
     return any(right.role is hat.actor.role for right in ACTIONS[act].may)
 
 
-def _link(hat: Hat, step: Step, place: Mapping[str, str]) -> str:
+def _link(hat: Hat, step: AwardSheetStep, place: Mapping[str, str]) -> str:
     """Return the address of another step: for the same cluster, if one is known."""
     known = {name: code for name, code in place.items() if name in ACTIONS[step.act].parameters}
     return hat.form_of(step.act, **known)
 
 
-def _serve(step: Step) -> None:
+def _serve(step: AwardSheetStep) -> None:
     """Add the page of a step, and its sheet."""
 
     def of_season(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
@@ -285,7 +289,7 @@ def _serve(step: Step) -> None:
 
     serve: Callable[..., Any] = of_cluster if "{cluster}" in step.path else of_season
     router.get(step.path, name=step.act)(serve)
-    SHEETS[step.act] = Sheet(step.path, partial(draw, step))
+    SHEETS[step.act] = ActSheet(step.path, partial(draw, step))
 
 
 for _step in STEPS:

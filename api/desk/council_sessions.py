@@ -12,7 +12,7 @@ from api.desk.hats import Worn
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.questions.directory import names_in_season, standing_bodies
-from ledger.questions.disputes import disputes
+from ledger.questions.dispute_list import disputes
 from ledger.questions.hearing_sheet import hearing_sheet, last_session
 from ledger.questions.present_roles import at_work
 from ledger.refusals import NotAllowed

@@ -17,7 +17,7 @@ from starlette.responses import Response
 from api.asking import Asked, reader
 from api.desk.fields import Filled, FormField, drawn
 from api.desk.hats import Hat, Worn
-from api.desk.sheets import OPEN, SHEETS, Sheet, begun
+from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
@@ -136,13 +136,13 @@ def _rows(filled: Filled) -> Iterator[TableRow]:
 def _wrong(rows: Sequence[TableRow], filled: Filled) -> Iterator[tuple[str, str]]:
     """Yield what is wrong with the table, with the field or the row that it is about."""
     codes = {row.name: row.code for row in rows}
-    for name, told in filled.faults.items():
+    for name, messages in filled.faults.items():
         row = ".".join(name.split(".")[:2])
         if row in codes:
             code = codes[row]
-            yield from ((name, says if code in says else f"{code}: {says}") for says in told)
+            yield from ((name, says if code in says else f"{code}: {says}") for says in messages)
         elif name.partition(".")[0] in {"", _TABLE}:
-            yield from (("", says) for says in told)
+            yield from (("", says) for says in messages)
 
 
 def cleaned(typed: Typed) -> Typed:
@@ -188,4 +188,4 @@ def _points(typed: str) -> Decimal | None:
         return None
 
 
-SHEETS[ACT] = Sheet(_PATH, draw, cleaned)
+SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

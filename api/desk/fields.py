@@ -18,7 +18,7 @@ from pydantic.fields import FieldInfo
 
 from ledger.acts.needed import Needed
 from ledger.code_names import names_of
-from ledger.desk.choices import Choices, Group
+from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.uploads import Upload
 from ledger.fields import (
     EVENT,
@@ -83,12 +83,12 @@ class FormField:
     value: str = ""
     values: tuple[str, ...] = ()
     """The marked choices, where there can be several."""
-    groups: tuple[Group, ...] = ()
+    groups: tuple[ChoiceGroup, ...] = ()
     """What can be chosen, by name."""
     faults: tuple[str, ...] = ()
     parts: tuple["FormField", ...] = ()
     """The fields of a record."""
-    rows: tuple["Row", ...] = ()
+    rows: tuple["FormRow", ...] = ()
     """The records of a list, each with its fields."""
     seldom: bool = False
     """Whether it is rarely needed, and stands in a fold."""
@@ -99,7 +99,7 @@ class FormField:
         return any(one.value or one.values or one.faults for one in every([self]))
 
     @property
-    def folds(self) -> Mapping[str, Sequence["Row"]]:
+    def folds(self) -> Mapping[str, Sequence["FormRow"]]:
         """Return the sound rows of a long list by unit, which then stand in a fold for each unit.
 
         It is empty where all rows are shown one below the other.
@@ -129,7 +129,7 @@ class FormField:
         return {code: name for group in self.groups for code, name in group.names.items()}
 
 
-class Row(NamedTuple):
+class FormRow(NamedTuple):
     """A record of a list: its number in the names of fields, its fields, and what it is about."""
 
     number: int
@@ -269,17 +269,17 @@ class _Drawing:
             return FormField(kind=kind, parts=self.model(bare, f"{name}."), **given)
         return self._single(bare, field, groups, given)
 
-    def _groups(self, name: str, field: FieldInfo) -> tuple[Group, ...] | None:
+    def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
         """Return what can be chosen in a field; None if it is typed."""
         if names := names_of(field.annotation):
             never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
             names = self._choices.codes(field.annotation) if self._choices else names
             offered = {code: name for code, name in names.items() if code not in never}
-            return (Group("", self._worded(offered)),)
+            return (ChoiceGroup("", self._worded(offered)),)
         if self._choices is None:
             return None
         if topics := next(marks_of(field, Topics), None):
-            return (Group("", self._choices.events(*topics.begin)),)
+            return (ChoiceGroup("", self._choices.events(*topics.begin)),)
         code = names_something(field)
         if code is None:
             return None
@@ -293,20 +293,20 @@ class _Drawing:
         kind = self._choices.cluster_kind if self._choices else ""
         return {code: leaders_called(name, kind) for code, name in names.items()}
 
-    def _begun(self) -> Group:
+    def _begun(self) -> ChoiceGroup:
         """Return what the same form is about to begin, which parts can be transferred to."""
         codes = [n for n in self._filled.typed if re.fullmatch(r"new\.\d+\.code", n)]
         named = {self._filled.value(n): self._filled.value(n[:-4] + "name") for n in codes}
         if not codes and self._choices:
             named = {self._choices.new_code("new"): ""}
         said = {code: f"{name or 'Lập mới'} ({code})" for code, name in named.items()}
-        return Group("Lập mới trong phiếu này", said)
+        return ChoiceGroup("Lập mới trong phiếu này", said)
 
     def _single(
         self,
         bare: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
-        groups: tuple[Group, ...] | None,
+        groups: tuple[ChoiceGroup, ...] | None,
         given: dict[str, Any],
     ) -> FormField:
         """Return the field of a single value."""
@@ -327,13 +327,13 @@ class _Drawing:
         if given["required"] and len(known) == 1:
             value = value or known[0]
         if chosen and not given["required"]:
-            groups = (Group("", {"": "Không nêu", **groups[0].names}),)
+            groups = (ChoiceGroup("", {"": "Không nêu", **groups[0].names}),)
         return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
 
     def _special(
         self,
         field: FieldInfo,
-        groups: tuple[Group, ...] | None,
+        groups: tuple[ChoiceGroup, ...] | None,
         value: str,
         given: dict[str, Any],
     ) -> FormField | None:
@@ -354,7 +354,7 @@ class _Drawing:
                 return FormField(kind="hidden", value=value, **given)
         if plain(field.annotation) is bool and (field.is_required() or field.default is True):
             value = value or ("1" if field.default is True else "")
-            return FormField(kind="radio", value=value, groups=(Group("", _YES_NO),), **given)
+            return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
         return None
 
     def _proposed_code(self, name: str) -> str:
@@ -383,18 +383,18 @@ class _Drawing:
         )
 
     @cached_property
-    def _sent_before(self) -> tuple[Group, ...]:
+    def _sent_before(self) -> tuple[ChoiceGroup, ...]:
         """Return the files that can be chosen instead of sending them again."""
         here = {file.sha256: file.name for file in self._filled.files.values()}
         known = self._choices.documents if self._choices else {}
-        groups = (Group("Trong phiếu này", here), Group("Đã ghi vào sổ", known))
+        groups = (ChoiceGroup("Trong phiếu này", here), ChoiceGroup("Đã ghi vào sổ", known))
         return tuple(group for group in groups if group.names)
 
     def _several(
         self,
         item: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
-        groups: tuple[Group, ...] | None,
+        groups: tuple[ChoiceGroup, ...] | None,
         given: dict[str, Any],
     ) -> FormField:
         """Return the field of a list."""
@@ -413,7 +413,7 @@ class _Drawing:
         kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
         return FormField(kind=kind, groups=groups, values=typed, **given)
 
-    def _row(self, item: type[BaseModel], begins: str, number: int) -> Row:
+    def _row(self, item: type[BaseModel], begins: str, number: int) -> FormRow:
         fields = self.model(item, begins)
         marker = f"{begins}{GIVEN}"
         given = self._filled.value(marker)
@@ -422,7 +422,7 @@ class _Drawing:
         known = {f"{begins}{name}" for name in given.split()}
         about = [f for f in fields if f.name in known and f.name.endswith(_ABOUT)]
         if not about or any(f.faults for f in about):
-            return Row(number, fields, given, faults=self._faults_of(begins))
+            return FormRow(number, fields, given, faults=self._faults_of(begins))
         left_out = (
             self._left_out(about[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
         )
@@ -438,7 +438,7 @@ class _Drawing:
             named = [f for f in named if f.name != f"{begins}unit"]
         title = ": ".join(f.choices.get(f.value, f.value) for f in named)
         unit = next((f.choices.get(f.value, "") for f in named if f.name == f"{begins}unit"), "")
-        return Row(number, shown, given, title, self._faults_of(begins), unit)
+        return FormRow(number, shown, given, title, self._faults_of(begins), unit)
 
     def _faults_of(self, begins: str) -> tuple[str, ...]:
         return tuple(self._filled.faults.get(begins.removesuffix("."), ()))
@@ -469,7 +469,7 @@ class _Drawing:
                 parts.append(FormField(f"{name}.of-{next(iter(own))}", "fold", label, parts=fields))
         kind = FormField(
             f"{name}.kind", "radio", given["label"], given["hint"],
-            value=self._filled.value(f"{name}.kind"), groups=(Group("", kinds),),
+            value=self._filled.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
             faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
         )  # fmt: skip
         return FormField(kind="union", parts=(kind, *parts), **given)
@@ -555,8 +555,8 @@ def elsewhere(fields: Sequence[FormField], filled: Filled) -> dict[str, str]:
     at_fields = {says for field in every(fields) for says in field.faults}
     rows = {f"{field.name}.{row.number}" for field in every(fields) for row in field.rows}
     found: dict[str, str] = {}
-    for name, told in filled.faults.items():
-        for says in told:
+    for name, messages in filled.faults.items():
+        for says in messages:
             if says not in at_fields:
                 found.setdefault(says, name if name in rows else "")
     return found

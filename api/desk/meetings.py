@@ -17,14 +17,14 @@ from starlette.responses import Response
 from api.asking import Asked, reader
 from api.desk.fields import GIVEN, Filled, FormField, drawn, every
 from api.desk.hats import Hat, Worn
-from api.desk.sheets import SHEETS, Sheet, begun
+from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, called, render
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.award import AWARDS
 from ledger.aggregates.meeting import MeetingKind
 from ledger.desk import shared, uploads
-from ledger.desk.choices import Choices, Group
+from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.ledger import Ledger
 from ledger.questions.cluster_meeting import ClusterMeeting, MemberThere, cluster_meeting
@@ -48,7 +48,7 @@ _ATTENDANCE = ("on", "chair", "standing_body_present", "council_observer", "gues
 _MINUTES = ("minutes", "content", "document")
 
 
-class Row(NamedTuple):
+class MemberRow(NamedTuple):
     """A member of the cluster with the number that its fields have in every list of the form."""
 
     number: int
@@ -126,7 +126,7 @@ def _as_here(field: FormField, answer: ClusterMeeting) -> FormField:
         return field
     members = {member.unit for member in answer.members}
     groups = tuple(
-        Group(group.heading, names)
+        ChoiceGroup(group.heading, names)
         for group in field.groups
         if (names := {c: says for c, says in group.names.items() if c not in members})
     )
@@ -140,7 +140,7 @@ def _items(answer: ClusterMeeting) -> Mapping[str, str]:
     return {item: VIET_ITEM[item] for item in (*asked, "OTHER")}
 
 
-def _rows(answer: ClusterMeeting, filled: Filled) -> list[Row]:
+def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
     """Return the members, each with the same number as in the stored form."""
     known = {filled.value(f"attendance.{n}.unit"): n for n in filled.rows("attendance")}
     free = max(known.values(), default=-1)
@@ -154,7 +154,7 @@ def _rows(answer: ClusterMeeting, filled: Filled) -> list[Row]:
             for one in answer.disputes
             if one.unit == member.unit and one.criterion
         }
-        rows.append(Row(known[member.unit], member, disputed))
+        rows.append(MemberRow(known[member.unit], member, disputed))
     return rows
 
 
@@ -179,14 +179,14 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
     return typed
 
 
-def _attended(row: Row) -> Iterator[tuple[str, str]]:
+def _attended(row: MemberRow) -> Iterator[tuple[str, str]]:
     name = f"attendance.{row.number}."
     yield f"{name}{GIVEN}", "unit"
     yield f"{name}unit", row.member.unit
     yield from ((f"{name}came", part) for part in row.member.sends or ("LEADER",))
 
 
-def _agreed(answer: ClusterMeeting, rows: list[Row]) -> Iterator[tuple[str, str]]:
+def _agreed(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
     for row in rows:
         if row.member.is_ready:
             name = f"cards.{row.number}."
@@ -199,7 +199,7 @@ def _agreed(answer: ClusterMeeting, rows: list[Row]) -> Iterator[tuple[str, str]
         yield f"settled.{n}.dispute", one.dispute
 
 
-def _elected(answer: ClusterMeeting, rows: list[Row]) -> Iterator[tuple[str, str]]:
+def _elected(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
     """Yield what a conference covers; next year's leaders only count if some are introduced."""
     yield from (("items", item) for item in answer.agenda if item != "LEADERSHIP_INTRODUCED")
     for row in rows:
@@ -225,20 +225,20 @@ def cleaned(typed: Typed) -> Typed:
 def _wrong(
     filled: Filled,
     fields: Mapping[str, FormField],
-    rows: list[Row],
+    rows: list[MemberRow],
     names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, each with the place on the page where it can be put right."""
     units = {str(row.number): called(row.member.unit, names) for row in rows}
     labels = {field.name: field.label for field in every([*fields.values()])}
-    for name, told in filled.faults.items():
+    for name, messages in filled.faults.items():
         of, _, rest = name.partition(".")
         unit = units.get(rest.partition(".")[0]) if of in {"attendance", "cards", "elected"} else ""
         at = name if name in labels or not unit else ".".join(name.split(".")[:2])
-        for says in told:
+        for says in messages:
             where = unit or labels.get(name, "")
             yield at, f"{where}: {says}" if where else says
 
 
 for _act, _path in _PATHS.items():
-    SHEETS[_act] = Sheet(_path, draw, cleaned, partial(begin, _act))
+    SHEETS[_act] = ActSheet(_path, draw, cleaned, partial(begin, _act))

@@ -285,7 +285,7 @@ def _filled(ledger: Ledger, hat: Hat, found: _Understood, reason: str) -> Form:
         place=file.place,
         owner=before.owner,
         typed=typed,
-        page=shared.Page(file.id, seen, (), before.id),
+        page=shared.OpenedPage(file.id, seen, (), before.id),
         begun_with=lambda: before.typed,
         opened=before.opened,
     )

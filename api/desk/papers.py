@@ -25,13 +25,13 @@ from ledger.desk import letterheads, papers
 from ledger.desk.forms import new_id
 from ledger.desk.papers import IssuedPaper
 from ledger.documents.award_proposal import proposed
-from ledger.documents.drawing import Wanted
+from ledger.documents.drawing import WantedPaper
 from ledger.documents.kinds import PaperKind, kinds_about
 from ledger.documents.office import Particulars
 from ledger.ledger import Ledger
 from ledger.questions.award_register import award_register
 from ledger.questions.directory import NamesView, names_in_season, season_listed
-from ledger.questions.disputes import DisputeRow, disputes
+from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.present_roles import at_work
 from ledger.questions.standings import standings
 from ledger.refusals import LedgerError
@@ -45,12 +45,12 @@ _MEETING = frozenset({"began", "ended", "hall", "chair", "secretary"})
 class Offered(NamedTuple):
     """A paper on the list: what it is about by name, and the address on which it is issued."""
 
-    wanted: Wanted
+    wanted: WantedPaper
     about: str
     issuing: str | None
 
 
-class Step(NamedTuple):
+class PaperProgress(NamedTuple):
     """An issued paper with what comes next for it."""
 
     paper: IssuedPaper
@@ -65,8 +65,8 @@ def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: Cu
     known = season_listed(ledger, season)
     found = disputes(ledger, season, **cut._asdict()).disputes
     names = names_in_season(ledger, season, **cut._asdict())
-    wanted = [Wanted(kind, known.council) for kind in kinds_about("council")]
-    wanted += [Wanted(PaperKind.HEARING_PAPER, row.dispute) for row in found]
+    wanted = [WantedPaper(kind, known.council) for kind in kinds_about("council")]
+    wanted += [WantedPaper(PaperKind.HEARING_PAPER, row.dispute) for row in found]
     offices = dict.fromkeys(wanted, known.council)
     said = _said(found, names)
     return render(
@@ -94,11 +94,11 @@ def of_cluster(
     found = disputes(ledger, season, cluster=cluster, **cut._asdict()).disputes
     names = names_in_season(ledger, season, **cut._asdict())
     of = [
-        *(Wanted(kind, cluster) for kind in kinds_about("cluster")),
-        *(Wanted(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
+        *(WantedPaper(kind, cluster) for kind in kinds_about("cluster")),
+        *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
     ]
     units = sorted((row.unit for row in rows if row.own is not None), key=lambda u: names.get(u, u))
-    of_units = {Wanted(kind, unit): unit for unit in units for kind in kinds_about("unit")}
+    of_units = {WantedPaper(kind, unit): unit for unit in units for kind in kinds_about("unit")}
     own, said = dict.fromkeys(of, cluster), _said(found, names)
     return render(
         request,
@@ -141,7 +141,7 @@ def draft(
     format: Format = "pdf",  # noqa: A002 — the name in the address
 ) -> Response:
     """Return a draft as a file."""
-    drawing, wanted = papers.drawing(ledger, season, **cut._asdict()), Wanted(paper, about)
+    drawing, wanted = papers.drawing(ledger, season, **cut._asdict()), WantedPaper(paper, about)
     return paper_file(drawing, wanted, drawing.paper(wanted), format)
 
 
@@ -150,7 +150,7 @@ def steps(
     request: Request, ledger: Asked, hat: Worn, season: Code, paper: PaperKind, about: Code
 ) -> Response:
     """Return the page that leads from a draft to the signed paper."""
-    return _steps(request, ledger, hat, season, Wanted(paper, about), Filled())
+    return _steps(request, ledger, hat, season, WantedPaper(paper, about), Filled())
 
 
 @router.post("/desk/{hat}/seasons/{season}/papers/{paper}/{about}")
@@ -164,7 +164,7 @@ def go_on(
     sent: SentForm,
 ) -> Response:
     """Do the step that was chosen: a draft, the paper with its number, or the signed file."""
-    wanted, do = Wanted(paper, about), sent.own.get("_do", "issue")
+    wanted, do = WantedPaper(paper, about), sent.own.get("_do", "issue")
     filled = Filled(sent.typed)
     try:
         if do in {"sign", "withdraw"}:
@@ -211,7 +211,7 @@ def _with_issued(ledger: Ledger, hat: Hat, do: str, sent: Sent) -> str | None:
 
 
 def _steps(
-    request: Request, ledger: Ledger, hat: Hat, season: str, wanted: Wanted, filled: Filled
+    request: Request, ledger: Ledger, hat: Hat, season: str, wanted: WantedPaper, filled: Filled
 ) -> Response:
     drawing, trait = papers.drawing(ledger, season), wanted.kind.trait
     office = drawing.office(wanted)
@@ -236,13 +236,15 @@ def _steps(
         unclear=_unclear(ledger, season, wanted),
         new_id=new_id(),
         steps=[
-            Step(paper, not paper.signed and papers.is_outdated(ledger, paper), _form(hat, paper))
+            PaperProgress(
+                paper, not paper.signed and papers.is_outdated(ledger, paper), _form(hat, paper)
+            )
             for paper in issued
         ],
     )
 
 
-def _fields(wanted: Wanted, filled: Filled) -> tuple[FormField, ...]:
+def _fields(wanted: WantedPaper, filled: Filled) -> tuple[FormField, ...]:
     """Return the fields that a kind of paper needs."""
     trait = wanted.kind.trait
     left_out = (frozenset() if trait.symbol else {"number"}) | (
@@ -255,7 +257,7 @@ def _fields(wanted: Wanted, filled: Filled) -> tuple[FormField, ...]:
     )
 
 
-def _unclear(ledger: Ledger, season: str, wanted: Wanted) -> list[tuple[str, list[str]]]:
+def _unclear(ledger: Ledger, season: str, wanted: WantedPaper) -> list[tuple[str, list[str]]]:
     """Return what the ledger holds against proposed awards, by unit: to be seen before signing."""
     if wanted.kind is not PaperKind.AWARD_PROPOSAL:
         return []
@@ -290,7 +292,7 @@ def _offered(
     ledger: Ledger,
     person: str,
     season: str,
-    offices: Mapping[Wanted, str],
+    offices: Mapping[WantedPaper, str],
     said: Mapping[str, str],
     as_of: object,
 ) -> list[Offered]:
@@ -321,5 +323,5 @@ def _hats(ledger: Ledger, person: str) -> dict[str, Hat]:
     return {office: Hat(actor) for actor in held for office in letterheads.offices(ledger, actor)}
 
 
-def _issuing(hat: Hat, season: str, wanted: Wanted) -> str:
+def _issuing(hat: Hat, season: str, wanted: WantedPaper) -> str:
     return hat.link(f"/seasons/{season}/papers/{wanted.kind.value}/{wanted.about}")

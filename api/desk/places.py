@@ -17,7 +17,7 @@ from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.whole_cluster import ScoredLine
 from ledger.aggregates.reprimand import batch_named
-from ledger.desk.choices import WITHIN_UNIT, Choices, Group
+from ledger.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
 from ledger.desk.forms import Form
 from ledger.fields import NEW_CODE, Called, CodeOf, Topics, marks_in, marks_of
 from ledger.ledger import Ledger
@@ -147,8 +147,8 @@ def about(ledger: Ledger, by: Actor, form: Form, names: Mapping[str, str]) -> st
     action = ACTIONS[form.act]
     choices = Choices(ledger, by, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
-    told = (_named(n, place[n], names, choices) for n in action.parameters if n in place)
-    return "; ".join(told)
+    parts = (_named(n, place[n], names, choices) for n in action.parameters if n in place)
+    return "; ".join(parts)
 
 
 def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
@@ -190,7 +190,7 @@ class _Part:
         kinds = next((m.kinds for m in marks if isinstance(m, CodeOf)), (name,))
         topics = next((m for m in marks if isinstance(m, Topics)), None)
         events = topics is not None or name == "position"
-        self.groups = (Group("", choices.own_events()),) if events else choices.of(*kinds)
+        self.groups = (ChoiceGroup("", choices.own_events()),) if events else choices.of(*kinds)
         self.is_batch = self.is_new and name == "batch"
         """Whether it is a new batch of documents."""
         if self.is_batch:
@@ -211,7 +211,7 @@ class _Part:
         """Return the field in which it is chosen."""
         groups = self._choices.possible(self.groups) if self.name == "unit" else self.groups
         if self.is_new:
-            groups = (Group("", {"": "Chưa có trong sổ: dùng mã mới ghi ở dưới"}), *groups)
+            groups = (ChoiceGroup("", {"": "Chưa có trong sổ: dùng mã mới ghi ở dưới"}), *groups)
         return FormField(self.name, "select", self.label, required=True, value=value, groups=groups)
 
     def new_field(self, value: str) -> tuple[FormField, ...]:

@@ -184,9 +184,9 @@ def _ballots(name: str, choices: Choices, asked: Asked) -> Iterator[tuple[str, s
 
 def _addressees(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each unit of the cluster and for its council: all of them are notified."""
-    told = [("UNIT", code) for code in choices.names("unit")]
-    told += [("COUNCIL", code) for code in choices.names("council")]
-    for n, (kind, code) in enumerate(told):
+    addressees = [("UNIT", code) for code in choices.names("unit")]
+    addressees += [("COUNCIL", code) for code in choices.names("council")]
+    for n, (kind, code) in enumerate(addressees):
         yield f"{name}.{n}.kind", kind
         yield f"{name}.{n}.code", code
 

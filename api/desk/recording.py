@@ -21,8 +21,8 @@ from api.desk.rows import DROP, list_of, with_rows
 from api.desk.sent import Sent, SentForm
 from api.desk.sheets import OPEN, SHEETS, new_form
 from api.desk.slips import action_of, slip
-from api.desk.trying import Moved, body_from, go_on, tried, without
-from api.pages.rendering import Page, called, render, told_by_name
+from api.desk.trying import MovedFigure, body_from, go_on, tried, without
+from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
 from ledger.desk import forms, shared, uploads
 from ledger.desk.choices import Choices
@@ -30,7 +30,7 @@ from ledger.desk.forms import Form
 from ledger.desk.papers import outdated_among
 from ledger.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, event_told
+from ledger.questions.answer import EventView, event_view
 from ledger.questions.directory import names_now
 from ledger.questions.foreseen import (
     awards_moved,
@@ -108,7 +108,7 @@ def _kept(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
         typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
     if owner := shared.owner(ledger, hat.actor, act, place):
         seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
-        page = shared.Page(
+        page = shared.OpenedPage(
             sent.own.get("_page", ""), _number(seen), sent.own.get("_parts", "").split(), seen_in
         )
         return shared.save(
@@ -159,7 +159,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         place=_place_of(ledger, hat, form, names),
         found=found,
         files=files,
-        events=_told(ledger, events, names),
+        events=_described(ledger, events, names),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
@@ -230,7 +230,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         form=form,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names),
-        events=_told(ledger, events, names),
+        events=_described(ledger, events, names),
         following=_next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
@@ -244,7 +244,7 @@ def _place_of(
     return concerned(action, form.place, names, Choices(ledger, hat.actor, action, form.place))
 
 
-def _told(
+def _described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> list[tuple[str, str, EventView]]:
     """Return events with the unit that each is about, by name, and their words.
@@ -256,10 +256,10 @@ def _told(
     coming = [f"sự kiện số {event.position}" for event in events if event.position > head]
     found = []
     for event in events:
-        view, unit = event_told(event), unit_of(event)
-        says = told_by_name(view, names)
+        view, unit = event_view(event), unit_of(event)
+        says = sentence_about(view, names)
         if about := meant.get(getattr(event.facts, "position", 0)):
-            says += f": «{told_by_name(event_told(about), names)}»"
+            says += f": «{sentence_about(event_view(about), names)}»"
         for number in coming:
             says = says.replace(number, "việc này")
         found.append((called(unit, names) if unit else "", says, view))
@@ -269,7 +269,7 @@ def _told(
 class _Question(NamedTuple):
     """What the author decides about a figure that moved: where, who moved it, and to what."""
 
-    moved: Moved
+    moved: MovedFigure
     where: str
     now: str
     """The points now; empty if this is about no points."""
@@ -279,7 +279,7 @@ class _Question(NamedTuple):
 
 
 def _questions(
-    ledger: Ledger, form: Form, moved: Sequence[Moved], names: Mapping[str, str]
+    ledger: Ledger, form: Form, moved: Sequence[MovedFigure], names: Mapping[str, str]
 ) -> list[_Question]:
     filled, found = Filled(form.typed), []
     for one in moved:
@@ -287,7 +287,7 @@ def _questions(
         criterion = filled.value(f"{one.row}criterion")
         last = set_last(ledger, form.place.get("season", ""), unit, criterion)
         where = called(unit, names) if unit else ""
-        since = event_told(last) if last and last.position > form.opened else None
+        since = event_view(last) if last and last.position > form.opened else None
         points = filled.value(f"{one.row}points")
         now = viet(Decimal(one.standing)) if points and one.standing else ""
         found.append(_Question(one, where, now, points, since))

@@ -16,7 +16,7 @@ from api.asking import Asked, reader
 from api.desk.fields import GIVEN, Filled, drawn
 from api.desk.hats import Hat, Worn
 from api.desk.line_names import LineNames
-from api.desk.sheets import OPEN, SHEETS, Sheet, begun
+from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
@@ -91,9 +91,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         general=[
             *dict.fromkeys(
                 says
-                for name, told in filled.faults.items()
+                for name, messages in filled.faults.items()
                 if not any(f"{name}.".startswith(change.name) for change in changes)
-                for says in told
+                for says in messages
             )
         ],
         fields=list(fields.values()),
@@ -170,4 +170,4 @@ def _address(hat: Hat, form: Form, awaited: Awaited) -> str | None:
     return hat.form_of(awaited.act, **given)
 
 
-SHEETS[ACT] = Sheet(_PATH, draw, cleaned)
+SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

@@ -25,7 +25,7 @@ _BY_LEADING = frozenset({role for role in Role if granted_role(role) is not role
 _ONLY_READ = frozenset({Role.FEED_CONSUMER, Role.INSPECTOR})
 
 
-class Holder(NamedTuple):
+class RoleHolder(NamedTuple):
     """A person with a role of a body, and until when."""
 
     person: str
@@ -66,7 +66,7 @@ def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Respons
             lead: subjects(lead) for lead in Role if granted_role(lead) is role and lead is not role
         },
         holders=[
-            Holder(one.person, held)
+            RoleHolder(one.person, held)
             for one in people(ledger)
             for held in one.roles
             if held.role is role and _lasts(held, today)

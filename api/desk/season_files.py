@@ -35,7 +35,7 @@ from ledger.questions.directory import names_now
 from ledger.refusals import Conflict, NotAllowed, Unknown
 from ledger.season_files import FaultyFiles, FileFault, Loaded, season_load
 from ledger.season_files.files import LAYOUTS, SEASON
-from ledger.tables import Answers, Question
+from ledger.tables import Answers, FileQuestion
 from ledger.tables.limits import MEGABYTE, MOST_BYTES, check_unpacked
 from ledger.tables.noted import with_notes
 from ledger.tables.questions import QUESTIONS
@@ -57,7 +57,7 @@ class SentFiles(NamedTuple):
     fault: str = ""
 
 
-class Seen(NamedTuple):
+class LoadPreview(NamedTuple):
     """What a load would record, or did; or all errors of the files."""
 
     loaded: Loaded | None = None
@@ -77,7 +77,7 @@ class Seen(NamedTuple):
         return [name for name in names if name and not name.endswith(".toml")]
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[FileQuestion]:
         """Return what only a person can decide about the files."""
         return [QUESTIONS[key] for key in dict.fromkeys(f.question for f in self.faults) if key]
 
@@ -157,17 +157,17 @@ def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
         loaded = _load(twin, file)
     except Conflict:
         return _page(request, ledger, hat, file=file, seen=_tried(ledger, file))
-    return _page(request, ledger, hat, file=file, seen=Seen(loaded), done=True)
+    return _page(request, ledger, hat, file=file, seen=LoadPreview(loaded), done=True)
 
 
-def _tried(ledger: Ledger, file: OfficeFile) -> Seen:
+def _tried(ledger: Ledger, file: OfficeFile) -> LoadPreview:
     """Return what the files would record, without recording it."""
     twin = rehearsing(ledger)
     try:
         loaded = _load(twin, file)
     except FaultyFiles as faulty:
-        return Seen(faults=faulty.faults, unjudged=faulty.unjudged)
-    return Seen(loaded, twin.journal.marks if isinstance(twin.journal, Rehearsing) else ())
+        return LoadPreview(faults=faulty.faults, unjudged=faulty.unjudged)
+    return LoadPreview(loaded, twin.journal.marks if isinstance(twin.journal, Rehearsing) else ())
 
 
 def _load(ledger: Ledger, file: OfficeFile) -> Loaded:
@@ -200,7 +200,7 @@ def _page(
     *,
     fault: str = "",
     file: OfficeFile | None = None,
-    seen: Seen | None = None,
+    seen: LoadPreview | None = None,
     done: bool = False,
 ) -> Response:
     _allowed(hat)

@@ -11,9 +11,9 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
-from api.desk.fields import Filled, FormField, Row, drawn, elsewhere, every
+from api.desk.fields import Filled, FormField, FormRow, drawn, elsewhere, every
 from api.desk.hats import Hat, Worn
-from api.desk.sheets import SHEETS, Sheet, begun
+from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from api.workbooks import given_form
 from ledger.acts.act import ACTIONS
@@ -28,7 +28,7 @@ from ledger.refusals import Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
 from ledger.values import Code, with_point
-from ledger.workbooks.self_score_form import Entry, self_score_form
+from ledger.workbooks.self_score_form import TypedLine, self_score_form
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -46,7 +46,7 @@ class ScoredRow:
 
     criterion: Criterion
     leaf: Leaf | None
-    row: Row | None = None
+    row: FormRow | None = None
     points: FormField | None = None
     entered: FormField | None = None
     evidence: FormField | None = None
@@ -75,10 +75,10 @@ def as_workbook(ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     return given_form(self_score_form(ledger, season, unit, entries))
 
 
-def _entry(row: ScoredRow) -> Entry:
+def _entry(row: ScoredRow) -> TypedLine:
     """Return what is filled in on a criterion."""
     papers = every([row.evidence]) if row.evidence else ()
-    return Entry(
+    return TypedLine(
         points=row.points.value if row.points else "",
         entered=row.entered.value if row.entered else "",
         evidence=[f.value for f in papers if f.name.endswith(".printed") and f.value.strip()],
@@ -185,7 +185,7 @@ def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Itera
             yield ScoredRow(criterion=one.criterion, leaf=None, counted=sums[code])
 
 
-def _by_criterion(field: FormField) -> dict[str, Row]:
+def _by_criterion(field: FormField) -> dict[str, FormRow]:
     """Return the rows of a list by their criterion."""
     return {
         part.value: row
@@ -221,4 +221,4 @@ def _sums(rows: Mapping[str, ScoredRow]) -> dict[str, Decimal]:
     return sums
 
 
-SHEETS[ACT] = Sheet(_PATH, draw)
+SHEETS[ACT] = ActSheet(_PATH, draw)

@@ -22,7 +22,7 @@ from ledger.ledger import Ledger
 from ledger.refusals import NotAllowed
 
 
-class Sheet(NamedTuple):
+class ActSheet(NamedTuple):
     """The page of one act: its address within a role, and how its form is drawn."""
 
     path: str
@@ -35,7 +35,7 @@ class Sheet(NamedTuple):
 
 OPEN = "open:"
 """Begins the value of a button that saves the sheet and opens another criterion."""
-SHEETS: dict[str, Sheet] = {}
+SHEETS: dict[str, ActSheet] = {}
 """By act."""
 
 

@@ -52,7 +52,7 @@ _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
 """Headings, each with the acts under it: by name, or by the first part of their names."""
 
 
-class Subject(NamedTuple):
+class ActGroup(NamedTuple):
     """Acts under one heading."""
 
     heading: str
@@ -72,7 +72,7 @@ def subject_of(act: str) -> str:
     raise LookupError(f"act {act} is under no subject")
 
 
-def subjects(role: Role, sought: str = "") -> list[Subject]:
+def subjects(role: Role, sought: str = "") -> list[ActGroup]:
     """Return the acts that a role may submit, in groups; only those with all words sought.
 
     >>> [act.says for one in subjects(Role.OFFICE, "phe binh") for act in one.acts][0]
@@ -89,5 +89,5 @@ def subjects(role: Role, sought: str = "") -> list[Subject]:
             and all(word in fold_marks(f"{action.says} {heading}") for word in words)
         )
         if acts:
-            found.append(Subject(heading, acts))
+            found.append(ActGroup(heading, acts))
     return found

@@ -21,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.refusals import Fault, LedgerError
 
 
-class Moved(NamedTuple):
+class MovedFigure(NamedTuple):
     """A figure that changed since the form was opened; `name` is that of its field `seen`."""
 
     name: str
@@ -45,7 +45,7 @@ class Tried(NamedTuple):
     """None also if the act records in a way of its own, so that nothing can be shown beforehand."""
     faults: Mapping[str, Sequence[str]] = {}
     """By the name of the field; "" is the whole form."""
-    moved: Sequence[Moved] = ()
+    moved: Sequence[MovedFigure] = ()
     """What the author must decide about first. The rehearsal goes on from the new figures."""
 
 
@@ -68,7 +68,7 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
         typed += [(name, then.get(name, fault).standing or "") for name, fault in unseen.items()]
         found = _attempt(ledger, form, typed, uploads)
     moved = [
-        Moved(name, fault.says, fault.standing or "")
+        MovedFigure(name, fault.says, fault.standing or "")
         for name, fault in _seen_in(found, typed, given=True).items()
     ]
     if moved:
@@ -109,13 +109,13 @@ def with_days(typed: Typed) -> Typed:
 _PRINTED_DAY = re.compile(r"ngày (\d{1,2})(?:/| tháng )(\d{1,2})(?:/| năm )(\d{4})\b")
 
 
-def go_on(typed: Typed, moved: Sequence[Moved]) -> Typed:
+def go_on(typed: Typed, moved: Sequence[MovedFigure]) -> Typed:
     """Return what was typed, from the figures as they are now."""
     now = {one.name: one.standing for one in moved}
     return [*((n, v) for n, v in typed if n not in now), *((n, v) for n, v in now.items() if v)]
 
 
-def without(typed: Typed, dropped: Sequence[Moved]) -> Typed:
+def without(typed: Typed, dropped: Sequence[MovedFigure]) -> Typed:
     """Return what was typed without the rows of some figures."""
     rows = tuple(one.row for one in dropped)
     return [(n, v) for n, v in typed if not n.startswith(rows)]

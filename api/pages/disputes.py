@@ -16,7 +16,7 @@ from ledger.code_names import names_of
 from ledger.questions.directory import names_in_season
 from ledger.questions.dispute import dispute as whole_dispute
 from ledger.questions.dispute import hearing_file
-from ledger.questions.disputes import StateAsked, TurnAsked, disputes
+from ledger.questions.dispute_list import StateAsked, TurnAsked, disputes
 from ledger.values import Code
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])

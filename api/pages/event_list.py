@@ -39,7 +39,7 @@ from ledger.questions.event_list import (
 from ledger.refusals import Invalid
 from ledger.values import Code
 from ledger.workbooks.events import sheet_of_events
-from ledger.workbooks.sheet import CSV, XLSX, Sheet, csv_text, workbook
+from ledger.workbooks.sheet import CSV, XLSX, Tab, csv_text, workbook
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -211,7 +211,7 @@ def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) 
     return download(csv_text(sheet), CSV, f"cac-viec-da-ghi-{season}.csv", at)
 
 
-def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Sheet, CutView]:
+def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutView]:
     asked = asked_in(request.query_params)
     if asked.faults:
         raise Invalid("; ".join(f"{FIELDS[name]}: {says}" for name, says in asked.faults.items()))

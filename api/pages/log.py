@@ -6,7 +6,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, reader
 from api.pages.rendering import Page, render
-from ledger.questions.proof import log_told
+from ledger.questions.proof import log_state_view
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -15,4 +15,6 @@ router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 def log_page(request: Request, ledger: Asked) -> Response:
     """Return the page of the transparency log."""
     title = "Nhật ký minh bạch"
-    return render(request, "log.html", Page(title, trail=((title, "/log"),)), seen=log_told(ledger))
+    return render(
+        request, "log.html", Page(title, trail=((title, "/log"),)), seen=log_state_view(ledger)
+    )

@@ -48,7 +48,7 @@ _DIGITS = 8
 NarrowedTo = Annotated[Narrowed, Depends(_narrowed)]
 
 
-class Shown(NamedTuple, Generic[T]):
+class PageOfRows(NamedTuple, Generic[T]):
     """The rows of a page, how many there are in all, and where the next and previous ones begin."""
 
     rows: Sequence[T]
@@ -71,7 +71,7 @@ class Shown(NamedTuple, Generic[T]):
 
 def duties_shown(
     duties: Iterable[DutyView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> Shown[DutyView]:
+) -> PageOfRows[DutyView]:
     """Return the duties that are asked for; somebody's turn is only what is still to be done."""
     known = list(duties)
     turns = {_owed(duty): _owed_said(duty, called) for duty in known if duty.state in WAITING}
@@ -87,7 +87,7 @@ def duties_shown(
 
 def duties_of_many_shown(
     duties: Iterable[DutyOfMany], asked: Narrowed, on: date
-) -> Shown[DutyOfMany]:
+) -> PageOfRows[DutyOfMany]:
     """Return a page of the duties that are asked for."""
     known = list(duties)
     turns = {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
@@ -112,7 +112,7 @@ def duties_asked_for(
 
 def findings_shown(
     findings: Iterable[FindingView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> Shown[FindingView]:
+) -> PageOfRows[FindingView]:
     """Return the findings that are asked for; somebody's turn is only what is not yet mended."""
     known = list(findings)
     turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
@@ -126,9 +126,9 @@ def findings_shown(
     return _page(rows, asked, turns)
 
 
-def _page(rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str]) -> Shown[T]:
+def _page(rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str]) -> PageOfRows[T]:
     by_name = dict(sorted(turns.items(), key=lambda turn: turn[1]))
-    return Shown(rows[asked.first - 1 : asked.first - 1 + ROWS], len(rows), asked, by_name)
+    return PageOfRows(rows[asked.first - 1 : asked.first - 1 + ROWS], len(rows), asked, by_name)
 
 
 def _owed(duty: DutyView) -> str:

@@ -31,7 +31,7 @@ class DutyOfUnits(NamedTuple):
     units: tuple[str, ...]
 
 
-class Place(NamedTuple):
+class RoleOverview(NamedTuple):
     """A role of somebody, the first duties that wait for it, how many more do, and its pages."""
 
     role: PresentRole
@@ -46,7 +46,7 @@ class Place(NamedTuple):
     """The addresses of the forms that meet the duties, by duty."""
 
 
-def places(ledger: Ledger, at: AtWork, person: str) -> tuple[Place, ...]:
+def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
     """Return what each role of a person needs first."""
     known: dict[str, Sequence[DutyView]] = {}
     found = []
@@ -59,7 +59,9 @@ def places(ledger: Ledger, at: AtWork, person: str) -> tuple[Place, ...]:
         forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, at.season, d))}
         waiting = _turns(ledger, at.season, person, role)
         shown = mine[:SHOWN]
-        found.append(Place(role, waiting, shown, more, links, calendar_at if mine else "", forms))
+        found.append(
+            RoleOverview(role, waiting, shown, more, links, calendar_at if mine else "", forms)
+        )
     return tuple(found)
 
 

@@ -39,7 +39,7 @@ from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView
 from ledger.questions.explanation import Explanation
 from ledger.questions.present_roles import at_work
-from ledger.questions.proof import proof_told
+from ledger.questions.proof import proof_view
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, regulation
 from ledger.values import VIETNAM, end_of_day, viet, viet_clause, viet_day, viet_moment
 
@@ -151,7 +151,7 @@ def render(
     position = cut.position if isinstance(cut, CutView) else None
     proof = card.proof if card else None
     if proof is None and position is not None:
-        proof = proof_told(request.app.state.ledger, position)
+        proof = proof_view(request.app.state.ledger, position)
     query = request.scope["query_string"].decode("latin-1")
     _DRAWN.set(page)
     body = ENVIRONMENT.get_template(template).render(
@@ -271,7 +271,7 @@ def called(code: str | None, names: Mapping[str, str], on: date | None = None) -
     return names.get(code, AUTHORITIES.get(code, code))
 
 
-def told_by_name(event: EventView, names: Mapping[str, str]) -> str:
+def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     """Return the sentence about an event, with the names of its day in place of codes."""
     if not isinstance(names, NamesView):
         return event.says
@@ -401,7 +401,7 @@ def _environment() -> Environment:
         role=role_said,
         regulation=regulation_said,
         paper_code=paper_code,
-        told=told_by_name,
+        sentence=sentence_about,
         with_names=with_names,
         address=address,
     )

@@ -14,7 +14,7 @@ from ledger.ledger import Ledger
 from ledger.questions.body import body, terms_led
 from ledger.questions.directory import directory, names_over_time
 from ledger.questions.document import EVENTS_SHOWN, document
-from ledger.questions.person import person
+from ledger.questions.person_record import person
 from ledger.questions.search import Hit, search
 from ledger.values import Code
 

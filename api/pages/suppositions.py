@@ -34,7 +34,7 @@ class AwardSupposed(NamedTuple):
     then: str
 
 
-class Outcome(NamedTuple):
+class SupposedOutcome(NamedTuple):
     """A unit's total, place and awards, as they are and as they would be."""
 
     of: UnitSupposed
@@ -48,7 +48,7 @@ class Outcome(NamedTuple):
         return self.of.changed or self.rank_now != self.rank_then
 
 
-class Question(NamedTuple):
+class SupposedPoints(NamedTuple):
     """What is supposed: the criterion, its present points, and what was typed instead."""
 
     criterion: str
@@ -99,11 +99,11 @@ def other_points(
     return _page(request, ledger, (title, path), unit, cut, question, answer)
 
 
-def outcomes(answer: Supposition) -> tuple[Outcome, ...]:
+def outcomes(answer: Supposition) -> tuple[SupposedOutcome, ...]:
     """Return the units of a supposition for which something would be different."""
     now, then = _ranks(answer, "before"), _ranks(answer, "after")
     found = (
-        Outcome(
+        SupposedOutcome(
             one,
             now.get(one.unit),
             then.get(one.unit),
@@ -127,7 +127,7 @@ def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> 
 
 def _question(
     ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed: str
-) -> Question:
+) -> SupposedPoints:
     """Return the criterion asked about with its present points."""
     card = scorecard(ledger, season, unit, **cut._asdict())
     line = next((n for n in card.lines if n.criterion == criterion and not n.heading), None)
@@ -135,7 +135,7 @@ def _question(
         raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
     layers = (line.council, line.agreed, line.review, line.own)
     now = next((figure for figure in layers if figure is not None), None)
-    return Question(criterion, line.name, now, typed)
+    return SupposedPoints(criterion, line.name, now, typed)
 
 
 def _page(
@@ -144,7 +144,7 @@ def _page(
     here: tuple[str, str],
     unit: str,
     cut: PageCut,
-    question: Question,
+    question: SupposedPoints,
     answer: Supposition | None,
 ) -> Response:
     season = here[1].split("/")[2]

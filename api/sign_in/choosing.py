@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from starlette.datastructures import Headers
 from starlette.requests import Request
 
-from ledger.desk import choice
+from ledger.desk import person_choice
 from ledger.ledger import Ledger
 
 _BY_PROXIES = frozenset(
@@ -66,7 +66,7 @@ class Choosing(NamedTuple):
             return ""
         if self.barred:
             return self.barred
-        if ledger is not None and choice.has_ended(ledger):
+        if ledger is not None and person_choice.has_ended(ledger):
             return _ENDED
         headers = request.headers
         if proxied(request):

@@ -14,7 +14,7 @@ from api.sign_in.keys import keys_at
 from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
-from ledger.desk import choice
+from ledger.desk import person_choice
 from ledger.desk.local_accounts import LOCAL
 from ledger.ledger import Ledger
 from ledger.settings import Settings
@@ -101,7 +101,7 @@ class Identity:
         """Return a warning for the operator if persons can be chosen without credentials."""
         choosing = self.choosing
         harmless = self.demo is None or choosing.barred or choosing.demo_only(ledger)
-        harmless = harmless or choice.has_ended(ledger)
+        harmless = harmless or person_choice.has_ended(ledger)
         return "" if harmless else _ANYBODY_HERE
 
     def caller(

@@ -73,7 +73,7 @@ class Attempt(NamedTuple):
         return "|".join((*self[:3], quote(self.to)))
 
 
-class SignedIn(NamedTuple):
+class ProviderSignIn(NamedTuple):
     """Whom the provider signed in, and its ID token, which signs them out again."""
 
     subject: Subject
@@ -122,7 +122,9 @@ class Provider:
             )
         return str(address)
 
-    def signed_in(self, attempt: Attempt, callback: str, answer: Mapping[str, str]) -> SignedIn:
+    def signed_in(
+        self, attempt: Attempt, callback: str, answer: Mapping[str, str]
+    ) -> ProviderSignIn:
         """Return whom the provider's answer names. NotSignedIn: nobody. ProviderAway."""
         if answer.get("error"):
             raise NotSignedIn(_refusal(answer["error"]))
@@ -144,7 +146,7 @@ class Provider:
         id_token = token.get("id_token")
         if not isinstance(id_token, str):
             raise NotSignedIn("nơi cấp danh tính không gửi thẻ định danh (ID token)")
-        return SignedIn(self._subject(id_token, attempt.nonce, token), id_token)
+        return ProviderSignIn(self._subject(id_token, attempt.nonce, token), id_token)
 
     def leaving(self, id_token: str, callback: str) -> str | None:
         """Return where the browser goes to sign out at the provider; None if it has no such page.

@@ -42,7 +42,7 @@ def paper_command(
 ) -> None:
     """Ghi dự thảo một văn bản, biểu mẫu ra tệp PDF hoặc Word."""
     from ledger.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
-    from ledger.documents.drawing import Wanted  # noqa: PLC0415
+    from ledger.documents.drawing import WantedPaper  # noqa: PLC0415
     from ledger.documents.folder import plain_name  # noqa: PLC0415
     from ledger.documents.printing import printed  # noqa: PLC0415
     from ledger.documents.word import written  # noqa: PLC0415
@@ -51,7 +51,7 @@ def paper_command(
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
     with opened() as ledger:
         drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
-        paper = drawn.paper(Wanted(kind, about))
+        paper = drawn.paper(WantedPaper(kind, about))
         body = written(paper) if word else printed(paper, drawn.at)
     ending = "docx" if word else "pdf"
     _write(out or Path(f"{plain_name(f'{kind.trait.viet} {about}')}.{ending}"), body)

@@ -146,13 +146,13 @@ class _Progress:
 
     def __init__(self, *, quiet: bool) -> None:
         self._quiet = quiet
-        self._began = self._told = time.monotonic()
+        self._began = self._printed = time.monotonic()
 
     def __call__(self, done: int, of: int) -> None:
         now = time.monotonic()
-        if self._quiet or (now - self._told < EVERY_SECONDS and done != of):
+        if self._quiet or (now - self._printed < EVERY_SECONDS and done != of):
             return
-        self._told = now
+        self._printed = now
         rate = int(done / max(now - self._began, 0.001))
         end = "\n" if done == of else "   "
         sys.stderr.write(f"\r{done}/{of} sự kiện, {rate}/giây{end}")

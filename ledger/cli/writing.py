@@ -33,7 +33,7 @@ from ledger.desk.papers import with_outdated
 from ledger.journal.journal import Receipt
 from ledger.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
 from ledger.ledger import Ledger
-from ledger.questions.answer import event_told
+from ledger.questions.answer import event_view
 from ledger.refusals import LedgerError
 from ledger.season_files import season_load
 from ledger.season_files.comparing import compare_summary
@@ -131,7 +131,7 @@ def _say_receipt(receipt: Receipt) -> None:
     if receipt.again:
         say("đã ghi từ trước:")
     for recorded in receipt.events:
-        event = event_told(recorded)
+        event = event_view(recorded)
         say(f"{event.position:>7}  {event.stream}  {event.says}")
     for notice in receipt.notices:
         say(f"chú ý: {notice}")

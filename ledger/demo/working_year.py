@@ -192,7 +192,7 @@ def midyear_agreed(t: DemoSeeder) -> None:
 
 
 @on("2024-07-18")
-def midyear_told(t: DemoSeeder) -> None:
+def midyear_details(t: DemoSeeder) -> None:
     """Record attendance and agenda; the host sends no leader (A.II.3.2.b, A.II.3.2.c-2)."""
     sent: dict[str, tuple[Part, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
     _came(t, MIDYEAR, {**sent, C: BOTH, G: ()}, wrong=(D,))
@@ -289,7 +289,7 @@ def agreed_scores_reported(t: DemoSeeder) -> None:
 
 
 @on("2024-12-24")
-def yearend_told(t: DemoSeeder) -> None:
+def yearend_details(t: DemoSeeder) -> None:
     """Record attendance and agenda of the year-end conference (A.II.3.3.b, A.II.3.3.c-2)."""
     _came(t, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
     _treated(

@@ -43,7 +43,7 @@ _LOOKED_BACK = 2_000
 """In how many of the latest events the own ones are looked for."""
 
 
-class Group(NamedTuple):
+class ChoiceGroup(NamedTuple):
     """Choices under one heading; the heading is empty where there is one group only."""
 
     heading: str
@@ -67,10 +67,10 @@ class Choices(KnownPlace):
     def __init__(self, ledger: Ledger, by: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         super().__init__(ledger, by, action, place)
-        self._found: dict[tuple[str, ...], tuple[Group, ...]] = {}
+        self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
         """What was asked for: each row of a long form offers the same."""
 
-    def of(self, *kinds: str) -> tuple[Group, ...]:
+    def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
         if kinds not in self._found:
             wanted = [kind for kind in kinds if len(kinds) == 1 or kind not in self._besides()]
@@ -97,7 +97,9 @@ class Choices(KnownPlace):
         }
         return frozenset(within | streams)
 
-    def possible(self, groups: Sequence[Group], given: Container[str] = ()) -> tuple[Group, ...]:
+    def possible(
+        self, groups: Sequence[ChoiceGroup], given: Container[str] = ()
+    ) -> tuple[ChoiceGroup, ...]:
         """Return groups of units without those whose scorecard is past the act, or not there yet.
 
         Units that were `given` already stay, and if none is left, all do: the act says why not.
@@ -105,7 +107,7 @@ class Choices(KnownPlace):
         if not self._action.stages or not self.season:
             return tuple(groups)
         left = [
-            Group(
+            ChoiceGroup(
                 group.heading,
                 {
                     unit: name
@@ -208,7 +210,7 @@ class Choices(KnownPlace):
             else:
                 yield from (f"{one}/{season}/" for one in _OF_UNITS)
 
-    def _of(self, kind: str) -> Sequence[Group]:
+    def _of(self, kind: str) -> Sequence[ChoiceGroup]:
         if kind == "unit":
             return self._units()
         if kind == "reprimand":
@@ -216,9 +218,9 @@ class Choices(KnownPlace):
         if kind == "member":
             return self._council_members()
         if kind in WITHIN_UNIT:
-            return [Group("", self._within(kind))]
+            return [ChoiceGroup("", self._within(kind))]
         if kind in STREAMS:
-            return [Group("", self._streams(kind))]
+            return [ChoiceGroup("", self._streams(kind))]
         lists: Mapping[str, Callable[[], Names]] = {
             "season": lambda: self._seasons,
             "cluster": lambda: {} if self.records_session else self._clusters(),
@@ -241,7 +243,7 @@ class Choices(KnownPlace):
             },
         }
         headings = {"body": "Cơ quan", "council": "Hội đồng"}
-        return [Group(headings.get(kind, ""), lists[kind]())]
+        return [ChoiceGroup(headings.get(kind, ""), lists[kind]())]
 
     @cached_property
     def _reach(self) -> Of:
@@ -251,11 +253,13 @@ class Choices(KnownPlace):
     def _own(self, names: Names, own: Sequence[str]) -> Names:
         return {code: name for code, name in names.items() if not own or code in own}
 
-    def _units(self) -> list[Group]:
+    def _units(self) -> list[ChoiceGroup]:
         """Return the units by cluster; those of the act's own cluster come first."""
         clusters, units = self._members
         if self._reach == "unit":
-            return [Group("", {u: one.name for u, one in units.items() if u == self._by.body})]
+            return [
+                ChoiceGroup("", {u: one.name for u, one in units.items() if u == self._by.body})
+            ]
         allowed = self._clusters()
         here = (
             self._place.get("cluster")
@@ -265,13 +269,13 @@ class Choices(KnownPlace):
         )
         order = sorted(allowed, key=lambda c: c != here)
         groups = [
-            Group(
+            ChoiceGroup(
                 clusters[c][0], {u: one.name for u, one in units.items() if c in one.clusters[:1]}
             )
             for c in order
         ]
         loose = {u: one.name for u, one in units.items() if not one.clusters}
-        return [*groups, Group("Chưa thuộc cụm, khối nào", loose)]
+        return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", loose)]
 
     @cached_property
     def behalf(self) -> Behalf | None:
@@ -305,12 +309,12 @@ class Choices(KnownPlace):
             if one.roles and (role is None or any(r.role is role for r in one.roles))
         }
 
-    def _council_members(self) -> list[Group]:
+    def _council_members(self) -> list[ChoiceGroup]:
         """Return who can be a member of the council: persons, or the bodies that they come from."""
         bodies = self._registers["body"] if self._councils else {}
         return [
-            Group("Thành viên Hội đồng", self._persons(Role.COUNCIL)),
-            Group("Cơ quan có người là thành viên Hội đồng", bodies),
+            ChoiceGroup("Thành viên Hội đồng", self._persons(Role.COUNCIL)),
+            ChoiceGroup("Cơ quan có người là thành viên Hội đồng", bodies),
         ]
 
     def _duties(self) -> Names:
@@ -417,14 +421,14 @@ class Choices(KnownPlace):
             one.code(3): _GROUP.format(len(one.sets[one.latest].criteria)) for one in self._sets
         }
 
-    def _reprimands(self) -> list[Group]:
+    def _reprimands(self) -> list[ChoiceGroup]:
         """Return the documents of criticism and reminder by batch."""
         found = []
         for stream, history in self._ledger.journal.below(f"reprimand/{self.season}/").items():
             batch = ReprimandBatch.folded(stream, history)
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
-                found.append(Group(f"Đợt {batch.code(2)}", papers))
+                found.append(ChoiceGroup(f"Đợt {batch.code(2)}", papers))
         return found
 
     def _dossier_items(self) -> Names:

@@ -44,7 +44,7 @@ class MailUnusable(ValueError):  # noqa: N818 — an answer to the operator, not
     """The settings for letters do not fit together; the text says why, in Vietnamese."""
 
 
-class Line(Protocol):
+class MailConnection(Protocol):
     """An open connection to what takes letters."""
 
     def begin(self, to: str) -> None:
@@ -65,7 +65,7 @@ class MailServer(NamedTuple):
     sender: str
 
     @contextmanager
-    def opened(self) -> Iterator[Line]:
+    def opened(self) -> Iterator[MailConnection]:
         """Connect and sign in. OSError, which smtplib's errors are: it was not possible."""
         own = self.sender.rpartition("@")[2]
         context = None if self.scheme == "plain" else ssl.create_default_context()
@@ -113,7 +113,7 @@ class MailFile(NamedTuple):
     path: Path
 
     @contextmanager
-    def opened(self) -> Iterator[Line]:
+    def opened(self) -> Iterator[MailConnection]:
         """Return what writes to the file."""
         yield self
 
@@ -223,7 +223,7 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
         raise
 
 
-def _send(ledger: Ledger, mail: Mail, line: Line, letter: QueuedLetter, to: str) -> None:
+def _send(ledger: Ledger, mail: Mail, line: MailConnection, letter: QueuedLetter, to: str) -> None:
     """Send one letter, or note why it was not taken. OSError: the connection is of no more use."""
     try:
         message = mail.message(letter, to)

@@ -11,10 +11,10 @@ from ledger.actors import Actor
 from ledger.acts.kept_files import files_named
 from ledger.desk.forms import new_id
 from ledger.desk.letterheads import expect_own, letterhead
-from ledger.documents.drawing import Drawing, Wanted
+from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.kinds import PaperKind
 from ledger.documents.office import Letterhead, OfficeSettings, Particulars
-from ledger.documents.parts import Paper
+from ledger.documents.parts import PrintedPaper
 from ledger.documents.printing import PDF, printed
 from ledger.journal.journal import Receipt
 from ledger.ledger import Ledger
@@ -74,9 +74,9 @@ class IssuedPaper(Value):
     at: AwareDatetime
 
     @property
-    def wanted(self) -> Wanted:
+    def wanted(self) -> WantedPaper:
         """Return which paper it is."""
-        return Wanted(self.kind, self.about)
+        return WantedPaper(self.kind, self.about)
 
     @classmethod
     def of(cls, row: Sequence[Any]) -> "IssuedPaper":
@@ -102,7 +102,7 @@ def drawing(
 def issue(
     ledger: Ledger,
     season: str,
-    wanted: Wanted,
+    wanted: WantedPaper,
     typed: Particulars,
     *,
     by: Actor,
@@ -145,7 +145,7 @@ def _issued_before(
     ledger: Ledger,
     id: str | None,  # noqa: A002 — the word that fits
     season: str,
-    wanted: Wanted,
+    wanted: WantedPaper,
     typed: Particulars,
 ) -> IssuedPaper | None:
     """Return the paper that has an id already. Refused: it is another one."""
@@ -161,7 +161,7 @@ def _issued_before(
 
 
 def issued_papers(
-    ledger: Ledger, season: str, wanted: Wanted | None = None
+    ledger: Ledger, season: str, wanted: WantedPaper | None = None
 ) -> tuple[IssuedPaper, ...]:
     """Return the issued papers of a season, or those of one kind on one thing, the last first."""
     kind, about = (wanted.kind.value, wanted.about) if wanted else (None, None)
@@ -266,7 +266,7 @@ def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
     return Drawing(ledger, paper.season, lambda _: settings, as_of=as_of, valid_on=paper.valid_on)
 
 
-def _named(paper: Paper, letter: Letterhead) -> DocumentRef:
+def _named(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
     """Return how acts name a paper; number and day are missing while they are not typed."""
     typed = letter.typed
     number = f" số {letter.number}" if letter.kind else ""

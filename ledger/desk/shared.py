@@ -70,7 +70,7 @@ _TWICE = (
 )
 
 
-class Page(NamedTuple):
+class OpenedPage(NamedTuple):
     """A page in a browser from which a form is saved: what it showed when it was opened.
 
     `seen` is the number of the last save that it showed, `parts` begin the names of the fields on
@@ -160,7 +160,7 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     act: str,
     place: Mapping[str, str],
     typed: Typed,
-    page: Page,
+    page: OpenedPage,
     begun_with: Callable[[], Typed],
     opened: int = 0,
 ) -> Form:
@@ -251,7 +251,7 @@ def _begun(
 
 
 def _changes(
-    connection: Connection[Any], form: Form, typed: Typed, page: Page
+    connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage
 ) -> dict[str, tuple[list[str], list[str] | None]]:
     """Return the fields that a page changed: what it has now, and what it replaces unseen."""
     shown = dict(connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall())

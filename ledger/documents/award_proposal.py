@@ -6,7 +6,16 @@ from dataclasses import dataclass
 from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import GRANTS
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Annex, Cell, Heading, Paper, Paragraph, Row, Table, head
+from ledger.documents.parts import (
+    Annex,
+    Cell,
+    Heading,
+    Paragraph,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
 from ledger.questions.award_register import AwardProgress, AwardRegister
 from ledger.questions.directory import NamesView
 from ledger.refusals import Refused
@@ -15,7 +24,7 @@ from ledger.values import viet
 
 
 @dataclass(frozen=True)
-class Council:
+class ProposingCouncil:
     """The council that proposes, the body that it proposes to, and the season's regulation."""
 
     name: str
@@ -38,7 +47,9 @@ def proposed(register: AwardRegister) -> list[AwardProgress]:
     return list(best.values())
 
 
-def award_proposal(register: AwardRegister, council: Council, letter: Letterhead) -> Paper:
+def award_proposal(
+    register: AwardRegister, council: ProposingCouncil, letter: Letterhead
+) -> PrintedPaper:
     """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
     awards: dict[str, str] = {award.code: award.name for award in council.rules.awards}
     found = proposed(register)
@@ -88,7 +99,7 @@ def _counts(
     named: Mapping[str, Sequence[AwardProgress]],
     awards: Mapping[str, str],
     count: int,
-) -> Table:
+) -> PrintedTable:
     granted_by: dict[str, str] = {
         level: AUTHORITIES[authority] for level, authority in GRANTS.items()
     }
@@ -101,11 +112,11 @@ def _counts(
             Cell(str(sum(quotas)) if quotas else "không giao", "center"),
             Cell(str(len(found)), "center", bold=True),
         )
-        rows.append(Row(cells))
-    total = Row(
+        rows.append(PrintedRow(cells))
+    total = PrintedRow(
         (Cell("Cộng", "center", bold=True, across=3), Cell(str(count), "center", bold=True))
     )
-    return Table(
+    return PrintedTable(
         widths=(None, 44, 28, 20),
         head=head("Hình thức khen thưởng", "Cấp khen thưởng", "Số lượng theo hướng dẫn", "Đề nghị"),
         rows=(*rows, total),
@@ -113,15 +124,15 @@ def _counts(
 
 
 def _list(
-    council: Council,
+    council: ProposingCouncil,
     named: Mapping[str, Sequence[AwardProgress]],
     awards: Mapping[str, str],
     count: int,
-) -> Table:
+) -> PrintedTable:
     rows, nth = [], 0
     for level, found in named.items():
         rows.append(
-            Row((Cell(f"{awards[level]} ({len(found)})", bold=True, across=4),), group=True)
+            PrintedRow((Cell(f"{awards[level]} ({len(found)})", bold=True, across=4),), group=True)
         )
         for award in sorted(found, key=lambda one: (one.cluster or "", -(one.points or 0))):
             nth += 1
@@ -131,9 +142,9 @@ def _list(
                 Cell(council.names.get(award.cluster or "", "")),
                 Cell(viet(award.points), "right"),
             )
-            rows.append(Row(cells))
-    total = Row((Cell(f"Tổng cộng: {count} tập thể", bold=True, across=4),))
-    return Table(
+            rows.append(PrintedRow(cells))
+    total = PrintedRow((Cell(f"Tổng cộng: {count} tập thể", bold=True, across=4),))
+    return PrintedTable(
         widths=(12, None, 66, 22),
         head=head("STT", "Tên tập thể", "Cụm, khối", "Tổng điểm"),
         rows=(*rows, total),

@@ -1,13 +1,15 @@
 """The report (báo cáo) that asks the council to decide what a cluster could not agree on."""
 
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Cell, Heading, Paper, Paragraph, Row, Table
-from ledger.documents.scores import Places, most, sentence
+from ledger.documents.parts import Cell, Heading, Paragraph, PrintedPaper, PrintedRow, PrintedTable
+from ledger.documents.scores import ClusterNames, most, sentence
 from ledger.questions.hearing_sheet import HearingSheet, SideView
 from ledger.values import viet, viet_day
 
 
-def disagreement_report(sheet: HearingSheet, known: Places, letter: Letterhead) -> Paper:
+def disagreement_report(
+    sheet: HearingSheet, known: ClusterNames, letter: Letterhead
+) -> PrintedPaper:
     """Return the report on a disagreement (A.I.3)."""
     row = sheet.matter
     course = [
@@ -42,7 +44,7 @@ def disagreement_report(sheet: HearingSheet, known: Places, letter: Letterhead) 
     )
 
 
-def matter(sheet: HearingSheet, known: Places) -> str:
+def matter(sheet: HearingSheet, known: ClusterNames) -> str:
     """Return what the disagreement is about, in a sentence or two."""
     row, line = sheet.matter, sheet.line
     said = sentence(known.within(row.says))
@@ -55,7 +57,7 @@ def matter(sheet: HearingSheet, known: Places) -> str:
     )
 
 
-def sides(sheet: HearingSheet, known: Places, size: float = 12) -> Table:
+def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> PrintedTable:
     """Return the sides next to each other: the figure, the reasons, the documents."""
     points = [
         next((s.points for s in reversed(side.statements) if s.points is not None), None)
@@ -69,23 +71,25 @@ def sides(sheet: HearingSheet, known: Places, size: float = 12) -> Table:
     ]
     names = [Cell(side_named(side, known), "center", bold=True) for side in sheet.sides]
     rows = [
-        Row((Cell("Mức điểm", bold=True), *(Cell(viet(p), "center", bold=True) for p in points))),
-        Row((Cell("Lý do", bold=True), *map(Cell, reasons))),
-        Row((Cell("Tài liệu", bold=True), *map(Cell, documents))),
+        PrintedRow(
+            (Cell("Mức điểm", bold=True), *(Cell(viet(p), "center", bold=True) for p in points))
+        ),
+        PrintedRow((Cell("Lý do", bold=True), *map(Cell, reasons))),
+        PrintedRow((Cell("Tài liệu", bold=True), *map(Cell, documents))),
     ]
-    return Table(
+    return PrintedTable(
         widths=(26, *[None] * len(sheet.sides)),
-        head=(Row((Cell(), *names)),),
+        head=(PrintedRow((Cell(), *names)),),
         rows=tuple(rows if any(p is not None for p in points) else rows[1:]),
         size=size,
     )
 
 
-def side_named(side: SideView, known: Places) -> str:
+def side_named(side: SideView, known: ClusterNames) -> str:
     """Return what a side is called: the unit by its name, others by what they do here."""
     return known.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
 
 
-def shortened(says: str, sheet: HearingSheet, known: Places) -> str:
+def shortened(says: str, sheet: HearingSheet, known: ClusterNames) -> str:
     """Return the sentence of an event on the disagreement, without saying again what that is."""
     return sentence(known.within(says.replace(sheet.matter.says, "ý kiến này")))

@@ -10,20 +10,20 @@ from ledger.aggregates.body import BodyKind
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.season import Season
-from ledger.documents.award_proposal import Council, award_proposal
+from ledger.documents.award_proposal import ProposingCouncil, award_proposal
 from ledger.documents.disagreement_report import disagreement_report
 from ledger.documents.hearing_paper import hearing_paper
 from ledger.documents.kinds import PaperKind
-from ledger.documents.minutes import Meeting, minutes
+from ledger.documents.minutes import MinutedMeeting, minutes
 from ledger.documents.office import BLANK, Letterhead, OfficeSettings, Particulars
-from ledger.documents.parts import Paper
+from ledger.documents.parts import PrintedPaper
 from ledger.documents.review_notice import review_notice
 from ledger.documents.score_sheet import score_sheet, self_score
-from ledger.documents.scores import ClusterScores, Places, cluster_scores, places
+from ledger.documents.scores import ClusterNames, ClusterScores, cluster_scores, places
 from ledger.documents.summary import summary
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Moment, told, unknown_season
+from ledger.questions.answer import Moment, cut_view, unknown_season
 from ledger.questions.award_register import award_register
 from ledger.questions.directory import (
     NamesView,
@@ -32,7 +32,7 @@ from ledger.questions.directory import (
     short_name,
 )
 from ledger.questions.dispute import hearing_file
-from ledger.questions.disputes import DisputeRow, disputes
+from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.explanation import Explanation, explanation
 from ledger.questions.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.in_force import rules_on
@@ -51,7 +51,7 @@ Settings = Callable[[str], OfficeSettings]
 """Returns what an office typed for its papers, by the code of the unit, cluster or council."""
 
 
-class Wanted(NamedTuple):
+class WantedPaper(NamedTuple):
     """A paper that somebody wants: its kind, and the code of what it is about."""
 
     kind: PaperKind
@@ -76,17 +76,17 @@ class Drawing:
         history = ledger.journal.histories([stream], Cut(cut.position))[stream]
         if not history:
             raise unknown_season(ledger, season)
-        self.as_of = told(at)
+        self.as_of = cut_view(at)
         self.valid_on = valid_on
         self._ledger = ledger
         self._code = season
         self._season = Season.folded(stream, history)
         self._settings = settings
         self._scores: dict[str, ClusterScores] = {}
-        self._places: dict[str, Places] = {}
+        self._places: dict[str, ClusterNames] = {}
         self._sheets: dict[str, HearingSheet] = {}
 
-    def paper(self, wanted: Wanted, typed: Particulars = NOTHING_TYPED) -> Paper:
+    def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
         """Return a paper. Unknown: the ledger did not have what it is about."""
         letter = self.letter(wanted, typed)
         match wanted.kind.trait.about:
@@ -101,13 +101,13 @@ class Drawing:
                 register = award_register(self._ledger, self._code, **self._moment)
                 return award_proposal(register, self._council(), letter)
 
-    def _of_cluster(self, wanted: Wanted, letter: Letterhead) -> Paper:
+    def _of_cluster(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
         scores = self.scores(wanted.about)
         if wanted.kind is PaperKind.MINUTES:
             return minutes(scores, self._meeting(wanted.about), letter)
         return _OF_CLUSTER[wanted.kind](scores, letter)
 
-    def _of_dispute(self, wanted: Wanted, letter: Letterhead) -> Paper:
+    def _of_dispute(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
         sheet = self._sheet(wanted.about)
         known = self._known(sheet.matter.cluster)
         if wanted.kind is PaperKind.DISAGREEMENT_REPORT:
@@ -115,7 +115,7 @@ class Drawing:
         file = hearing_file(self._ledger, self._code, wanted.about, **self._moment)
         return hearing_paper(sheet, file, known, letter)
 
-    def office(self, wanted: Wanted) -> str:
+    def office(self, wanted: WantedPaper) -> str:
         """Return the code of the unit, cluster or council that issues a paper."""
         match wanted.kind:
             case PaperKind.DISAGREEMENT_REPORT:
@@ -127,7 +127,7 @@ class Drawing:
             case _:
                 return wanted.about
 
-    def named(self, wanted: Wanted) -> str:
+    def named(self, wanted: WantedPaper) -> str:
         """Return the name of what a paper is about; of a disagreement the unit, and its code."""
         if wanted.kind.trait.about != "dispute":
             return self._names.get(wanted.about, wanted.about)
@@ -171,7 +171,7 @@ class Drawing:
         """Return the point in time, as queries take it."""
         return {"as_of": self.position, "valid_on": self.valid_on}
 
-    def letter(self, wanted: Wanted, typed: Particulars) -> Letterhead:
+    def letter(self, wanted: WantedPaper, typed: Particulars) -> Letterhead:
         """Return the head and the end of a paper, with names from the ledger where none are typed.
 
         Unknown: the ledger did not have what the paper is about.
@@ -188,7 +188,7 @@ class Drawing:
             self.proof,
         )
 
-    def _by_default(self, wanted: Wanted, office: str) -> OfficeSettings:
+    def _by_default(self, wanted: WantedPaper, office: str) -> OfficeSettings:
         """Return what follows from the ledger, for an office that typed nothing."""
         name, filed = self._names.get(office, office), ("Lưu: VT",)
         if office == self._season.council:
@@ -216,7 +216,7 @@ class Drawing:
         districts = bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
         return next((self._names[code] for code in districts if code in self._names), None)
 
-    def _known(self, cluster: str | None) -> Places:
+    def _known(self, cluster: str | None) -> ClusterNames:
         if cluster is None:
             raise Refused("đơn vị không thuộc cụm, khối nào trong năm thi đua này")
         if cluster not in self._places:
@@ -238,15 +238,15 @@ class Drawing:
             self._sheets[dispute] = found
         return self._sheets[dispute]
 
-    def _meeting(self, cluster: str) -> Meeting:
+    def _meeting(self, cluster: str) -> MinutedMeeting:
         known = year(self._ledger, self._code, cluster, **self._moment).meetings
         held = [m for m in known if m.kind == MeetingKind.PREPARATORY and m.held_on]
-        return Meeting(held[-1] if held else None, self.disputes(cluster))
+        return MinutedMeeting(held[-1] if held else None, self.disputes(cluster))
 
-    def _council(self) -> Council:
+    def _council(self) -> ProposingCouncil:
         rules = rules_on(self._season, self._season.within(self.valid_on or date.max))
         name = self._names.get(self._season.council, self._season.council)
-        return Council(name, self._district or BLANK, self._names, rules)
+        return ProposingCouncil(name, self._district or BLANK, self._names, rules)
 
 
 _SETTLED = frozenset({DisputeStage.SETTLED.value})

@@ -2,7 +2,7 @@
 
 import re
 
-from ledger.documents.drawing import Drawing, Wanted
+from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.kinds import PaperKind
 from ledger.documents.printing import printed
 from ledger.documents.word import written
@@ -23,15 +23,15 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
     """
     scores = drawing.scores(cluster)
     wanted = [
-        ("", Wanted(PaperKind.SUMMARY, cluster)),
-        ("", Wanted(PaperKind.REVIEW_NOTICE, cluster)),
-        ("", Wanted(PaperKind.MINUTES, cluster)),
+        ("", WantedPaper(PaperKind.SUMMARY, cluster)),
+        ("", WantedPaper(PaperKind.REVIEW_NOTICE, cluster)),
+        ("", WantedPaper(PaperKind.MINUTES, cluster)),
         *(
-            (f" {row.dispute}", Wanted(PaperKind.DISAGREEMENT_REPORT, row.dispute))
+            (f" {row.dispute}", WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute))
             for row in drawing.disputes(cluster)
         ),
         *(
-            (f" {scores.unit(unit)}", Wanted(PaperKind.SCORE_SHEET, unit))
+            (f" {scores.unit(unit)}", WantedPaper(PaperKind.SCORE_SHEET, unit))
             for unit in sorted(scores.cards, key=scores.unit)
         ),
     ]

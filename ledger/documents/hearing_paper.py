@@ -2,8 +2,18 @@
 
 from ledger.documents.disagreement_report import matter, shortened, side_named, sides
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Ballot, Cell, Heading, Notes, Paper, Part, Row, Table, head
-from ledger.documents.scores import Places, sentence
+from ledger.documents.parts import (
+    BlankBallot,
+    Cell,
+    Heading,
+    Notes,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.documents.scores import ClusterNames, sentence
 from ledger.questions.answer import EventView
 from ledger.questions.dispute import HearingFileView
 from ledger.questions.hearing_sheet import HearingSheet
@@ -11,8 +21,8 @@ from ledger.values import viet, viet_day
 
 
 def hearing_paper(
-    sheet: HearingSheet, file: HearingFileView, known: Places, letter: Letterhead
-) -> Paper:
+    sheet: HearingSheet, file: HearingFileView, known: ClusterNames, letter: Letterhead
+) -> PrintedPaper:
     """Return the page on which a member of the council decides a disagreement (A.I.3).
 
     Once the council has decided, it says what was decided, and has no ballot.
@@ -32,11 +42,11 @@ def hearing_paper(
     elif options:
         parts += [
             Heading("Nếu Hội đồng quyết định"),
-            Table(
+            PrintedTable(
                 widths=(None, 17, 22, 19, 66),
                 head=head("Mức điểm", "Điểm", "Tổng điểm", "Xếp hạng", "Có thể đề nghị"),
                 rows=tuple(
-                    Row(
+                    PrintedRow(
                         (
                             Cell("; ".join(option.why).capitalize()),
                             Cell(viet(option.points), "right", bold=True),
@@ -53,14 +63,14 @@ def hearing_paper(
     procedure = file.file.procedure if file.file else None
     found = procedure.findings if procedure else ()
     if found:
-        told = tuple(f"- {sentence(known.within(one.says))}" for one in found)
-        parts += [Heading(f"Trình tự tại {known.kind}: điều cần lưu ý"), Notes(told)]
+        remarks = tuple(f"- {sentence(known.within(one.says))}" for one in found)
+        parts += [Heading(f"Trình tự tại {known.kind}: điều cần lưu ý"), Notes(remarks)]
     choices = [f"Tính {viet(option.points)} điểm" for option in options] or [
         "Đồng ý với đơn vị",
         "Không đồng ý với đơn vị",
     ]
     other = ["Mức khác: ………… điểm"] if options else []
-    ballot = Ballot(
+    ballot = BlankBallot(
         "Ý kiến của thành viên Hội đồng",
         "(đánh dấu một ô; thành viên vắng mặt gửi phiếu bằng văn bản)",
         (*choices, *other, "Không có ý kiến"),
@@ -83,17 +93,17 @@ def _decided(sheet: HearingSheet, decision: EventView) -> str:
     return f"{says} {sentence(decision.reason)}" if decision.reason else says
 
 
-def _steps(sheet: HearingSheet, known: Places) -> Table:
+def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
     """Return each event by which a side set the figure or asked for another, in order."""
     said = sorted(
         ((side, one) for side in sheet.sides for one in side.statements if one.points is not None),
         key=lambda pair: pair[1].event.position,
     )
-    return Table(
+    return PrintedTable(
         widths=(22, 38, 15, None),
         head=head("Ngày", "Bên", "Điểm", "Nội dung"),
         rows=tuple(
-            Row(
+            PrintedRow(
                 (
                     Cell(viet_day(one.event.on), "center"),
                     Cell(side_named(side, known)),

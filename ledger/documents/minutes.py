@@ -8,20 +8,20 @@ from ledger.documents.office import BLANK, Letterhead, day_in_words
 from ledger.documents.parts import (
     Cell,
     Heading,
-    Paper,
     Paragraph,
     Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
     Receivers,
-    Row,
     Signature,
     Signatures,
-    Table,
     head,
 )
 from ledger.documents.review_notice import unchanged
 from ledger.documents.scores import ClusterScores, changes, most, sentence, why
 from ledger.documents.summary import without_score
-from ledger.questions.disputes import DisputeRow
+from ledger.questions.dispute_list import DisputeRow
 from ledger.questions.standings import Standing
 from ledger.questions.year import MeetingView
 from ledger.values import viet
@@ -32,7 +32,7 @@ _ON_ONE_PAGE = 20
 
 
 @dataclass(frozen=True)
-class Meeting:
+class MinutedMeeting:
     """The preparatory meeting, if it is in the ledger, and the disagreements of the cluster."""
 
     held: MeetingView | None
@@ -43,7 +43,7 @@ class Meeting:
         return any((d.unit, d.criterion) == (unit, criterion) for d in self.disputes)
 
 
-def minutes(scores: ClusterScores, meeting: Meeting, letter: Letterhead) -> Paper:
+def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) -> PrintedPaper:
     """Return the minutes of a preparatory meeting (B.II.4), to be completed by its secretary."""
     differing = [*_differing(scores, meeting)]
     same = unchanged(scores, "REVIEW", "AGREED")
@@ -130,23 +130,23 @@ def _name(person: str | None) -> str:
     return (person or "").partition(",")[0]
 
 
-def _results(scores: ClusterScores) -> Table:
-    return Table(
+def _results(scores: ClusterScores) -> PrintedTable:
+    return PrintedTable(
         widths=(11, None, 26, 28, 26),
         head=head("STT", "Đơn vị", "Tự chấm", f"{scores.places.kind} rà soát", "Thống nhất"),
         rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
     )
 
 
-def _row(scores: ClusterScores, nth: int, row: Standing) -> Row:
+def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
     if row.unit not in scores.cards:
-        return Row((*begin, Cell(without_score(row), "center", italic=True, across=3)))
+        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
     own, review = Cell(viet(row.own), "right"), Cell(viet(row.review), "right")
-    return Row((*begin, own, review, Cell(viet(row.agreed), "right", bold=True)))
+    return PrintedRow((*begin, own, review, Cell(viet(row.agreed), "right", bold=True)))
 
 
-def _differing(scores: ClusterScores, meeting: Meeting) -> list[Paragraph]:
+def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph]:
     """Return a paragraph for each criterion whose figure the cluster changed."""
     found = []
     for row in scores.in_order():
@@ -171,16 +171,16 @@ def _differing(scores: ClusterScores, meeting: Meeting) -> list[Paragraph]:
     return found
 
 
-def _attendance(scores: ClusterScores, held: MeetingView | None) -> Table:
+def _attendance(scores: ClusterScores, held: MeetingView | None) -> PrintedTable:
     """Return the list in which those present sign."""
     units = held.present if held and held.present else [row.unit for row in scores.standings.rows]
     names = sorted(scores.unit(unit) for unit in units)
-    return Table(
+    return PrintedTable(
         widths=(11, None, 54, 38),
         head=head("STT", "Đơn vị", "Họ tên, chức vụ", "Chữ ký"),
         together=len(names) <= _ON_ONE_PAGE,
         rows=tuple(
-            Row((Cell(str(n), "center"), Cell(name), Cell(), Cell(_ROOM_TO_SIGN)))
+            PrintedRow((Cell(str(n), "center"), Cell(name), Cell(), Cell(_ROOM_TO_SIGN)))
             for n, name in enumerate(names, start=1)
         ),
     )

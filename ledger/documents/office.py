@@ -6,7 +6,7 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.documents.parts import Closing, Layout, Paper, Part, Signature
+from ledger.documents.parts import Closing, Layout, Part, PrintedPaper, Signature
 from ledger.fields import Called
 from ledger.values import PastDay, Text, Value
 
@@ -128,13 +128,13 @@ class Letterhead:
         to: tuple[str, ...] = (),
         over: str | None = None,
         dated: bool = True,
-    ) -> Paper:
+    ) -> PrintedPaper:
         """Return a paper with the head and the proof line of this letterhead.
 
         `over` is the line above the office's name, if it is another than usual. `dated`: the head
         has place and day, as all have but minutes.
         """
-        return Paper(
+        return PrintedPaper(
             layout=layout,
             over=self.office.over or "" if over is None else over,
             issuer=self.issuer.replace("Khen thưởng", "Khen\u00a0thưởng"),

@@ -21,7 +21,7 @@ class Cell:
 
 
 @dataclass(frozen=True)
-class Row:
+class PrintedRow:
     """A row of a table.
 
     `group`: it heads the rows after it. `under` are lines below its cells, over the whole width
@@ -34,15 +34,15 @@ class Row:
 
 
 @dataclass(frozen=True)
-class Table:
+class PrintedTable:
     """A table. `widths` are in millimetres, None shares what is left; `size` is in points.
 
     `together`: it stays on one page.
     """
 
     widths: tuple[float | None, ...]
-    head: tuple[Row, ...]
-    rows: tuple[Row, ...]
+    head: tuple[PrintedRow, ...]
+    rows: tuple[PrintedRow, ...]
     size: float = 12
     together: bool = False
     kind: str = "table"
@@ -124,7 +124,7 @@ class Receivers:
 
 
 @dataclass(frozen=True)
-class Ballot:
+class BlankBallot:
     """A ballot to be filled in by hand."""
 
     title: str
@@ -134,12 +134,13 @@ class Ballot:
 
 
 Part = (
-    Table | Heading | Paragraph | Notes | Annex | Signatures | Closing | Receivers | Ballot
+    PrintedTable | Heading | Paragraph | Notes | Annex | Signatures | Closing | Receivers
+    | BlankBallot
 )  # fmt: skip
 
 
 @dataclass(frozen=True)
-class Paper:
+class PrintedPaper:
     """A paper: its head, its parts, and the line that says what it was made from.
 
     `number` and `place` are the whole lines below the head; empty where a paper has none.
@@ -159,6 +160,6 @@ class Paper:
     to: tuple[str, ...] = ()
 
 
-def head(*names: str) -> tuple[Row, ...]:
+def head(*names: str) -> tuple[PrintedRow, ...]:
     """Return the head of a table with one row."""
-    return (Row(tuple(Cell(name, "center", bold=True) for name in names)),)
+    return (PrintedRow(tuple(Cell(name, "center", bold=True) for name in names)),)

@@ -12,14 +12,14 @@ from typing import Any
 import typst
 
 from ledger.documents.lettering import FONTS, printable
-from ledger.documents.parts import Paper
+from ledger.documents.parts import PrintedPaper
 
 PDF = "application/pdf"
 _TEMPLATE = Path(__file__).parent / "templates" / "paper.typ"
 _printing = Lock()
 
 
-def printed(paper: Paper, at: datetime) -> bytes:
+def printed(paper: PrintedPaper, at: datetime) -> bytes:
     """Return a paper as PDF. The same paper with the same time has the same bytes.
 
     `at` is when the last event was recorded that the paper counts; it stands in the file as the

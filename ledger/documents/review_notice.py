@@ -4,14 +4,23 @@ from collections.abc import Iterator
 
 from ledger.actors import Role
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Cell, Heading, Paper, Paragraph, Part, Row, Table, head
+from ledger.documents.parts import (
+    Cell,
+    Heading,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
 from ledger.documents.scores import ClusterScores, changes, why
 from ledger.documents.summary import without_score
 from ledger.questions.standings import Standing
 from ledger.values import viet
 
 
-def review_notice(scores: ClusterScores, letter: Letterhead) -> Paper:
+def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the notice of the reviewed scores (B.II.2)."""
     known = scores.places
     moved = tuple(_moved(scores))
@@ -21,7 +30,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> Paper:
             f"vị thành viên và thông báo kết quả như sau:"
         ),
         Heading("1. Kết quả rà soát"),
-        Table(
+        PrintedTable(
             widths=(11, None, 26, 28, 26),
             head=head("STT", "Đơn vị", "Điểm tự chấm", "Điểm sau rà soát", "Chênh lệch"),
             rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
@@ -30,7 +39,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> Paper:
     ]
     if moved:
         parts.append(
-            Table(
+            PrintedTable(
                 widths=(30, None, 17, 17, 56),
                 head=head("Đơn vị", "Tiêu chí", "Tự chấm", "Rà soát", "Lý do"),
                 rows=moved,
@@ -67,13 +76,13 @@ def unchanged(scores: ClusterScores, *layers: str) -> str:
     return f"Không thay đổi so với điểm tự chấm: {', '.join(same)}."
 
 
-def _row(scores: ClusterScores, nth: int, row: Standing) -> Row:
+def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
     if row.unit not in scores.cards:
-        return Row((*begin, Cell(without_score(row), "center", italic=True, across=3)))
+        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
     difference = row.review - row.own if row.review is not None and row.own is not None else None
     shown = f"+{viet(difference)}" if difference and difference > 0 else viet(difference)
-    return Row(
+    return PrintedRow(
         (
             *begin,
             Cell(viet(row.own), "right"),
@@ -83,14 +92,14 @@ def _row(scores: ClusterScores, nth: int, row: Standing) -> Row:
     )
 
 
-def _moved(scores: ClusterScores) -> Iterator[Row]:
+def _moved(scores: ClusterScores) -> Iterator[PrintedRow]:
     """Yield a row for each figure that the review changed; the unit's name stands once."""
     for row in scores.in_order():
         card = scores.cards.get(row.unit)
         lines = [line for line in (card.lines if card else ()) if changes(line, ["REVIEW"])]
         for n, line in enumerate(lines):
             reasons = "\n".join(why(step) for step in changes(line, ["REVIEW"]))
-            yield Row(
+            yield PrintedRow(
                 (
                     *([Cell(scores.unit(row.unit), down=len(lines))] if n == 0 else []),
                     Cell(f"{line.criterion}. {line.name}"),

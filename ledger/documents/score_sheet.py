@@ -5,8 +5,17 @@ from decimal import Decimal
 
 from ledger.actors import Role
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Cell, Notes, Paper, Row, Signature, Signatures, Table, head
-from ledger.documents.scores import Places, most, papers, reached, reasons, sums
+from ledger.documents.parts import (
+    Cell,
+    Notes,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    Signature,
+    Signatures,
+    head,
+)
+from ledger.documents.scores import ClusterNames, most, papers, reached, reasons, sums
 from ledger.questions.directory import short_name
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scorecard import LAYER_FIELDS
@@ -18,7 +27,7 @@ LAYERS: Mapping[str, str] = {
 """What the columns of the layers are called; `{}` is «Cụm» or «Khối»."""
 
 
-def self_score(card: Explanation, known: Places, letter: Letterhead) -> Paper:
+def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet by which a unit answers for its own figures (B.II.1)."""
     common = named_for_most(card.lines)
     rows = []
@@ -27,10 +36,10 @@ def self_score(card: Explanation, known: Places, letter: Letterhead) -> Paper:
             rows.append(_heading(card, line, ("SELF",), also=1))
             continue
         named = [document for document in line.papers if document not in common]
-        told = "; ".join(filter(None, (papers(named), line.note)))
+        grounds = "; ".join(filter(None, (papers(named), line.note)))
         figure = Cell(viet(line.own), "right")
-        rows.append(Row((*_begin(line), figure, Cell(told))))
-    table = Table(
+        rows.append(PrintedRow((*_begin(line), figure, Cell(grounds))))
+    table = PrintedTable(
         widths=(12, None, 15, 18, 56),
         head=head("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
         rows=(*rows, *_totals(card, known.scale, ("SELF",), also=1)),
@@ -40,7 +49,7 @@ def self_score(card: Explanation, known: Places, letter: Letterhead) -> Paper:
     return _sheet("Phiếu tự chấm điểm thi đua", card, known, letter, table, notes)
 
 
-def score_sheet(card: Explanation, known: Places, letter: Letterhead) -> Paper:
+def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet with every figure, who changed it, and why (B.II.3)."""
     layers = reached([card])
     rows = []
@@ -50,14 +59,14 @@ def score_sheet(card: Explanation, known: Places, letter: Letterhead) -> Paper:
             continue
         figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
         cells = (*_begin(line), *in_bold_where_changed(figures))
-        rows.append(Row(cells, under=reasons(line, known)))
+        rows.append(PrintedRow(cells, under=reasons(line, known)))
     names = [LAYERS[layer].format(known.kind) for layer in layers]
     top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
-    table = Table(
+    table = PrintedTable(
         widths=(12, None, 15, *[16] * len(layers)),
         head=(
-            Row((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
-            Row(tuple(Cell(name, "center", bold=True) for name in names)),
+            PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
+            PrintedRow(tuple(Cell(name, "center", bold=True) for name in names)),
         ),
         rows=(*rows, *_totals(card, known.scale, layers)),
         size=11,
@@ -82,17 +91,21 @@ def _begin(line: LineExplained) -> tuple[Cell, ...]:
     return Cell(line.criterion, "center"), Cell(line.name), Cell(most(line), "right")
 
 
-def _heading(card: Explanation, line: LineExplained, layers: Sequence[str], also: int = 0) -> Row:
+def _heading(
+    card: Explanation, line: LineExplained, layers: Sequence[str], also: int = 0
+) -> PrintedRow:
     figures = [Cell(viet(s), "right", bold=True) for s in sums(card.lines, line.criterion, layers)]
     begin = (
         Cell(line.criterion, "center", bold=True),
         Cell(line.name, bold=True),
         Cell(most(line), "right", bold=True),
     )
-    return Row((*begin, *figures, *[Cell()] * also), group=True)
+    return PrintedRow((*begin, *figures, *[Cell()] * also), group=True)
 
 
-def _totals(card: Explanation, scale: str, layers: Sequence[str], also: int = 0) -> list[Row]:
+def _totals(
+    card: Explanation, scale: str, layers: Sequence[str], also: int = 0
+) -> list[PrintedRow]:
     """Return the total, below the sums that it was cut or rescaled from."""
     rows = []
     for name, most_of_all, points in (
@@ -106,19 +119,19 @@ def _totals(card: Explanation, scale: str, layers: Sequence[str], also: int = 0)
                 Cell(name, "center", bold=True, across=2),
                 Cell(most_of_all, "right", bold=True),
             )
-            rows.append(Row((*begin, *cells, *[Cell()] * also)))
+            rows.append(PrintedRow((*begin, *cells, *[Cell()] * also)))
     return rows
 
 
 def _sheet(
     title: str,
     card: Explanation,
-    known: Places,
+    known: ClusterNames,
     letter: Letterhead,
-    table: Table,
+    table: PrintedTable,
     notes: Sequence[str],
     signs: Sequence[Signature] = (),
-) -> Paper:
+) -> PrintedPaper:
     rescaled = (
         (f"Tổng cộng được quy đổi từ {viet(card.reach)} điểm áp dụng cho đơn vị.",)
         if card.reach

@@ -25,7 +25,7 @@ LATER_LAYERS = tuple(LAYER_FIELDS)[1:]
 
 
 @dataclass(frozen=True)
-class Places:
+class ClusterNames:
     """Names and titles that the papers of a cluster use."""
 
     names: NamesView
@@ -62,7 +62,7 @@ class ClusterScores:
     """The standings of a cluster, and the card of each unit that has one."""
 
     season: str
-    places: Places
+    places: ClusterNames
     standings: Standings
     cards: Mapping[str, Explanation]
 
@@ -90,7 +90,7 @@ def cluster_scores(
 
 def places(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
-) -> Places:
+) -> ClusterNames:
     """Return the names and titles around a cluster. Unknown: there was no such cluster by then."""
     streams = of_season, of_cluster = f"season/{season}", f"cluster/{cluster}"
     histories = ledger.journal.histories(streams, Cut(as_of))
@@ -101,7 +101,7 @@ def places(
     day = year.within(valid_on or date.max)
     names = names_in_season(ledger, season, as_of, valid_on, known=year)
     standing = standing_bodies(ledger, day, Cut(as_of)).get(year.council, "")
-    return Places(
+    return ClusterNames(
         names=names,
         cluster=names.get(cluster, cluster),
         council=names.get(year.council, year.council),
@@ -147,7 +147,7 @@ def sentence(text: str) -> str:
     return f"{stripped[:1].upper()}{stripped[1:]}{ends}"
 
 
-def reasons(line: LineExplained, known: Places) -> tuple[str, ...]:
+def reasons(line: LineExplained, known: ClusterNames) -> tuple[str, ...]:
     """Return each change of a figure: the day, who changed it, and why."""
     return tuple(
         f"{viet_day(step.on)}, {known.author(step)}: {why(step)}" for step in changes(line)

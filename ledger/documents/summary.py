@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.scorecard.stages import CardStage
 from ledger.documents.office import Letterhead
-from ledger.documents.parts import Cell, Notes, Paper, Row, Signatures, Table
+from ledger.documents.parts import Cell, Notes, PrintedPaper, PrintedRow, PrintedTable, Signatures
 from ledger.documents.score_sheet import LAYERS, in_bold_where_changed
 from ledger.documents.scores import ClusterScores, most, reached, sums
 from ledger.questions.scorecard import LAYER_FIELDS
@@ -25,7 +25,7 @@ _SIZE = 9.0
 _SHORT = {"SELF": "TC", "REVIEW": "CC", "AGREED": "TN", "COUNCIL": "HĐ"}
 
 
-class Group(NamedTuple):
+class CriteriaHeading(NamedTuple):
     """A heading of the criteria, and the width that a figure below it needs, in millimetres."""
 
     code: str
@@ -34,7 +34,7 @@ class Group(NamedTuple):
     width: float
 
 
-def summary(scores: ClusterScores, letter: Letterhead) -> Paper:
+def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the summary of a cluster (A.II.3, C.2)."""
     groups = _groups(scores)
     layers = _fitting(groups, reached(scores.cards.values()))
@@ -50,10 +50,10 @@ def summary(scores: ClusterScores, letter: Letterhead) -> Paper:
         title=f"Bảng tổng hợp kết quả chấm điểm thi đua năm {scores.season}",
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
-            Table(
+            PrintedTable(
                 widths=(8, None, *figures, 11),
                 head=(
-                    Row(
+                    PrintedRow(
                         (
                             Cell("STT", "center", bold=True, down=2),
                             Cell("Đơn vị", "center", bold=True, down=2),
@@ -67,7 +67,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> Paper:
                             Cell("Xếp hạng", "center", bold=True, down=2),
                         )
                     ),
-                    Row(
+                    PrintedRow(
                         tuple(
                             Cell(_SHORT[layer], "center", bold=True)
                             for _ in range(len(groups) + 1)
@@ -109,15 +109,15 @@ def _row(
     scores: ClusterScores,
     nth: int,
     row: Standing,
-    groups: Sequence[Group],
+    groups: Sequence[CriteriaHeading],
     layers: Sequence[str],
-) -> Row:
+) -> PrintedRow:
     name = "\n".join(filter(None, (scores.unit(row.unit), left(row) and f"({left(row)})")))
     begin = (Cell(str(nth), "center"), Cell(name))
     columns = (len(groups) + 1) * len(layers) + 1
     card = scores.cards.get(row.unit)
     if card is None:
-        return Row((*begin, Cell(without_score(row), "center", italic=True, across=columns)))
+        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=columns)))
     cells = [
         cell
         for group in groups
@@ -125,19 +125,21 @@ def _row(
     ]
     totals = [getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers]
     cells += [Cell(viet(total), "right", bold=True) for total in totals]
-    return Row((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True)))
+    return PrintedRow((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True)))
 
 
-def _groups(scores: ClusterScores) -> list[Group]:
+def _groups(scores: ClusterScores) -> list[CriteriaHeading]:
     """Return the first headings of the criteria, in the order of the cards."""
-    found: dict[str, Group] = {}
+    found: dict[str, CriteriaHeading] = {}
     for card in scores.cards.values():
         for line in card.lines:
             if line.heading and line.parent is None:
                 figures = [*sums(card.lines, line.criterion, tuple(LAYER_FIELDS)), Decimal("0.00")]
                 known = found.get(line.criterion)
                 width = max([known.width if known else 0, *(_width(viet(one)) for one in figures)])
-                found[line.criterion] = Group(line.criterion, line.name, most(line), width)
+                found[line.criterion] = CriteriaHeading(
+                    line.criterion, line.name, most(line), width
+                )
     return list(found.values())
 
 
@@ -147,7 +149,7 @@ def _width(figure: str) -> float:
     return round(ems * _SIZE * 0.353 + 1.65, 2)
 
 
-def _fitting(groups: Sequence[Group], layers: Sequence[str]) -> tuple[str, ...]:
+def _fitting(groups: Sequence[CriteriaHeading], layers: Sequence[str]) -> tuple[str, ...]:
     """Return the last layers for which there is room, and the unit's own.
 
     With very many groups only the last one is left.

@@ -21,18 +21,18 @@ from docxtpl.template import DocxTemplate
 
 from ledger.documents.parts import (
     Annex,
-    Ballot,
+    BlankBallot,
     Cell,
     Closing,
     Heading,
     Notes,
-    Paper,
     Paragraph,
     Part,
+    PrintedPaper,
+    PrintedTable,
     Receivers,
     Signature,
     Signatures,
-    Table,
 )
 
 DOCX = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
@@ -47,7 +47,7 @@ _ALIGNED = {
 }
 
 
-def written(paper: Paper) -> bytes:
+def written(paper: PrintedPaper) -> bytes:
     """Return a letter as a Word file. The same letter has the same bytes."""
     template = DocxTemplate(str(_TEMPLATE))
     known = {
@@ -81,7 +81,7 @@ def _add(document: Document, part: Part) -> None:
             if part.lead:
                 paragraph.add_run(f"{part.lead} ").bold = True
             paragraph.add_run(part.text).italic = part.italic
-        case Table():
+        case PrintedTable():
             _add_table(document, part)
         case Annex():
             first, *others = part.lines
@@ -89,7 +89,7 @@ def _add(document: Document, part: Part) -> None:
             for line in others:
                 document.add_paragraph(line, style="Annex")
             document.add_paragraph(part.note, style="Addressee")
-        case Notes() | Ballot():
+        case Notes() | BlankBallot():
             raise TypeError(f"{part.kind}: only forms have this part, and they are only printed")
         case _:
             _add_end(document, part)
@@ -113,7 +113,7 @@ def _add_end(document: Document, part: Closing | Signatures | Receivers) -> None
             _add_receivers(cell, part.receivers)
 
 
-def _add_table(document: Document, part: Table) -> None:
+def _add_table(document: Document, part: PrintedTable) -> None:
     """Add a table with its widths on columns and cells, as Word and LibreOffice each want them."""
     rows = (*part.head, *part.rows)
     table = document.add_table(len(rows), len(part.widths), style="Table Grid")
@@ -138,7 +138,7 @@ def _add_table(document: Document, part: Table) -> None:
     document.add_paragraph(style="Receivers")
 
 
-def _placed(part: Table, columns: int) -> Iterator[tuple[int, int, Cell]]:
+def _placed(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]:
     """Yield each cell with its row and column, beside those that reach down from above."""
     taken: set[tuple[int, int]] = set()
     for top, row in enumerate((*part.head, *part.rows)):

@@ -55,7 +55,7 @@ def single_file() -> str:
     """Return the source code of the verifier."""
     wanted = _reached("ledger.evidence.verifier", "main")
     modules = list(dict.fromkeys(found.module for found in wanted.values()))
-    renamed = _told_apart(wanted)
+    renamed = _distinct_names(wanted)
     outside: dict[str, set[str]] = {}
     for found in wanted.values():
         for name in found.uses & _module(found.module).imports.keys():
@@ -151,7 +151,7 @@ def _define(module: Module, name: str, text: str, body: list[ast.stmt], number: 
         module.definitions[one] = Definition(name, first, source, uses)
 
 
-def _told_apart(wanted: dict[tuple[str, str], Definition]) -> dict[str, dict[str, str]]:
+def _distinct_names(wanted: dict[tuple[str, str], Definition]) -> dict[str, dict[str, str]]:
     """Return, by module, the private names that another module also has, each with its new name.
 
     In a single file the second definition would replace the first. TypeError: a public name occurs

@@ -17,7 +17,7 @@ _PARTS = """
       from (select distinct ordered from ledger.erasures) orders
 """
 _NAMES = """
-    with told as (
+    with latest as (
         select distinct on (council, person) e.topic,
                substr(e.originator_id, length('name-register/') + 1) as council,
                convert_from(x.body, 'UTF8')::jsonb ->> 'person' as person
@@ -25,9 +25,9 @@ _NAMES = """
          where e.originator_id >= 'name-register/' and e.originator_id < 'name-register0'
          order by council, person, e.notification_id desc
     )
-    update ledger.names n set name = null from told
-     where told.topic = 'name-register.name-erased.v1' and n.name is not null
-       and (n.council, n.person) = (told.council, told.person)
+    update ledger.names n set name = null from latest
+     where latest.topic = 'name-register.name-erased.v1' and n.name is not null
+       and (n.council, n.person) = (latest.council, latest.person)
 """
 _UNLINKED = """
     select convert_from(state, 'UTF8')::jsonb -> 'facts' ->> 'mark' from ledger.events

@@ -77,7 +77,7 @@ def await_interrupted_start(cluster: Path, *, patience_seconds: float) -> None:
     while (
         Postmaster.of(cluster) is None
         and time.monotonic() < deadline
-        and any(_is_told_of(pid, cluster) for pid in _processes())
+        and any(_starts_cluster(pid, cluster) for pid in _processes())
     ):
         time.sleep(0.02)
 
@@ -102,7 +102,7 @@ def _is_server_of(pid: int, cluster: Path) -> bool:
     return name == "postgres" and state not in {"Z", "X"} and at_home
 
 
-def _is_told_of(pid: int, cluster: Path) -> bool:
+def _starts_cluster(pid: int, cluster: Path) -> bool:
     """Return whether the process is a start of this cluster's server, at any stage."""
     process = Path("/proc", str(pid))
     try:

@@ -103,7 +103,7 @@ class ConductFacts(StateDraft[Conduct]):
             else None,
         }
         season, unit = self.path[1], self.path[2]
-        return {FACT.name: {(season, unit, self.stream): (_told(facts),)}}
+        return {FACT.name: {(season, unit, self.stream): (_as_json(facts),)}}
 
 
 class MatterFacts(StateDraft[Matters]):
@@ -120,7 +120,7 @@ class MatterFacts(StateDraft[Matters]):
             return {FACT.name: {}}
         found = [[m.kind, m.violation, m.positions] for m in self.state.matters.values()]
         season, unit = self.path[1], self.path[2]
-        return {FACT.name: {(season, unit, self.stream): (_told({"matters": found}),)}}
+        return {FACT.name: {(season, unit, self.stream): (_as_json({"matters": found}),)}}
 
 
 class RatingFacts(StateDraft[PartyRating]):
@@ -143,7 +143,7 @@ class RatingFacts(StateDraft[PartyRating]):
         }
         if rating.evaluator is not None:
             facts["rated_by"] = rating.evaluator
-        contents = _told(facts)
+        contents = _as_json(facts)
         return {
             FACT.name: {(self.path[1], unit, self.stream): (contents,) for unit in rating.covers}
         }
@@ -162,7 +162,7 @@ class SeasonFacts(StateDraft[Season]):
         adopted = [[r.from_day.isoformat(), r.regulation] for r in self.state.regulations]
         first, last = self.state.starts_on, self.state.ends_on
         days = [first.isoformat(), last.isoformat()] if first and last else None
-        contents = _told({"adopted": adopted, "days": days})
+        contents = _as_json({"adopted": adopted, "days": days})
         return {FACT.name: {(self.path[1], SEASON_ITSELF, self.stream): (contents,)}}
 
 
@@ -422,5 +422,5 @@ def known_now(
     return Now(known, *rows[0][:2])
 
 
-def _told(facts: Mapping[str, Any]) -> str:
+def _as_json(facts: Mapping[str, Any]) -> str:
     return canonical(facts).decode()

@@ -11,7 +11,7 @@ from ledger.projections.search import vector
 from ledger.values import DocumentRef, fold_marks
 
 
-class Paper(NamedTuple):
+class IndexedDocument(NamedTuple):
     """A document with the code and the words by which it is found."""
 
     code: str
@@ -22,9 +22,9 @@ class Paper(NamedTuple):
     """The words of all its fields, and its code as `#code`, as a text search vector."""
 
 
-def papers_of(facts: Event) -> dict[str, Paper]:
+def papers_of(facts: Event) -> dict[str, IndexedDocument]:
     """Return all documents that an event names, by their codes."""
-    found: dict[str, Paper] = {}
+    found: dict[str, IndexedDocument] = {}
     fields = facts.__dict__
     for name in _with_papers(type(facts)):
         if value := fields[name]:
@@ -48,12 +48,12 @@ def cited(facts: Event) -> tuple[str | None, str | None]:
     return folded, " ".join(sorted(found, key=str.encode))
 
 
-_PAPERS: dict[tuple[object, ...], Paper] = {}
+_PAPERS: dict[tuple[object, ...], IndexedDocument] = {}
 """The last documents by their fields: many events name the same ones."""
 _MOST = 4_096
 
 
-def _paper(document: DocumentRef) -> Paper:
+def _paper(document: DocumentRef) -> IndexedDocument:
     fields = tuple(document.__dict__.values())
     if (known := _PAPERS.get(fields)) is not None:
         return known
@@ -63,11 +63,11 @@ def _paper(document: DocumentRef) -> Paper:
         _PAPERS.clear()
     code = paper_code(document)
     words = vector(text, f"#{code}")
-    paper = _PAPERS[fields] = Paper(code, document, fold_marks(document.printed), words)
+    paper = _PAPERS[fields] = IndexedDocument(code, document, fold_marks(document.printed), words)
     return paper
 
 
-def _add_papers(value: object, found: dict[str, Paper]) -> None:
+def _add_papers(value: object, found: dict[str, IndexedDocument]) -> None:
     for one in value if type(value) is tuple else (value,):
         if type(one) is DocumentRef:
             paper = _paper(one)

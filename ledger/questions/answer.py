@@ -110,12 +110,12 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
     )
 
 
-def told(cut: AsOf) -> CutView:
+def cut_view(cut: AsOf) -> CutView:
     """Return the view of a point in time for answers."""
     return CutView(position=cut.position, recorded_at=cut.recorded_at)
 
 
-def event_told(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
+def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
     """Return the view of an event for answers."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")

@@ -13,7 +13,7 @@ from ledger.questions.standings import standings
 
 
 @dataclass(frozen=True, kw_only=True)
-class Candidate:
+class AwardCandidate:
     """A unit in its cluster's order of points, with its awards that are under way.
 
     `nominated` is the award for which the cluster nominated it, `verdict` the one on that, and
@@ -33,7 +33,7 @@ class Candidate:
 
 def candidates(
     ledger: Ledger, season: str, cluster: str | None, register: AwardRegister
-) -> list[Candidate]:
+) -> list[AwardCandidate]:
     """Return the units of a cluster, or of all clusters of a season, as they are now."""
     awards = defaultdict(list)
     for award in register.awards:
@@ -51,7 +51,7 @@ def candidates(
             verdicts = basis.verdicts if basis else ()
             verdict = next((v for v in verdicts if v.requested == level), None)
             found.append(
-                Candidate(
+                AwardCandidate(
                     cluster=code,
                     unit=place.unit,
                     rank=place.rank,

@@ -29,7 +29,7 @@ from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing, voided
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, documents_of, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.in_force import rules_on, status_in
 from ledger.questions.papers import PaperFate, fates, noted
 from ledger.questions.standings import NO_SCORE, Score, scores_of
@@ -215,7 +215,7 @@ def award_register(
     known = _known(ledger, season, cut, day)
     structure = _structure(known)
     return AwardRegister(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         regulation=known.rules.id,

@@ -14,7 +14,7 @@ from ledger.actors import Actor, Role
 from ledger.aggregates.cluster import Cluster
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, made, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
 from ledger.questions.calendar import dossiers_of_season
 from ledger.questions.duties import Duty, duties
 from ledger.rulebook.leadership import Leads
@@ -122,7 +122,7 @@ def boards(
     found = [_divided(ledger, season, by, years, on) for by in roles]
     return tuple(
         Board.model_construct(
-            as_of=told(at), valid_on=valid_on, season=season, on=on,
+            as_of=cut_view(at), valid_on=valid_on, season=season, on=on,
             own=tuple(_together(part.own)), others=tuple(_together(part.others)),
             unnamed=tuple(part.unnamed),
         )

@@ -7,7 +7,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
-from ledger.questions.answer import Answer, told
+from ledger.questions.answer import Answer, cut_view
 from ledger.questions.directory import RoleListed
 from ledger.questions.present_roles import leader_title
 from ledger.refusals import Unknown
@@ -85,7 +85,7 @@ def body(ledger: Ledger, code: str) -> BodyView:
     first_named = {name: position for _, name, position in reversed(named)}
     histories = ledger.journal.histories(worked) if worked else {}
     return BodyView(
-        as_of=told(at),
+        as_of=cut_view(at),
         code=code,
         kind=named[0][0],
         names=tuple(

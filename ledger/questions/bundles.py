@@ -4,7 +4,7 @@ from datetime import date
 
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, told
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view
 
 
 class BundlesMade(Answer):
@@ -21,9 +21,9 @@ def bundles_made(
     """Return the bundles that were made on a unit's score; there may be none."""
     stream = f"evidence-bundle/{season}/{unit}"
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
-    found = [event_told(r) for r in histories[stream] if isinstance(r.facts, EvidenceBundleMade)]
+    found = [event_view(r) for r in histories[stream] if isinstance(r.facts, EvidenceBundleMade)]
     return BundlesMade(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         unit=unit,

@@ -13,7 +13,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, Moment, made, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
 from ledger.questions.dossier import AtOnce, ByClass, Dossier, Upto, dossier
 from ledger.questions.duties import VIET_STATE, Duty, duties
 from ledger.questions.findings import Finding, findings
@@ -178,12 +178,12 @@ def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
     found = duties(of)
     at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
     return Calendar.model_construct(
-        as_of=told(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
+        as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
         name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
         regulation_status=status_in(of.season, of.on),
         conference_on=of.conference.day if of.conference else None,
         conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
-        ended_on=of.cluster.to_day, duties=tuple(map(_duty_told, found)),
+        ended_on=of.cluster.to_day, duties=tuple(map(_duty_view, found)),
     )  # fmt: skip
 
 
@@ -192,7 +192,7 @@ def findings_of_cluster(
 ) -> FindingsView:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
     at, of = _seen(ledger, season, cluster, as_of, valid_on)
-    return _answer(at, valid_on, of.season, of.on, _told(of), cluster=cluster)
+    return _answer(at, valid_on, of.season, of.on, _finding_views(of), cluster=cluster)
 
 
 def findings_of_unit(
@@ -233,7 +233,7 @@ def _once(dossiers: Iterable[Dossier]) -> tuple[FindingView, ...]:
     """
     same: dict[tuple[object, ...], list[tuple[Dossier, FindingView]]] = {}
     for of in dossiers:
-        for f in _told(of):
+        for f in _finding_views(of):
             # What rests on no event is the same thing only where it is no cluster's own.
             own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
             key = (f.finding, f.unit, f.positions, f.says, f.arose_on, own)
@@ -289,7 +289,7 @@ def duties_by_cluster(
 ) -> Iterator[tuple[str, str, tuple[DutyView, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
     for of in dossiers_of_season(ledger, season, cut, on):
-        yield of.cluster.code(1), of.rules.id, tuple(map(_duty_told, duties(of)))
+        yield of.cluster.code(1), of.rules.id, tuple(map(_duty_view, duties(of)))
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -321,16 +321,16 @@ def _answer(
 ) -> FindingsView:
     rules = rules_on(season, on)
     return FindingsView.model_construct(
-        as_of=told(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit, on=on,
-        regulation=rules.id, regulation_status=status_in(season, on), findings=found,
+        as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
+        on=on, regulation=rules.id, regulation_status=status_in(season, on), findings=found,
     )  # fmt: skip
 
 
-def _told(of: Dossier) -> tuple[FindingView, ...]:
-    return tuple(_finding_told(f, of.cluster.code(1)) for f in findings(of))
+def _finding_views(of: Dossier) -> tuple[FindingView, ...]:
+    return tuple(_finding_view(f, of.cluster.code(1)) for f in findings(of))
 
 
-def _finding_told(finding: Finding, cluster: str) -> FindingView:
+def _finding_view(finding: Finding, cluster: str) -> FindingView:
     return made(
         FindingView,
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
@@ -344,7 +344,7 @@ def _owed_by(role: Role, code: str | None) -> OwedBy:
     return OwedBy(role=role.value, role_name=role.viet, code=code)
 
 
-def _duty_told(duty: Duty) -> DutyView:
+def _duty_view(duty: Duty) -> DutyView:
     due = duty.due
     return made(
         DutyView,

@@ -9,8 +9,8 @@ from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.events import voided
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, Moment, event_told
-from ledger.questions.scorecard import CardHistory, ScorecardView, cards, scorecard_told
+from ledger.questions.answer import EventView, Moment, event_view
+from ledger.questions.scorecard import CardHistory, ScorecardView, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling
 from ledger.values import Points
 
@@ -46,7 +46,7 @@ def card_results(
     found = cards(ledger, season, units, as_of, valid_on)
     return {
         unit: CardResult(
-            scorecard_told(of, season, unit, valid_on),
+            scorecard_view(of, season, unit, valid_on),
             of.rescaling,
             _changes(of, f"scorecard/{season}/{unit}"),
         )
@@ -64,7 +64,7 @@ def _changes(of: CardHistory, stream: str) -> tuple[PointsChange, ...]:
         if isinstance(recorded.facts, SelfScoreSubmitted):
             found.clear()
             continue
-        event = event_told(recorded)
+        event = event_view(recorded)
         found += [
             PointsChange(
                 criterion=move.criterion, layer=move.layer, before=move.before, after=move.after,

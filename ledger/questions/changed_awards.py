@@ -6,7 +6,7 @@ from datetime import date
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
 from ledger.events import standing
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told
+from ledger.questions.answer import Answer, EventView, Moment, event_view
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.event_list import ListedEvent, Sorting, Wanted, whole_list
 
@@ -58,7 +58,7 @@ def changed_awards(
             valid_on=valid_on,
         )
         since = tuple(event for event in changed.events if event.position > act.position)
-        found.append(ChangedAward(award=award, act=event_told(act), changes=since))
+        found.append(ChangedAward(award=award, act=event_view(act), changes=since))
     return ChangedAwards.model_construct(
         as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)
     )

@@ -14,9 +14,9 @@ from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, told
+from ledger.questions.answer import Answer, cut_view
 from ledger.questions.calendar import duties_of_cluster
-from ledger.questions.disputes import DisputeRow, disputes
+from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.eligibility import eligibilities
 from ledger.refusals import Unknown
 from ledger.rulebook.leadership import VIET_LEADS
@@ -107,7 +107,7 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
     yearend = kind is MeetingKind.YEAREND
     duties = duties_of_cluster(ledger, season, cluster)
     return ClusterMeeting.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         season=season,
         cluster=cluster,
         kind=kind,

@@ -27,7 +27,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, told, unknown_season
+from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.calendar import duties_of_cluster
 from ledger.questions.reprimands import reprimands
 from ledger.questions.standings import places
@@ -142,7 +142,7 @@ def cluster_review(
     if criterion and (chosen is None or chosen.type is None):
         raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
     return ClusterReview.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         season=season,
         cluster=cluster,
         units=tuple(

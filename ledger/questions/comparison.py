@@ -12,7 +12,7 @@ from typing import Any, Literal
 from ledger.aggregates.criteria import VIET_TREATMENT, CriteriaSetIssued, Criterion, Origin
 from ledger.events import standing
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.notation import notation
 from ledger.values import Value, viet
@@ -97,7 +97,7 @@ def comparison(
     rows = tuple(_compared(found[0].criteria, found[1].criteria))
     fields = tuple(_of_sets(*found))
     return Comparison(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         before=Origin(criteria=was, version=earlier),
         after=Origin(criteria=now, version=later),
@@ -134,11 +134,11 @@ def _compared(
     rows = []
     for code, criterion in now.items():
         if code not in was:
-            rows.append(_row(criterion, ("ADDED",), (), f"thêm: {_told(criterion)}"))
+            rows.append(_row(criterion, ("ADDED",), (), f"thêm: {_in_words(criterion)}"))
         elif row := _differing(was[code], criterion, displaced=code in moved):
             rows.append(row)
     rows += [
-        _row(criterion, ("REMOVED",), (), f"bỏ: {_told(criterion)}")
+        _row(criterion, ("REMOVED",), (), f"bỏ: {_in_words(criterion)}")
         for code, criterion in was.items()
         if code not in now
     ]
@@ -188,7 +188,7 @@ def _row(
     )
 
 
-def _told(criterion: Criterion) -> str:
+def _in_words(criterion: Criterion) -> str:
     kind = f", loại {criterion.type}" if criterion.type else ""
     return f"{criterion.name}, tối đa {viet(criterion.max)} điểm{kind}"
 

@@ -4,7 +4,7 @@ from datetime import date
 
 from ledger.aggregates.complaint import Complaint, Matter
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, told, voiders
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
 from ledger.refusals import Unknown
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 from ledger.values import Value
@@ -67,7 +67,7 @@ def complaint(
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
     return ComplaintView(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         complaint=code,
@@ -77,12 +77,12 @@ def complaint(
         stage_name=state.stage.viet,
         instance=state.instance,
         counted_on=on,
-        clocks=tuple(_told(clock) for clock in running),
+        clocks=tuple(_clock_view(clock) for clock in running),
         findings=(*late, *lacking),
-        events=tuple(event_told(r, by.get(r.position)) for r in history),
+        events=tuple(event_view(r, by.get(r.position)) for r in history),
     )
 
 
-def _told(clock: Clock) -> ClockView:
+def _clock_view(clock: Clock) -> ClockView:
     fields = {name: getattr(clock, name) for name in ClockView.model_fields if name != "says"}
     return ClockView(**fields, says=clock.words())

@@ -17,7 +17,7 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.directory import all_names, names
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.binding import Names
 from ledger.rulebook.regulation import regulation
@@ -89,7 +89,7 @@ def directory(ledger: Ledger) -> Directory:
         of.setdefault(season, []).append(listed)
     fields = ("season", "name", "kind", "starts_on", "ends_on", "council", "regulation", "closed")
     return Directory(
-        as_of=told(at),
+        as_of=cut_view(at),
         seasons=tuple(
             SeasonListed.model_validate(
                 {

@@ -20,7 +20,7 @@ from ledger.aggregates.meeting import Meeting
 from ledger.events import AnyRecorded, standing, voided
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, told, voiders
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
 from ledger.questions.dossier import Upto
 from ledger.questions.findings import READING
 from ledger.questions.hearing import papers, prepared, reproduced
@@ -49,7 +49,7 @@ class RoundView(Value):
     outcome: str | None = None
     events: tuple[EventView, ...]
     ballot: CouncilBallotRecorded | None = None
-    told: tuple[str, ...] = ()
+    cut_view: tuple[str, ...] = ()
     """Who was notified of the decision."""
     flaws: tuple[str, ...] = ()
     """Flaws of the ballot and the decision, in words; both remain effective."""
@@ -102,7 +102,7 @@ def dispute(
     if state.matter is None:
         raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
     return DisputeView(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         dispute=code,
@@ -138,7 +138,7 @@ def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tupl
                 outcome=state.outcome
                 if state.stage in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}
                 else None,
-                events=tuple(event_told(r, by.get(r.position)) for r in history[first:end]),
+                events=tuple(event_view(r, by.get(r.position)) for r in history[first:end]),
                 ballot=state.ballot,
                 told=state.notified,
                 flaws=tuple(FLAWS[flaw] for flaw in flaws),
@@ -194,11 +194,11 @@ def hearing_file(
     part = file.procedure if file else None
     if same and part is not None and part.reading != READING:
         says += OTHER_READING
-    told_ = _answer(at, valid_on, season, code, which, says)
-    return told_.model_copy(
+    answer_so_far = _answer(at, valid_on, season, code, which, says)
+    return answer_so_far.model_copy(
         update={
-            "frozen": event_told(frozen) if frozen else None,
-            "escalated": event_told(report),
+            "frozen": event_view(frozen) if frozen else None,
+            "escalated": event_view(report),
             "file": file,
             "sha256": frozen.facts.sha256 if frozen else None,
             "reproduced_sha256": again.sha256 if again else None,
@@ -214,7 +214,7 @@ def _answer(
     at: AsOf, valid_on: date | None, season: str, code: str, which: int, says: str
 ) -> HearingFileView:
     return HearingFileView(
-        as_of=told(at), valid_on=valid_on, season=season, dispute=code, round=which, says=says
+        as_of=cut_view(at), valid_on=valid_on, season=season, dispute=code, round=which, says=says
     )
 
 
@@ -263,4 +263,4 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
         *(p for f in (file.procedure.findings if file.procedure else ()) for p in f.positions),
     }
     found = ledger.journal.chosen(sorted(positions))
-    return tuple(event_told(r) for r in found if r.position <= cut.position)
+    return tuple(event_view(r) for r in found if r.position <= cut.position)

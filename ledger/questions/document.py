@@ -3,7 +3,7 @@
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.papers import papers_of
-from ledger.questions.answer import Answer, EventView, Moment, event_told, told, voiders
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
 from ledger.questions.papers import PaperFate, fates, noted
 from ledger.refusals import Unknown
 from ledger.values import DocumentRef
@@ -49,11 +49,11 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
     }
     by = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
     return DocumentView(
-        as_of=told(at),
+        as_of=cut_view(at),
         code=code,
         written=tuple(written.values()),
         total=len(found),
-        events=tuple(event_told(event, by.get(event.position)) for event in events),
+        events=tuple(event_view(event, by.get(event.position)) for event in events),
         units={event.position: units_of(event) for event in events},
         fates=fates(written.values(), noted(ledger, cut)),
     )

@@ -18,7 +18,7 @@ from ledger.projections.eligibility import (
     verdicts,
 )
 from ledger.questions import award_words
-from ledger.questions.answer import Answer, Moment, made, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
 from ledger.questions.party_basis import PartyBases
 from ledger.questions.reprimands import double_effects
 from ledger.refusals import Unknown
@@ -209,7 +209,7 @@ def _judged(
     found = tuple(verdicts(of))
     cost = _cost(ledger, season, unit, found, cut)
     return Eligibility.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=cut.valid_on,
         season=season,
         unit=unit,
@@ -221,7 +221,7 @@ def _judged(
         regulation_since=of.since,
         regulation_status=status_on(regulation(of.regulation), of.day),
         position=of.position,
-        verdicts=tuple(verdict_told(requested, v, cost) for requested, v in found),
+        verdicts=tuple(verdict_view(requested, v, cost) for requested, v in found),
         under_previous=_under_previous(of, found) if of.previous else None,
         lowered=_lowered(ledger, season, unit, found, cut),
     )
@@ -246,11 +246,11 @@ def _under_previous(
         since=since,
         says=f"Áp dụng quy định {of.regulation} từ ngày {viet_day(of.since)}; trước đó, từ ngày "
         f"{viet_day(since)}, áp dụng quy định {before} và kết quả xét theo quy định đó là khác",
-        verdicts=tuple(verdict_told(requested, was) for requested, was in differ),
+        verdicts=tuple(verdict_view(requested, was) for requested, was in differ),
     )
 
 
-def verdict_told(
+def verdict_view(
     requested: str, verdict: CaseVerdict, cost: Mapping[int, tuple[int, ...]] | None = None
 ) -> VerdictView:
     """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown."""

@@ -23,9 +23,9 @@ from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
-    event_told,
+    cut_view,
+    event_view,
     made,
-    told,
     unknown_season,
     voiders,
 )
@@ -184,7 +184,7 @@ def event_list(
             page = pages
             _, positions = _found(connection, season, wanted, sorting, cut, (page - 1) * size, size)
     return EventList.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         total=total,
@@ -318,7 +318,7 @@ def _view(
     day = recorded.recorded_at.astimezone(VIETNAM).date()
     return made(
         ListedEvent,
-        event_told(recorded, voided_by),
+        event_view(recorded, voided_by),
         units=units_of(recorded),
         changes=tuple(
             FigureChange(

@@ -27,15 +27,15 @@ from ledger.aggregates.scorecard.movements import LineMovement, movements
 from ledger.events import AnyRecorded, Event, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, made, told, voiders
-from ledger.questions.proof import ProofView, proof_told
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, made, voiders
+from ledger.questions.proof import ProofView, proof_view
 from ledger.questions.scorecard import (
     CardHistory,
     LayerPoints,
     LineView,
     ScaleCut,
     card,
-    scorecard_told,
+    scorecard_view,
     with_scale,
 )
 from ledger.refusals import Unknown
@@ -149,7 +149,7 @@ def explained(
     `around` are the histories of the season's disagreements and batches of reprimands, where they
     were read already. Unknown: the card has no such criterion.
     """
-    plain = with_scale(ledger, scorecard_told(of, season, unit, valid_on))
+    plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
     by = voiders(of.history)
     causes = _causes(ledger, of, around or {})
     handed = _evidence(of.evidence)
@@ -158,7 +158,7 @@ def explained(
     other: list[EventView] = []
     counted: list[tuple[EventView, Sequence[LineMovement]]] = []
     for recorded, moves in movements(f"scorecard/{season}/{unit}", of.history):
-        shown = event_told(recorded, by.get(recorded.position))
+        shown = event_view(recorded, by.get(recorded.position))
         if not moves:
             other.append(shown)
             continue
@@ -193,13 +193,13 @@ def explained(
     if criterion is not None and not lines:
         raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
     return Explanation.model_construct(
-        as_of=told(of.at),
+        as_of=cut_view(of.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
         way=tuple(_way(counted, of.rescaling)),
         other=tuple(other),
-        proof=proof_told(ledger, of.cut.position),
+        proof=proof_view(ledger, of.cut.position),
     )
 
 
@@ -263,7 +263,7 @@ def _evidence(history: Sequence[AnyRecorded]) -> dict[str, list[EventView]]:
     for recorded in history:
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
-            shown = event_told(recorded, by.get(recorded.position))
+            shown = event_view(recorded, by.get(recorded.position))
             found.setdefault(facts.criterion, []).append(shown)
     return found
 

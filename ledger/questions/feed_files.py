@@ -15,7 +15,7 @@ IN_MEMORY = 1024 * 1024
 _CHUNK = 64 * 1024
 
 
-class Form(NamedTuple):
+class FeedFormat(NamedTuple):
     """What a feed is written as; for people no cell of a CSV begins as a formula does."""
 
     media_type: str
@@ -35,7 +35,7 @@ class KeptFile(NamedTuple):
                 yield chunk
 
 
-def text_of(form: Form, columns: tuple[str, ...], rows: Iterable[FeedRow]) -> Iterator[str]:
+def text_of(form: FeedFormat, columns: tuple[str, ...], rows: Iterable[FeedRow]) -> Iterator[str]:
     """Yield rows as text, a part at a time; a CSV has a byte order mark and a head (RFC 4180)."""
     if form.media_type != "text/csv":
         for row in rows:

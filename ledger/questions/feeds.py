@@ -22,7 +22,7 @@ from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.eligibility import case, known_now, verdicts
 from ledger.projections.past import NOW, Stood, stood
 from ledger.projections.shipped import PROJECTIONS
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Refused, Unknown
 from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.values import LAST_POSITION
@@ -222,7 +222,7 @@ def feed(
         more = len(rows) > limit
         shown = shape.fill(connection, rows[:limit], among) if shape.fill else rows[:limit]
     return FeedPage(
-        as_of=told(at),
+        as_of=cut_view(at),
         feed=name,
         rows=tuple(_by_column(shape, row) for row in shown),
         next=_written(shape, shown[-1]) if more else None,

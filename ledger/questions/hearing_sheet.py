@@ -30,9 +30,9 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Event, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, reason_of
+from ledger.questions.answer import Answer, EventView, Moment, event_view, reason_of
+from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.dispute_options import DisputeOptions, dispute_options
-from ledger.questions.disputes import DisputeRow, disputes
 from ledger.questions.hearing import papers
 from ledger.questions.like_cases import LikeCase, like_cases
 from ledger.questions.scorecard import LineView, scorecard
@@ -217,7 +217,7 @@ def _sides(
             role_name=row.head if role is Role.HEAD else role.viet,
             raised=(body, role) == first,
             statements=tuple(
-                Statement(event=event_told(r), points=points, says=_words(r.facts, row.criterion))
+                Statement(event=event_view(r), points=points, says=_words(r.facts, row.criterion))
                 for r, points in its
             ),
             papers=tuple(
@@ -237,7 +237,7 @@ def _words(facts: Event, criterion: str | None) -> str | None:
 
 def _last(events: Sequence[AnyRecorded], kind: type) -> EventView | None:
     found = next((r for r in reversed(events) if isinstance(r.facts, kind)), None)
-    return event_told(found) if found else None
+    return event_view(found) if found else None
 
 
 def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:

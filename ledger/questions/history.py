@@ -10,16 +10,16 @@ from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
+    cut_view,
     documents_of,
-    event_told,
+    event_view,
     made,
-    told,
     unknown_season,
     voiders,
 )
 from ledger.questions.papers import PaperFate, fates, noted
 from ledger.questions.persons import NOBODY, Seer, names_of, reference
-from ledger.questions.proof import ProofView, proof_told
+from ledger.questions.proof import ProofView, proof_view
 from ledger.refusals import Unknown
 from ledger.values import Points
 
@@ -101,7 +101,7 @@ def history(
         entries.append(
             made(
                 HistoryEntry,
-                event_told(recorded, by.get(recorded.position)),
+                event_view(recorded, by.get(recorded.position)),
                 criterion=criterion,
                 before=before,
                 after=after,
@@ -110,7 +110,7 @@ def history(
             )
         )
     return History(
-        as_of=told(at), valid_on=valid_on, season=season, unit=unit, entries=tuple(entries)
+        as_of=cut_view(at), valid_on=valid_on, season=season, unit=unit, entries=tuple(entries)
     )
 
 
@@ -132,9 +132,9 @@ def events(
     last = known[-1].position if known else None
     by = voiders(ledger.journal.errors(sorted({r.stream for r in known}), cut))
     return EventPage(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
-        events=tuple(event_told(r, by.get(r.position)) for r in known if cut.keeps(r)),
+        events=tuple(event_view(r, by.get(r.position)) for r in known if cut.keeps(r)),
         next=last if last and last < cut.position else None,
     )
 
@@ -159,16 +159,16 @@ def event(
     by = voiders(stream).get(position)
     at_index = next(n for n, r in enumerate(stream) if r.position == position)
     return EventWhole(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
-        event=event_told(recorded, by),
+        event=event_view(recorded, by),
         papers=_fates(ledger, recorded, cut),
         facts=recorded.facts.model_dump(mode="json", exclude_none=True),
         commitment=recorded.commitment,
         person_name=names_of(ledger, [recorded], to).get(position),
         previous_in_stream=_position(stream, at_index - 1),
         next_in_stream=_position(stream, at_index + 1),
-        proof=proof_told(ledger, position),
+        proof=proof_view(ledger, position),
     )
 
 

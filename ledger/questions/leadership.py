@@ -21,7 +21,7 @@ from ledger.aggregates.unit import Unit
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.binding import Binding, Names
 from ledger.rulebook.leadership import Leader, Leads
@@ -114,7 +114,7 @@ def leadership(
     names = _names(ledger, state, cut)
     last = valid_on or at.recorded_at.astimezone(VIETNAM).date()
     return ClusterLeadership(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         cluster=cluster,
         name=state.names.on(last),

@@ -76,8 +76,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     return LeftOut(
         gone=frozenset(gone),
         events=tuple(r for r in events if r.position in gone),
-        consequences=_told(counted, outcome.left),
-        resting=_told(counted, {**outcome.leaning, **found}),
+        consequences=_affected_events(counted, outcome.left),
+        resting=_affected_events(counted, {**outcome.leaning, **found}),
     )
 
 
@@ -102,7 +102,7 @@ def _brings(recorded: AnyRecorded, code: str) -> bool:
     )
 
 
-def _told(
+def _affected_events(
     counted: Mapping[int, AnyRecorded], causes: Mapping[int, ExclusionCause]
 ) -> tuple[Affected, ...]:
     return tuple(

@@ -15,7 +15,7 @@ from ledger.aggregates.unit import Unit
 from ledger.events import standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.still_open import StillOpen, standing_open
 from ledger.refusals import Unknown
 from ledger.values import DocumentRef, Value
@@ -123,13 +123,13 @@ def _lineage(
     for whose, found in standing_open(ledger, organisations, ended, cut):
         still.setdefault(whose, []).append(found)
     return Lineage(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         kind="unit" if kind is Unit else "body",
         code=code,
         predecessors=before,
         successors=after,
-        organisations=tuple(_told(o, still.get(o.code(1), ())) for o in organisations),
+        organisations=tuple(_organisation_view(o, still.get(o.code(1), ())) for o in organisations),
     )
 
 
@@ -203,7 +203,7 @@ def _walk(
             )
 
 
-def _told(state: Organisation, still: Sequence[StillOpen]) -> OrganisationView:
+def _organisation_view(state: Organisation, still: Sequence[StillOpen]) -> OrganisationView:
     first = state.names.rows[0][0]
     return OrganisationView(
         code=state.code(1),

@@ -17,9 +17,9 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, event_told, told, unknown_season
+from ledger.questions.answer import Answer, EventView, cut_view, event_view, unknown_season
 from ledger.questions.calendar import clusters_of
-from ledger.questions.disputes import DisputeRow, disputes
+from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.history import history
 from ledger.refusals import Unknown
 from ledger.values import Points
@@ -90,7 +90,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     lines = _lines(card, about, _names(ledger, season, cluster))
     total, lacking = card.sum(Layer.COUNCIL)
     return OwnCard.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         season=season,
         unit=unit,
         cluster=cluster,
@@ -129,7 +129,7 @@ def _lines(card: Scorecard, about: Sequence[DisputeRow], names: Mapping[str, str
                 name=names.get(criterion, ""),
                 own=own,
                 now=now,
-                changed=event_told(last[criterion]) if now != own and criterion in last else None,
+                changed=event_view(last[criterion]) if now != own and criterion in last else None,
                 dispute=open_now.get(criterion),
             )
         )
@@ -140,7 +140,7 @@ def _asked(card: Scorecard) -> list[AskedToExplain]:
     given = {r.facts.request for r in card.past if isinstance(r.facts, ExplanationGiven)}
     return [
         AskedToExplain(
-            criterion=r.facts.criterion, position=r.position, reason=event_told(r).reason
+            criterion=r.facts.criterion, position=r.position, reason=event_view(r).reason
         )
         for r in card.past
         if isinstance(r.facts, ExplanationRequested) and r.position not in given

@@ -66,14 +66,14 @@ class LogStateView(Value):
     says: str
 
 
-def log_told(ledger: Ledger) -> LogStateView:
+def log_state_view(ledger: Ledger) -> LogStateView:
     """Return the state of the transparency log. Unknown: the ledger has none."""
     head, log = ledger.journal.head()[0], published_log(ledger)
     try:
         published, unread = log.published(), None
     except MerkleError as error:
         published, unread = None, _unread(error)
-    proof = proof_told(ledger, published.checkpoint.size if published else head)
+    proof = proof_view(ledger, published.checkpoint.size if published else head)
     return LogStateView(
         origin=published.checkpoint.origin if published else None,
         head=head,
@@ -133,9 +133,9 @@ def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
     return log.consistency(old, new)
 
 
-def proof_told(ledger: Ledger, position: int) -> ProofView:
+def proof_view(ledger: Ledger, position: int) -> ProofView:
     """Return the progress of the proof of all events up to a position, in Vietnamese."""
-    return _told(ledger, _state(ledger, position))
+    return _view(ledger, _state(ledger, position))
 
 
 def awaited(ledger: Ledger, position: int, seconds: float) -> ProofView:
@@ -145,7 +145,7 @@ def awaited(ledger: Ledger, position: int, seconds: float) -> ProofView:
         state = _state(ledger, position)
         proven = state.state is Proven.WITNESSED or state.alarm is not None
         if proven or ledger.log is None or monotonic() >= until:
-            return _told(ledger, state)
+            return _view(ledger, state)
         sleep(_POLL_SECONDS)
 
 
@@ -164,7 +164,7 @@ def _unread(error: MerkleError) -> str:
     return f"không đọc được những gì nhật ký đã công bố: {error}"
 
 
-def _told(ledger: Ledger, state: ProofState) -> ProofView:
+def _view(ledger: Ledger, state: ProofState) -> ProofView:
     since = None if state.state is Proven.RECORDED else _since(ledger, state.position)
     says = _said(state)
     if since is not None:

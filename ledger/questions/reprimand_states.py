@@ -126,7 +126,7 @@ class _Standing(NamedTuple):
     def place(self) -> Paper:
         return self.batch.stream, self.paper.code
 
-    def told(self) -> PaperPlace:
+    def view(self) -> PaperPlace:
         _, season, batch = self.batch.stream.split("/", 2)
         return PaperPlace(season=season, batch=batch, code=self.paper.code)
 
@@ -162,7 +162,7 @@ def reprimand_states(
         ever = [p for place in at for p in withdrawals.get(place, ())]
         belongs = attributed(standing, known)
         found += [
-            _told(standing, group, (at, ever), (unit, belongs), (cards, states))
+            _reprimand_view(standing, group, (at, ever), (unit, belongs), (cards, states))
             for unit in standing.paper.units
         ]
     found.sort(key=lambda r: (r.document.date or date.min, r.season, r.batch, r.code, r.unit))
@@ -223,7 +223,7 @@ def _withdrawals(batches: Histories) -> dict[Paper, list[int]]:
     return found
 
 
-def _told(
+def _reprimand_view(
     standing: _Standing,
     group: Sequence[_Standing],
     paper: tuple[Sequence[Paper], Sequence[int]],
@@ -250,7 +250,7 @@ def _told(
         applied=bool(applied),
         answered=bool(answers),
     )
-    place = standing.told()
+    place = standing.view()
     return ReprimandView(
         season=place.season,
         batch=place.batch,
@@ -265,7 +265,7 @@ def _told(
         state=state,
         turn=_turn(card) if state in _TO_DO and belongs is not None else None,
         notified=_notified(cards.get(stream, ()), applied.position if applied else None),
-        duplicate_of=first.told() if first is not standing else None,
+        duplicate_of=first.view() if first is not standing else None,
         application=_application(cards[stream], applied.position) if applied else None,
         withdrawal=withdrawn,
         answer=min(answers, default=None),

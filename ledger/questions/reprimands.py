@@ -14,7 +14,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.reprimand_costs import already_cost, batch_known
 from ledger.questions.reprimand_states import ReprimandView, reprimand_states
 from ledger.questions.standings import places
@@ -57,7 +57,7 @@ def reprimands(
     cards = journal.histories([f"scorecard/{c}/{u}" for c in here for u in sorted(units)], cut)
     states = reprimand_states(batches, cards, here)
     return Reprimands(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         cluster=cluster,

@@ -21,7 +21,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
-from ledger.questions.answer import Answer, Moment, made, told
+from ledger.questions.answer import Answer, Moment, cut_view, made
 from ledger.questions.in_force import rules_on
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
@@ -178,7 +178,7 @@ def scorecard(
 ) -> ScorecardView:
     """Return a unit's card. Unknown: there was none by then."""
     of = card(ledger, season, unit, as_of, valid_on, whole=False)
-    return with_scale(ledger, scorecard_told(of, season, unit, valid_on))
+    return with_scale(ledger, scorecard_view(of, season, unit, valid_on))
 
 
 def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
@@ -195,7 +195,7 @@ def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
 _NO_CARD = ("EMPTY", None, None, None, None, None, None)
 
 
-def scorecard_told(of: CardHistory, season: str, unit: str, valid_on: date | None) -> ScorecardView:
+def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | None) -> ScorecardView:
     """Return the view of a card."""
     stream = f"scorecard/{season}/{unit}"
     rows = in_memory(CardDraft, stream, of.history)
@@ -231,7 +231,7 @@ def scorecard_told(of: CardHistory, season: str, unit: str, valid_on: date | Non
         figure=figure,
         layer=layer,
         lacking=_lacking(lines, layer),
-        as_of=told(of.at),
+        as_of=cut_view(of.at),
         valid_on=valid_on,
     )
 

@@ -12,7 +12,7 @@ from ledger.journal.names import persons_named
 from ledger.ledger import Ledger
 from ledger.projections.papers import papers_of
 from ledger.projections.search import shortened, words_of
-from ledger.questions.answer import Answer, Moment, told
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.persons import NOBODY, Seer
 from ledger.refusals import Unknown
 from ledger.values import fold_marks, position_written
@@ -115,7 +115,7 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
     """
     cut, at = ledger.cut(as_of)
     words = shortened(words_of(asked))[:_WORDS]
-    answer = SearchResult(as_of=told(at), asked=asked)
+    answer = SearchResult(as_of=cut_view(at), asked=asked)
     if not words:
         return answer
     with ledger.glancing() as connection:

@@ -12,7 +12,7 @@ from typing import Literal
 from ledger.code_names import name_codes
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, made, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
 from ledger.questions.calendar import DutyView, OwedBy, duties_by_cluster
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
@@ -91,7 +91,7 @@ def season_duties(
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
     rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
     return SeasonDuties.model_construct(
-        as_of=told(at), valid_on=valid_on, season=season, on=on, before=until,
+        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=until,
         regulation=regulation, duties=tuple(rows),
     )  # fmt: skip
 

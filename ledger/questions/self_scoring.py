@@ -13,7 +13,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, told, unknown_season
+from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.calendar import DutyView, calendar, clusters_of
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands
@@ -67,7 +67,7 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
     others = [d for d in duties if d is not own]
     evidence = f"evidence/{season}/{unit}"
     return SelfScoring.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         season=season,
         unit=unit,
         cluster=cluster,

@@ -22,7 +22,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
-from ledger.questions.answer import Answer, Moment, made, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
 from ledger.questions.in_force import rules_on, status_in
 from ledger.questions.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.refusals import Unknown
@@ -145,7 +145,7 @@ def standings(
         scores, names = _then(ledger, season, members, then), _names(ledger, members, then)
     rows = ranked(members, scores, names, rules)
     return Standings.model_construct(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         cluster=cluster,

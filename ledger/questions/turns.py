@@ -28,7 +28,7 @@ from ledger.questions.awaited_scores import awaited_scores, cards_in
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.calendar import clusters_of
 from ledger.questions.cluster_review import cluster_review
-from ledger.questions.disputes import disputes
+from ledger.questions.dispute_list import disputes
 from ledger.questions.present_roles import at_work
 from ledger.values import viet
 

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.ledger import Ledger
-from ledger.questions.answer import CutView, told, unknown_season
+from ledger.questions.answer import CutView, cut_view, unknown_season
 from ledger.refusals import Unknown
 
 _LAST_CLUSTER = (
@@ -42,4 +42,4 @@ def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
     if not covering:
         raise Unknown(f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}")
-    return UnitCriteria(season, unit, cluster, covering[0], told(at))
+    return UnitCriteria(season, unit, cluster, covering[0], cut_view(at))

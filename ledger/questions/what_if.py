@@ -27,8 +27,8 @@ from ledger.projections.eligibility import (
     streams_about,
     verdicts,
 )
-from ledger.questions.answer import Answer, told, unknown_season
-from ledger.questions.eligibility import VerdictView, verdict_told
+from ledger.questions.answer import Answer, cut_view, unknown_season
+from ledger.questions.eligibility import VerdictView, verdict_view
 from ledger.questions.in_force import rules_on
 from ledger.questions.left_out import Affected, left_out
 from ledger.questions.scenario import (
@@ -138,7 +138,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     would_rule = regulation(scenario.regulation) if scenario.regulation else rules
     scores = _scores(before), _scores(after)
     return Supposition(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=scenario.valid_on,
         season=scenario.season,
         units=tuple(_unit(scenario.season, u, before, after, scores) for u in everyone),
@@ -336,7 +336,7 @@ def _case(season: str, unit: str, world: _World, score: Score) -> UnitOutcome:
         layer=score.whole_layer,
         regulation=rules.id,
         regulation_status=status_on(rules, day),
-        verdicts=tuple(verdict_told(requested, v) for requested, v in verdicts(of, rules)),
+        verdicts=tuple(verdict_view(requested, v) for requested, v in verdicts(of, rules)),
     )
 
 

@@ -27,9 +27,9 @@ from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
-    event_told,
+    cut_view,
+    event_view,
     made,
-    told,
     unknown_season,
     voiders,
 )
@@ -151,7 +151,7 @@ def year(
     outcomes = _outcomes(ledger, season, cluster, members, known)
     lists = _lists(worked, (*of_year, *reported), {**voiders(of_year), **voiders(of_season)})
     return YearView(
-        as_of=told(at),
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
@@ -184,7 +184,7 @@ def _lists(
         if (name := LISTS.get(recorded.topic)) is None:
             continue
         paper = worked.papers.get(recorded.position)
-        shown = event_told(recorded, by.get(recorded.position))
+        shown = event_view(recorded, by.get(recorded.position))
         entry = made(YearEntry, shown, replaced_by=paper.replaced_by if paper else None)
         found.setdefault(name, []).append(entry)
     return {name: tuple(entries) for name, entries in found.items()}
@@ -274,9 +274,9 @@ def _meeting(
         untold=tuple(unit for unit in meeting.present if unit not in delegates),
         treated=meeting.treated,
         untreated=untreated(kind.value, meeting.treated) if held else (),
-        events=tuple(event_told(r, by.get(r.position)) for r in history),
+        events=tuple(event_view(r, by.get(r.position)) for r in history),
         outcomes=tuple(
-            event_told(o.recorded, o.voided_by)
+            event_view(o.recorded, o.voided_by)
             for o in sorted(came_of, key=lambda o: o.recorded.position)
         ),
     )

@@ -12,11 +12,11 @@ from ledger.tables.headings import plain
 from ledger.tables.opening import open_sheets
 from ledger.tables.proposals import unit_named
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
-from ledger.tables.summaries import LAYERS, Figure, read_summary
+from ledger.tables.summaries import LAYERS, SummaryFigure, read_summary
 from ledger.values import viet
 
 
-class Difference(NamedTuple):
+class FigureDifference(NamedTuple):
     """A figure that differs: its place in the file, what it is, and both figures."""
 
     place: str
@@ -30,7 +30,7 @@ class Difference(NamedTuple):
         return f"{self.place}: {self.what}: tệp ghi {viet(self.file)}, sổ cái có {held}"
 
 
-class Compared(NamedTuple):
+class ComparedFigures(NamedTuple):
     """How many figures are equal, which differ, and how many the ledger lacks so far.
 
     `strangers` are rows that name no unit of the cluster.
@@ -38,7 +38,7 @@ class Compared(NamedTuple):
 
     equal: int
     missing: int
-    differences: tuple[Difference, ...]
+    differences: tuple[FigureDifference, ...]
     strangers: tuple[str, ...]
 
     def words(self) -> str:
@@ -58,7 +58,7 @@ def compare_summary(
     file: str,
     raw: bytes,
     answers: Answers = NOTHING_ANSWERED,
-) -> Compared:
+) -> ComparedFigures:
     """Compare the sums in a summary with those of the cluster's scorecards.
 
     Invalid: the file is no summary. Unknown: there is no such season or cluster.
@@ -70,7 +70,7 @@ def compare_summary(
     names = {unit: row.name for unit, row in places.items()}
     cards = {unit: _card(ledger, season, unit) for unit in places}
     equal = missing = 0
-    differences: list[Difference] = []
+    differences: list[FigureDifference] = []
     strangers: dict[str, None] = {}
     for figure in figures:
         unit = unit_named(figure.unit, names)
@@ -85,8 +85,8 @@ def compare_summary(
         else:
             layer = LAYERS[figure.layer][1] if figure.layer else "tổng điểm"
             what = ", ".join(filter(None, (figure.unit, figure.group, layer)))
-            differences.append(Difference(figure.place, what, figure.points, held))
-    return Compared(equal, missing, tuple(differences), tuple(strangers))
+            differences.append(FigureDifference(figure.place, what, figure.points, held))
+    return ComparedFigures(equal, missing, tuple(differences), tuple(strangers))
 
 
 def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
@@ -96,7 +96,7 @@ def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
         return None
 
 
-def _held(figure: Figure, place: Standing, card: ScorecardView | None) -> Decimal | None:
+def _held(figure: SummaryFigure, place: Standing, card: ScorecardView | None) -> Decimal | None:
     """Return the ledger's sum for a figure; None if there is none yet."""
     if card is None:
         return None

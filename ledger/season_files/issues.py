@@ -93,7 +93,7 @@ def _units(check: Check, group: Group) -> list[str]:
     return list(dict.fromkeys(members))
 
 
-def _told_on(check: Check, cluster: str) -> tuple[date | None, FileRow | None]:
+def _issued_on(check: Check, cluster: str) -> tuple[date | None, FileRow | None]:
     """Return the issue date in the files for a cluster, and its row."""
     for row in check.files.clusters.rows_by("cluster").get(cluster, ()):
         if row["criteria_on"] is not None:
@@ -106,7 +106,7 @@ def _head(check: Check, cluster: str, since: date | None = None) -> tuple[date, 
 
     `since`: the earliest possible date.
     """
-    given_day = None if since else _told_on(check, cluster)[0]
+    given_day = None if since else _issued_on(check, cluster)[0]
     starts_on, ends_on = check.days
     first = max(starts_on, since) if since else starts_on
     state = check.plan.state(Cluster, f"cluster/{cluster}")
@@ -215,7 +215,7 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
 
 def _same_day(check: Check, cluster: str, issued: AnyRecorded | None) -> None:
     """Add an error if the files name another date of issue than the ledger."""
-    given_day, row = _told_on(check, cluster)
+    given_day, row = _issued_on(check, cluster)
     if given_day is None or issued is None or issued.on == given_day:
         return
     way = by_declaring(issued)

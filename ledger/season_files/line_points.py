@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from ledger.rulebook.leaf import Leaf
 from ledger.season_files.check import At, Check
-from ledger.tables.cells import Share
+from ledger.tables.cells import PointsOutOf
 from ledger.tables.meant_points import meant
 from ledger.tables.table import FileRow
 from ledger.values import viet
@@ -21,11 +21,11 @@ def as_meant(
 def _as_meant(check: Check, row: FileRow, leaf: Leaf | None) -> FileRow:
     written = row["points"]
     if leaf is None:
-        return _with(row, written.points) if isinstance(written, Share) else row
+        return _with(row, written.points) if isinstance(written, PointsOutOf) else row
     if not row.reads("points"):
         return row
     points, remark, fault = meant(written, leaf)
-    if fault and isinstance(written, Share):
+    if fault and isinstance(written, PointsOutOf):
         found = f"{viet(written.points)}/{viet(written.most)}"
         at = At(check.files.self_scores, row, "points")
         check.faults.append(at.table.fault(row, at.column, fault, found))

@@ -132,7 +132,11 @@ def _same_cluster(check: Check, row: FileRow) -> None:
     recorded = {"kind": facts.kind, "from": facts.from_day, "decision": facts.document.printed}
     for column, value in recorded.items():
         given = row.reads(column) and row[column] is not None
-        if given and row[column] != value and not _told_before(check, stream, column, row[column]):
+        if (
+            given
+            and row[column] != value
+            and not _stated_before(check, stream, column, row[column])
+        ):
             way = by_declaring(established)
             check.differs(At(table, row, column), value, established, way)
     if check.council and facts.council != check.council:
@@ -140,7 +144,7 @@ def _same_cluster(check: Check, row: FileRow) -> None:
         check.fault(At(table, row, "cluster"), says)
 
 
-def _told_before(check: Check, stream: str, column: str, value: object) -> bool:
+def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
     """Tell whether another year's files said this about a cluster known from earlier."""
 
     def fits(e: ClusterEstablished) -> bool:

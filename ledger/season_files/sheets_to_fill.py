@@ -20,7 +20,7 @@ from ledger.rulebook.leadership import Leads
 from ledger.rulebook.notation import is_rule, notation
 from ledger.tables.table import FileRow, FileTable
 from ledger.workbooks.book import HEAD_GREY, POINTS, Book, Cell, Wrapped, print_on_a4, set_height
-from ledger.workbooks.sheet import Column, Sheet, workbook
+from ledger.workbooks.sheet import Tab, TabColumn, workbook
 
 _DAY = "Ngày như 31/12/2024."
 _CODE = "Chữ không dấu và số, không có dấu cách."
@@ -174,9 +174,13 @@ def _listed(book: Book, file: str) -> dict[str, str]:
     return found
 
 
-def _help(table: FileTable) -> Sheet:
+def _help(table: FileTable) -> Tab:
     """Return the sheet that says what each column is for."""
-    columns = (Column("Cột", 22, bold=True), Column("Phải ghi", 17), Column("Ghi thế nào", 80))
+    columns = (
+        TabColumn("Cột", 22, bold=True),
+        TabColumn("Phải ghi", 17),
+        TabColumn("Ghi thế nào", 80),
+    )
     rows = [
         (
             column.headings[0],
@@ -185,4 +189,4 @@ def _help(table: FileTable) -> Sheet:
         )
         for column in table.layout.columns
     ]
-    return Sheet("Hướng dẫn", columns, rows)
+    return Tab("Hướng dẫn", columns, rows)

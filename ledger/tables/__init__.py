@@ -21,7 +21,7 @@ the table. Nothing is recorded here.
 
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.opening import open_sheets
-from ledger.tables.questions import Answers, Question
+from ledger.tables.questions import Answers, FileQuestion
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.table import Column, FileRow, FileTable, Layout, find_table, read_table
 
@@ -30,10 +30,10 @@ __all__ = [
     "Column",
     "FaultyFiles",
     "FileFault",
+    "FileQuestion",
     "FileRow",
     "FileTable",
     "Layout",
-    "Question",
     "Sheet",
     "SheetRow",
     "Sheets",

@@ -68,7 +68,7 @@ class Unclear(BadCell):
         self.key = key
 
 
-class Share(NamedTuple):
+class PointsOutOf(NamedTuple):
     """Points written with the maximum beside them, as in `98/100`."""
 
     points: Decimal
@@ -166,7 +166,7 @@ def points(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal:
     return number.quantize(Decimal("0.01")) + Decimal("0.00")  # −0.00 becomes 0.00
 
 
-def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | Share | None:
+def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | PointsOutOf | None:
     """Return points, also with the criterion's maximum, which is compared later.
 
     A dash alone is how people leave a cell blank.
@@ -177,7 +177,7 @@ def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | Share |
     if isinstance(cell, str) and cell.strip() in {"-", "–", "—"}:
         return None
     if isinstance(cell, str) and (found := _OF.fullmatch(cell.strip())):
-        return Share(points(found[1], answers), points(found[2], answers))
+        return PointsOutOf(points(found[1], answers), points(found[2], answers))
     return points(cell, answers)
 
 

@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.rulebook.leaf import Leaf
-from ledger.tables.cells import Share
+from ledger.tables.cells import PointsOutOf
 from ledger.values import viet
 
 BLANK = "điểm thưởng, điểm trừ để trống được đọc là không có"
@@ -23,9 +23,9 @@ class Meant(NamedTuple):
     fault: str = ""
 
 
-def meant(written: Decimal | Share | None, leaf: Leaf) -> Meant:
+def meant(written: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
     """Return what the points of a line mean; None stands for a blank cell."""
-    if isinstance(written, Share):
+    if isinstance(written, PointsOutOf):
         if written.most != leaf.max:
             most = f"điểm tối đa của tiêu chí là {viet(leaf.max)}, không phải {viet(written.most)}"
             return Meant(None, fault=most)

@@ -13,7 +13,7 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import Header, find_header, plain
 from ledger.tables.sheets import Cell, Sheet, Sheets
-from ledger.tables.table import Part, fault_at
+from ledger.tables.table import TablePart, fault_at
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (
@@ -73,7 +73,7 @@ def _read(
 ) -> None:
     """Read the rows of one sheet; headings between them name the award, or begin the persons."""
     places = header.places
-    part = Part(sheet.name, places, {name: header.headings[at] for name, at in places.items()})
+    part = TablePart(sheet.name, places, {name: header.headings[at] for name, at in places.items()})
     persons, award_above = plain(header.headings[places["name"]]).startswith("ho"), ""
     for row in sheet.rows[header.last + 1 :]:
         cells = row.cells or ()

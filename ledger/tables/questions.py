@@ -25,7 +25,7 @@ class Answers(NamedTuple):
 NOTHING_ANSWERED = Answers()
 
 
-class Question(NamedTuple):
+class FileQuestion(NamedTuple):
     """A question, its possible answers with their words, and the option of the command line.
 
     Without choices the answer is typed, as a year or a unit's code.
@@ -37,22 +37,22 @@ class Question(NamedTuple):
     option: str
 
 
-QUESTIONS: dict[str, Question] = {
+QUESTIONS: dict[str, FileQuestion] = {
     question.key: question
     for question in (
-        Question(
+        FileQuestion(
             "decimal",
             "Trong tệp này, dấu nào ngăn phần thập phân?",
             ((",", "dấu phẩy: 1.000 là một nghìn"), (".", "dấu chấm: 1.000 là một")),
             "--decimal , hoặc --decimal .",
         ),
-        Question(
+        FileQuestion(
             "dates",
             "Ngày trong tệp này viết theo thứ tự nào?",
             (("day", "ngày/tháng/năm"), ("month", "tháng/ngày/năm")),
             "--dates day hoặc --dates month",
         ),
-        Question("year", "Các ngày không ghi năm là của năm nào?", (), "--year 2024"),
-        Question("unit", "Đây là phiếu tự chấm của đơn vị nào?", (), "--unit MÃ_ĐƠN_VỊ"),
+        FileQuestion("year", "Các ngày không ghi năm là của năm nào?", (), "--year 2024"),
+        FileQuestion("unit", "Đây là phiếu tự chấm của đơn vị nào?", (), "--unit MÃ_ĐƠN_VỊ"),
     )
 }

@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.refusals import Invalid
-from ledger.tables.cells import Share, points, words
+from ledger.tables.cells import PointsOutOf, points, words
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import Header, find_header, is_foot, plain
 from ledger.tables.named_codes import accepting_names
@@ -31,8 +31,8 @@ from ledger.tables.summaries import SAYS, read_summary
 from ledger.tables.table import (
     FileRow,
     FileTable,
-    Part,
-    Reading,
+    TablePart,
+    TableReading,
     fault_at,
     find_table,
 )
@@ -93,7 +93,7 @@ def find_self_scores(
     forms = [(s, h) for s, h in forms if "points" in h.places and {"name", "number"} & {*h.places}]
     if not forms or read_summary(sheets) is not None:
         return _no_scores(sheets, answers)
-    reading = Reading(SELF_SCORES, sheets.file, answers)
+    reading = TableReading(SELF_SCORES, sheets.file, answers)
     reading.remarks.extend(sheets.remarks)
     marks = _marks(sheets)
     season = marks.values.get("season", issued.season)
@@ -140,7 +140,7 @@ def _marks(sheets: Sheets) -> _Marks:
 class _Form:
     """One sheet with a form, and what was read of it so far."""
 
-    reading: Reading
+    reading: TableReading
     sheet: Sheet
     header: Header
     issued: Issued
@@ -329,13 +329,13 @@ class _Form:
         known = [(_COLUMNS[name], cell) for name, cell in cells.items()]
         self.found[code] = self.reading.row(line, known, self._part(column))
 
-    def _part(self, column: str) -> Part:
+    def _part(self, column: str) -> TablePart:
         """Return where the cells of a line stand whose points are in some column."""
         places = {name: at for name, at in self.header.places.items() if name in _COLUMNS}
         at = self.header.places.get(column, 0)
         places = {**places, "points": at, "code": self.header.places.get("name", 0)}
         headings = {name: " ".join(self.header.headings[n].split()) for name, n in places.items()}
-        return Part(self.sheet.name, places, headings)
+        return TablePart(self.sheet.name, places, headings)
 
     # Sums
 
@@ -366,7 +366,7 @@ class _Form:
             code: -abs(value) if self.criteria[code].type == "penalty" else value
             for code, row in self.found.items()
             for given in [row["points"]]
-            for value in [given.points if isinstance(given, Share) else given or _NONE]
+            for value in [given.points if isinstance(given, PointsOutOf) else given or _NONE]
         }
         for line, above, column, figure in self.totals:
             if self.explained and column in {"bonus", "penalty"}:

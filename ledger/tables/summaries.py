@@ -32,7 +32,7 @@ _RANK = frozenset(map(plain, ("Xếp thứ", "Thứ hạng", "Xếp hạng", "H�
 _BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
 
 
-class Figure(NamedTuple):
+class SummaryFigure(NamedTuple):
     """A sum of a unit: the group's heading (nothing: the whole card), the layer, and its cell.
 
     `layer` is None for the total on which the ranking stands.
@@ -52,7 +52,7 @@ class _Columns(NamedTuple):
     below: int
 
 
-def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[Figure] | None:
+def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[SummaryFigure] | None:
     """Return the sums in a cluster's summary; None if the file is none."""
     found = [(sheet, _columns(sheet.rows)) for sheet in sheets.visible]
     if not any(columns for _, columns in found):
@@ -99,7 +99,7 @@ def _sums(
             yield n, ("", None)
 
 
-def _figures(sheet: Sheet, columns: _Columns, answers: Answers) -> Iterator[Figure]:
+def _figures(sheet: Sheet, columns: _Columns, answers: Answers) -> Iterator[SummaryFigure]:
     for row in sheet.rows[columns.below :]:
         cells = row.cells or ()
         unit = words(cells[columns.unit]) if columns.unit < len(cells) else ""
@@ -110,7 +110,7 @@ def _figures(sheet: Sheet, columns: _Columns, answers: Answers) -> Iterator[Figu
             if figure is not None:
                 where = f"ô {letters(n)}{row.number}" if sheet.name else f"dòng {row.number}"
                 place = f"trang «{sheet.name}», {where}" if sheet.name else where
-                yield Figure(unit, group, layer, figure, place)
+                yield SummaryFigure(unit, group, layer, figure, place)
 
 
 def _points(cell: Cell, answers: Answers) -> Decimal | None:

@@ -23,7 +23,7 @@ from ledger.tables.damage import damage
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import Header, find_header, is_foot, plain
 from ledger.tables.opening import open_sheets
-from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, Key, Question
+from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
 
 _DECIMALS = 2
@@ -55,7 +55,7 @@ class Layout:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class TablePart:
     """The part of a table that stands on one sheet: where its columns are, and their headings.
 
     `file` is given where a table was put together from several files.
@@ -74,7 +74,7 @@ class FileRow:
     line: int
     cells: Mapping[str, Any]
     broken: frozenset[str] = frozenset()
-    part: Part = field(default_factory=Part)
+    part: TablePart = field(default_factory=TablePart)
 
     @property
     def sound(self) -> bool:
@@ -113,7 +113,7 @@ class FileTable:
         return self.named or self.layout.file
 
     @property
-    def questions(self) -> tuple[Question, ...]:
+    def questions(self) -> tuple[FileQuestion, ...]:
         """Return what a person must decide before the table can be read in full."""
         asked = dict.fromkeys(fault.question for fault in self.faults if fault.question)
         return tuple(QUESTIONS[key] for key in asked)
@@ -153,7 +153,7 @@ class FileTable:
 
 def fault_at(
     file: str,
-    part: Part,
+    part: TablePart,
     line: int,
     column: str,
     says: str,
@@ -211,7 +211,7 @@ def find_table(layout: Layout, sheets: Sheets, answers: Answers = NOTHING_ANSWER
     partly = [(s, h) for s, h in found if h]
     if not whole:
         return _no_table(layout, sheets, *(partly or found or [(Sheet("", ()), None)])[0])
-    reading = Reading(layout, sheets.file, answers)
+    reading = TableReading(layout, sheets.file, answers)
     reading.remarks.extend(sheets.remarks)
     for sheet, header in whole:
         reading.read(sheet, header)
@@ -226,7 +226,7 @@ def _no_table(layout: Layout, sheets: Sheets, sheet: Sheet, header: Header | Non
     accepts = f"các cột {layout.names}"
     at = header.first if header else 0
     row = sheet.rows[at] if sheet.rows else SheetRow(1, ())
-    part = Part(sheet.name)
+    part = TablePart(sheet.name)
     above = [(row.number, words(cell)) for row in sheet.rows[: at + 1] for cell in row.cells or ()]
     faults = [
         fault_at(sheets.file, part, line, "", wrong[0], cell, wrong[1])
@@ -242,7 +242,7 @@ def _no_table(layout: Layout, sheets: Sheets, sheet: Sheet, header: Header | Non
     return FileTable(layout, readable=False, faults=faults, named=sheets.file)
 
 
-class Reading:
+class TableReading:
     """Collects the rows, errors and remarks of one table, for the modules that find it."""
 
     def __init__(self, layout: Layout, file: str, answers: Answers) -> None:
@@ -259,7 +259,7 @@ class Reading:
 
     def read(self, sheet: Sheet, header: Header) -> None:
         """Read the rows below a header."""
-        part = Part(
+        part = TablePart(
             sheet.name, header.places, {n: header.headings[at] for n, at in header.places.items()}
         )
         line = sheet.rows[header.first].number
@@ -292,7 +292,7 @@ class Reading:
             where = f" của trang «{sheet.name}»" if sheet.name else ""
             self.remarks.append(f"bỏ qua dòng {numbers}{where}: tên nhóm, tổng cộng hoặc chữ ký")
 
-    def _is_other(self, cells: Sequence[Cell], part: Part) -> bool:
+    def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
         """Tell whether a row is a group's name, a total or a signature.
 
         Its first needed cell holds no code, and less than half of the needed cells are filled.
@@ -309,7 +309,7 @@ class Reading:
             return True
         return plain(cells[needed[0]]) in {"total", "tong", "cong"}
 
-    def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: Part) -> FileRow:
+    def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart) -> FileRow:
         """Return a row of cells by column; their errors are added."""
         values: dict[str, Any] = {}
         broken: list[str] = []
@@ -324,7 +324,9 @@ class Reading:
                 self._add(bad, part, line, column.name, words(cell) or None)
         return FileRow(line, values, frozenset(broken) if broken else _NONE, part)
 
-    def _add(self, bad: BadCell, part: Part, line: int, column: str, found: str | None) -> None:
+    def _add(
+        self, bad: BadCell, part: TablePart, line: int, column: str, found: str | None
+    ) -> None:
         """Add the error of a cell."""
         if isinstance(bad, Unclear):
             self.ask(part, line, column, bad.says, bad.key, found)
@@ -334,7 +336,7 @@ class Reading:
             )
 
     def ask(
-        self, part: Part, line: int, column: str, says: str, key: Key, found: str | None = None
+        self, part: TablePart, line: int, column: str, says: str, key: Key, found: str | None = None
     ) -> None:
         """Add a question; it is asked once for the whole file."""
         self._asked[key] += 1

@@ -4,18 +4,19 @@ from collections.abc import Iterator, Mapping
 
 from ledger.questions.season_duties import LATENESS, SeasonDuties
 from ledger.workbooks.book import Cell
-from ledger.workbooks.sheet import Column, Sheet
+from ledger.workbooks.sheet import Tab, TabColumn
 
 COLUMNS = (
-    Column("Tình trạng", 22), Column("Việc", 44), Column("Hạn", 12), Column("Muộn (ngày)", 10),
-    Column("Trách nhiệm", 28), Column("Cụm, khối", 36), Column("Đơn vị", 32),
-    Column("Mã đơn vị", 10), Column("Điều khoản", 14), Column("Làm tại sự kiện số", 14),
+    TabColumn("Tình trạng", 22), TabColumn("Việc", 44), TabColumn("Hạn", 12),
+    TabColumn("Muộn (ngày)", 10), TabColumn("Trách nhiệm", 28), TabColumn("Cụm, khối", 36),
+    TabColumn("Đơn vị", 32), TabColumn("Mã đơn vị", 10), TabColumn("Điều khoản", 14),
+    TabColumn("Làm tại sự kiện số", 14),
 )  # fmt: skip
 
 
-def sheet_of_duties(answer: SeasonDuties, names: Mapping[str, str]) -> Sheet:
+def sheet_of_duties(answer: SeasonDuties, names: Mapping[str, str]) -> Tab:
     """Return what the page of late and missing duties shows."""
-    return Sheet("Việc muộn, việc còn thiếu", COLUMNS, _rows(answer, names))
+    return Tab("Việc muộn, việc còn thiếu", COLUMNS, _rows(answer, names))
 
 
 def _rows(answer: SeasonDuties, names: Mapping[str, str]) -> Iterator[tuple[Cell, ...]]:

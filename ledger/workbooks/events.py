@@ -8,22 +8,22 @@ from collections.abc import Iterator
 from ledger.questions.directory import NamesView
 from ledger.questions.event_list import EventList
 from ledger.workbooks.book import Cell
-from ledger.workbooks.sheet import Column, Sheet
+from ledger.workbooks.sheet import Tab, TabColumn
 
 COLUMNS = (
-    Column("Số sự kiện", 10), Column("Ngày của việc", 12), Column("Việc đã ghi", 60),
-    Column("Đơn vị", 30), Column("Mã đơn vị", 10), Column("Mã tiêu chí", 10),
-    Column("Tiêu chí", 30), Column("Điểm trước", 10), Column("Điểm sau", 10),
-    Column("Chênh lệch", 10), Column("Vai trò người ghi", 24), Column("Cơ quan, đơn vị ghi", 30),
-    Column("Mã người ghi", 14), Column("Văn bản", 40), Column("Điều khoản", 14),
-    Column("Lý do, nội dung", 40), Column("Ghi vào sổ lúc", 20), Column("Ghi sau (ngày)", 10),
-    Column("Vô hiệu theo sự kiện số", 12),
+    TabColumn("Số sự kiện", 10), TabColumn("Ngày của việc", 12), TabColumn("Việc đã ghi", 60),
+    TabColumn("Đơn vị", 30), TabColumn("Mã đơn vị", 10), TabColumn("Mã tiêu chí", 10),
+    TabColumn("Tiêu chí", 30), TabColumn("Điểm trước", 10), TabColumn("Điểm sau", 10),
+    TabColumn("Chênh lệch", 10), TabColumn("Vai trò người ghi", 24),
+    TabColumn("Cơ quan, đơn vị ghi", 30), TabColumn("Mã người ghi", 14), TabColumn("Văn bản", 40),
+    TabColumn("Điều khoản", 14), TabColumn("Lý do, nội dung", 40), TabColumn("Ghi vào sổ lúc", 20),
+    TabColumn("Ghi sau (ngày)", 10), TabColumn("Vô hiệu theo sự kiện số", 12),
 )  # fmt: skip
 
 
-def sheet_of_events(answer: EventList, names: NamesView) -> Sheet:
+def sheet_of_events(answer: EventList, names: NamesView) -> Tab:
     """Return what a list of events shows, with the names of each event's own day."""
-    return Sheet("Các việc đã ghi", COLUMNS, _rows(answer, names), kept=1)
+    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names), kept=1)
 
 
 def _rows(answer: EventList, names: NamesView) -> Iterator[tuple[Cell, ...]]:

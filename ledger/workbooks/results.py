@@ -23,29 +23,29 @@ from ledger.questions.standings import Standing, Standings, standings
 from ledger.values import viet, viet_clause, viet_day, viet_moment
 from ledger.workbooks.book import Cell, Drawn
 from ledger.workbooks.criteria_table import CriteriaTable
-from ledger.workbooks.sheet import Column, Sheet, workbook
+from ledger.workbooks.sheet import Tab, TabColumn, workbook
 
 LEVELS = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT")
-CLUSTER = Column("Cụm, khối", 22)
+CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (
-    Column("Hạng", 6), Column("Đơn vị", 24), Column("Mã đơn vị", 8),
-    Column("Tự chấm", 9), Column("Cụm, khối chấm", 9), Column("Thống nhất", 9),
-    Column("Hội đồng", 9), Column("Tổng điểm", 10, bold=True), Column("Theo bước", 11),
-    Column("Tình trạng phiếu", 16), Column("Ghi chú", 20),
-    *(Column(f"Nếu đề nghị {AWARDS[level]}", 19) for level in LEVELS),
-    Column("Sự kiện số", 8),
+    TabColumn("Hạng", 6), TabColumn("Đơn vị", 24), TabColumn("Mã đơn vị", 8),
+    TabColumn("Tự chấm", 9), TabColumn("Cụm, khối chấm", 9), TabColumn("Thống nhất", 9),
+    TabColumn("Hội đồng", 9), TabColumn("Tổng điểm", 10, bold=True), TabColumn("Theo bước", 11),
+    TabColumn("Tình trạng phiếu", 16), TabColumn("Ghi chú", 20),
+    *(TabColumn(f"Nếu đề nghị {AWARDS[level]}", 19) for level in LEVELS),
+    TabColumn("Sự kiện số", 8),
 )  # fmt: skip
 CHANGES = (
-    Column("Ngày", 11), Column("Đơn vị", 20), Column("Mục", 7), Column("Tiêu chí", 24),
-    Column("Bước chấm", 11), Column("Từ", 8), Column("Thành", 8, bold=True),
-    Column("Chênh lệch", 8), Column("Cơ quan, đơn vị ghi", 20), Column("Lý do", 32),
-    Column("Văn bản", 26), Column("Điều khoản", 12), Column("Sự kiện số", 8),
+    TabColumn("Ngày", 11), TabColumn("Đơn vị", 20), TabColumn("Mục", 7), TabColumn("Tiêu chí", 24),
+    TabColumn("Bước chấm", 11), TabColumn("Từ", 8), TabColumn("Thành", 8, bold=True),
+    TabColumn("Chênh lệch", 8), TabColumn("Cơ quan, đơn vị ghi", 20), TabColumn("Lý do", 32),
+    TabColumn("Văn bản", 26), TabColumn("Điều khoản", 12), TabColumn("Sự kiện số", 8),
 )  # fmt: skip
 REGISTER = (
-    Column("Đơn vị", 24), Column("Hình thức", 22), Column("Tình trạng", 12),
-    Column("Quyết định", 30), Column("Ngày quyết định", 11), Column("Điểm khi xét", 9),
-    Column("Điểm hiện nay", 9), Column("Có từ ngày", 11), Column("Cần xem xét lại", 9),
-    Column("Điều cần xem", 42),
+    TabColumn("Đơn vị", 24), TabColumn("Hình thức", 22), TabColumn("Tình trạng", 12),
+    TabColumn("Quyết định", 30), TabColumn("Ngày quyết định", 11), TabColumn("Điểm khi xét", 9),
+    TabColumn("Điểm hiện nay", 9), TabColumn("Có từ ngày", 11), TabColumn("Cần xem xét lại", 9),
+    TabColumn("Điều cần xem", 42),
 )  # fmt: skip
 
 
@@ -128,8 +128,12 @@ class _Found(NamedTuple):
     """All clusters of the season: then every table says which cluster a row is about."""
 
     def _sheet(
-        self, name: str, title: str, columns: Sequence[Column], rows: Iterable[tuple[Cell, ...]]
-    ) -> Sheet:
+        self,
+        name: str,
+        title: str,
+        columns: Sequence[TabColumn],
+        rows: Iterable[tuple[Cell, ...]],
+    ) -> Tab:
         """Return a sheet; each of its rows begins with the cluster, which is left out if alone.
 
         The columns up to the unit's name stay in view.
@@ -137,11 +141,11 @@ class _Found(NamedTuple):
         kept = [column.name for column in columns].index("Đơn vị") + 1
         title = f"{title} NĂM {self.season}"
         if self.whole:
-            return Sheet(name, (CLUSTER, *columns), list(rows), title, self.shown, kept + 1)
+            return Tab(name, (CLUSTER, *columns), list(rows), title, self.shown, kept + 1)
         about = f"{self.ranked[0].name}. {self.shown}"
-        return Sheet(name, columns, [row[1:] for row in rows], title, about, kept)
+        return Tab(name, columns, [row[1:] for row in rows], title, about, kept)
 
-    def standings(self, verdicts: Mapping[tuple[str, str], str]) -> Sheet:
+    def standings(self, verdicts: Mapping[tuple[str, str], str]) -> Tab:
         """Return the units of each cluster in order, with what they could be proposed for."""
         return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", STANDINGS, self._places(verdicts))
 
@@ -174,7 +178,7 @@ class _Found(NamedTuple):
                 title = f"ĐIỂM THEO TIÊU CHÍ NĂM {self.season}"
                 yield CriteriaTable(name, title, f"{about}. {self.shown}", alike)
 
-    def changes(self) -> Sheet:
+    def changes(self) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
         found = [
             (change, of.name, unit)
@@ -199,7 +203,7 @@ class _Found(NamedTuple):
             viet_clause(event.clause) if event.clause else None, event.position,
         )  # fmt: skip
 
-    def awards(self, register: AwardRegister) -> Sheet:
+    def awards(self, register: AwardRegister) -> Tab:
         """Return the awards, with the decision on each, and what contradicts the rules."""
         names = {of.cluster: of.name for of in self.ranked}
         found = [one for one in register.awards if self.whole or one.cluster in names]

@@ -63,7 +63,7 @@ _LONGEST_TITLE, _LONGEST_SAYING = 32, 255
 """What fits into the hint of a cell."""
 
 
-class Entry(NamedTuple):
+class TypedLine(NamedTuple):
     """What is filled in already on a criterion, as it was typed."""
 
     points: str = ""
@@ -80,7 +80,7 @@ class SelfScoreForm(NamedTuple):
     unit_name: str
     cluster_name: str
     due: date | None
-    entries: Mapping[str, Entry]
+    entries: Mapping[str, TypedLine]
 
     def draw(self, book: Book) -> None:
         """Add the form and its hidden sheet to a workbook."""
@@ -88,7 +88,7 @@ class SelfScoreForm(NamedTuple):
 
 
 def self_score_form(
-    ledger: Ledger, season: str, unit: str, entries: Mapping[str, Entry] | None = None
+    ledger: Ledger, season: str, unit: str, entries: Mapping[str, TypedLine] | None = None
 ) -> SelfScoreForm:
     """Return the form of a unit. Unknown: it has no criteria in this season yet."""
     of = unit_criteria(ledger, season, unit)
@@ -226,7 +226,7 @@ class _Drawing:
         self._sum(row, criterion.code, look)
 
     def _leaf(self, criterion: Criterion, leaf: Leaf) -> None:
-        entry = self.form.entries.get(criterion.code, Entry())
+        entry = self.form.entries.get(criterion.code, TypedLine())
         papers = "; ".join(entry.evidence)
         most = -leaf.max if leaf.type == "penalty" else leaf.max
         row = self._named(criterion, most, papers, {})
@@ -255,7 +255,7 @@ class _Drawing:
 
     def _typed(self, code: str) -> str:
         """Return what is filled in already as the points or the result of a criterion."""
-        leaf, entry = self.leaves[code], self.form.entries.get(code, Entry())
+        leaf, entry = self.leaves[code], self.form.entries.get(code, TypedLine())
         if leaf.full_marks:
             return str(leaf.max)
         return entry.entered if leaf.rule else entry.points

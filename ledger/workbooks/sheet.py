@@ -24,7 +24,7 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV = "text/csv; charset=utf-8"
 
 
-class Column(NamedTuple):
+class TabColumn(NamedTuple):
     """A column: its name, its width in characters, and whether it is in bold."""
 
     name: str
@@ -32,7 +32,7 @@ class Column(NamedTuple):
     bold: bool = False
 
 
-class Sheet(NamedTuple):
+class Tab(NamedTuple):
     """A table with its name, columns and rows.
 
     With a title it also says above the table what it is about. The first `kept` columns stay in
@@ -40,7 +40,7 @@ class Sheet(NamedTuple):
     """
 
     name: str
-    columns: Sequence[Column]
+    columns: Sequence[TabColumn]
     rows: Iterable[Sequence[Cell]]
     title: str = ""
     about: str = ""
@@ -81,7 +81,7 @@ def workbook(sheets: Iterable[Drawn], as_of: CutView | None = None, foot: str = 
     return book.close()
 
 
-def csv_text(sheet: Sheet) -> bytes:
+def csv_text(sheet: Tab) -> bytes:
     """Return a table as CSV in UTF-8, with days as 2024-12-31 and points as 70.50.
 
     Text that a spreadsheet would take for a formula gets an apostrophe before it.

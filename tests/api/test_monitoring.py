@@ -3,7 +3,7 @@
 import logging
 from types import SimpleNamespace
 
-from api.incidents import Incidents, told
+from api.incidents import Incidents, reporting_to
 from api.main import NEW_KEYS, _lagging
 
 SECRET = "bi-mat-cua-giam-sat"
@@ -27,7 +27,7 @@ def test_metrics_are_for_the_monitoring_program_and_administrators(fresh):
 
 
 def test_what_a_library_logs_is_written_once_and_filled_in(capsys):
-    with Incidents() as incidents, told(incidents):
+    with Incidents() as incidents, reporting_to(incidents):
         logging.getLogger("thu-vien").warning("không gửi được: %r", "đầy")
         logging.getLogger("thu-vien").warning("%s đã đóng", "cổng")
         logging.getLogger("thu-vien").warning("hết chỗ")

@@ -109,7 +109,7 @@ def written(season, media_type, seasons):
     tracemalloc.start()
     try:
         with whole_feed(season.ledger, "scores") as whole:
-            form = feed_files.Form(media_type)
+            form = feed_files.FeedFormat(media_type)
             file = feed_files.kept_file(feed_files.text_of(form, whole.columns, whole.rows))
         file.file.close()
         return file.length, tracemalloc.get_traced_memory()[1]
@@ -142,7 +142,7 @@ def test_a_fault_on_the_way_is_an_error_and_never_half_a_file(season, monkeypatc
 )
 def test_for_people_no_cell_is_a_formula_and_a_number_stays_one(cell, shown):
     for people, wanted in ((True, shown), (False, shown.removeprefix("'"))):
-        form = feed_files.Form(CSV, for_people=people)
+        form = feed_files.FeedFormat(CSV, for_people=people)
         text = "".join(feed_files.text_of(form, ("a", "b"), [{"a": cell, "b": 1}]))
         rows = list(csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
         assert rows == [["a", "b"], [wanted, "1"]]

@@ -14,7 +14,7 @@ from ledger.log.restored import Restored, mark
 from ledger.log.serving import signer_app, witness_app
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
-from ledger.questions.proof import log_told
+from ledger.questions.proof import log_state_view
 from ledger.settings import Settings
 from tests.api.office import FIRST
 from tests.cli.test_guard import put, restored, witnessed_at, written  # noqa: F401 — fixtures
@@ -87,7 +87,7 @@ def test_a_copy_behind_its_log_goes_on_in_a_log_named_after_the_old_one(office, 
     assert published(office).origin.startswith(f"{LOG.name}/tiep.{office.before}.")
     assert published(office).size == office.before + 2
     office.stand.ledger.log = log_view(Settings())
-    told = log_told(office.stand.ledger)
+    told = log_state_view(office.stand.ledger)
     assert (told.origin, told.size) == (published(office).origin, office.before + 2)
     assert f"nối tiếp nhật ký {LOG.name} từ sau sự kiện số {office.before}" in told.says
     status, said, _ = thidua(office, "verify")

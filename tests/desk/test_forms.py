@@ -44,7 +44,7 @@ def test_a_form_is_gone_thirty_days_after_its_last_change(stand, days, left):
 
 @pytest.mark.parametrize(("ended", "left"), [(179, 1), (180, 0)])
 def test_a_shared_form_is_kept_until_half_a_year_after_its_season(stand, ended, left):
-    page = shared.Page("a")
+    page = shared.OpenedPage("a")
     form = shared.save(
         stand.ledger, by=ME, owner="C1", act="x", place=PLACE, typed=[("a", "1")], page=page,
         begun_with=list,

@@ -39,7 +39,7 @@ def save(ledger, by, *changed, page="p1", seen=0, form=""):
         act="scorecard.submit",
         place=PLACE,
         typed=typed,
-        page=shared.Page(page, seen, (), form),
+        page=shared.OpenedPage(page, seen, (), form),
         begun_with=list,
     )
 

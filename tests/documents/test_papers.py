@@ -9,11 +9,11 @@ import docx
 import pytest
 
 from ledger.documents.award_proposal import award_proposal
-from ledger.documents.drawing import Drawing, Wanted
+from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.hearing_paper import hearing_paper
 from ledger.documents.kinds import PaperKind
 from ledger.documents.office import OfficeSettings, Particulars
-from ledger.documents.parts import Ballot, Cell, Heading, Paragraph, Row, Table
+from ledger.documents.parts import BlankBallot, Cell, Heading, Paragraph, PrintedRow, PrintedTable
 from ledger.documents.printing import printed
 from ledger.documents.score_sheet import score_sheet, self_score
 from ledger.documents.word import written
@@ -28,19 +28,19 @@ from ledger.values import viet
 from tests.pages.stage import HOSTILE
 
 PAPERS = [
-    Wanted(PaperKind.SELF_SCORE, "PA"),
-    Wanted(PaperKind.SCORE_SHEET, "PA"),
-    Wanted(PaperKind.SUMMARY, "C1"),
-    Wanted(PaperKind.REVIEW_NOTICE, "C1"),
-    Wanted(PaperKind.MINUTES, "C1"),
-    Wanted(PaperKind.DISAGREEMENT_REPORT, "BD1"),
-    Wanted(PaperKind.HEARING_PAPER, "BD1"),
+    WantedPaper(PaperKind.SELF_SCORE, "PA"),
+    WantedPaper(PaperKind.SCORE_SHEET, "PA"),
+    WantedPaper(PaperKind.SUMMARY, "C1"),
+    WantedPaper(PaperKind.REVIEW_NOTICE, "C1"),
+    WantedPaper(PaperKind.MINUTES, "C1"),
+    WantedPaper(PaperKind.DISAGREEMENT_REPORT, "BD1"),
+    WantedPaper(PaperKind.HEARING_PAPER, "BD1"),
 ]
 
 
 def rows(paper):
     """The rows of all tables, as lists of cells."""
-    return [row for part in paper.parts if isinstance(part, Table) for row in part.rows]
+    return [row for part in paper.parts if isinstance(part, PrintedTable) for row in part.rows]
 
 
 def texts(value):
@@ -86,20 +86,20 @@ def test_a_score_sheet_has_every_figure_and_marks_what_differs_from_the_column_b
 def test_a_sheet_of_a_unit_is_headed_by_the_number_of_its_cluster(drawing, draw):
     scores = drawing.scores("C1")
     places = replace(scores.places, cluster="Cụm thi đua số 1, các phường An Bình đến Bắc Sơn")
-    letter = drawing.letter(Wanted(PaperKind.SCORE_SHEET, "PA"), Particulars())
+    letter = drawing.letter(WantedPaper(PaperKind.SCORE_SHEET, "PA"), Particulars())
     assert draw(scores.cards["PA"], places, letter).over == "Cụm thi đua số 1"
 
 
 def test_a_hearing_paper_asks_for_no_vote_once_the_council_has_decided(told, drawing):
     sheet = hearing_sheet(told.ledger, "2024", "BD1")
     file = hearing_file(told.ledger, "2024", "BD1")
-    letter = drawing.letter(Wanted(PaperKind.HEARING_PAPER, "BD1"), Particulars())
+    letter = drawing.letter(WantedPaper(PaperKind.HEARING_PAPER, "BD1"), Particulars())
     places = drawing.scores("C1").places
     waits = sheet.model_copy(update={"decision": None})
     decided, open_ = (hearing_paper(one, file, places, letter).parts for one in (sheet, waits))
     assert Heading("Hội đồng đã quyết định") in decided
-    assert not [part for part in decided if isinstance(part, Ballot)]
-    assert [part for part in open_ if isinstance(part, Ballot)]
+    assert not [part for part in decided if isinstance(part, BlankBallot)]
+    assert [part for part in open_ if isinstance(part, BlankBallot)]
 
 
 @pytest.mark.parametrize("ballot", [True, None])
@@ -108,7 +108,7 @@ def test_a_proposal_speaks_of_ballots_only_if_there_was_one_for_each_unit(told, 
         unit="PA", level="CITY_FLAG", status="PROPOSED", proposed_by=("COUNCIL",), ballot_met=ballot
     )
     register = award_register(told.ledger, "2024").model_copy(update={"awards": (award,)})
-    season = Wanted(PaperKind.AWARD_PROPOSAL, drawing._season.council)
+    season = WantedPaper(PaperKind.AWARD_PROPOSAL, drawing._season.council)
     letter = drawing.letter(season, Particulars())
     paper = award_proposal(register, drawing._council(), letter)
     assert ("bỏ phiếu" in " ".join(texts(paper.parts))) is bool(ballot)
@@ -140,7 +140,7 @@ def test_a_paper_of_the_past_shows_what_was_known_then(told, drawing):
         if r.stream == "scorecard/2024/PA" and "adjusted" in r.topic
     ) - 1  # fmt: skip
     then = Drawing(told.ledger, "2024", drawing._settings, as_of=earlier)
-    sheet = then.paper(Wanted(PaperKind.SCORE_SHEET, "PA"))
+    sheet = then.paper(WantedPaper(PaperKind.SCORE_SHEET, "PA"))
     card = scorecard(told.ledger, "2024", "PA", as_of=earlier)
     assert viet(card.totals.own) in texts(sheet)
     assert viet(scorecard(told.ledger, "2024", "PA").totals.council) not in texts(sheet)
@@ -150,7 +150,7 @@ def test_a_paper_of_the_past_shows_what_was_known_then(told, drawing):
     "typed", ["#panic()", "*đậm* _nghiêng_ $x$ `mã`", "- mục", "= đề mục", "\\ <nhãn> @ai", HOSTILE]
 )
 def test_typed_text_stays_text_in_both_formats(drawing, typed):
-    paper = drawing.paper(Wanted(PaperKind.MINUTES, "C1"))
+    paper = drawing.paper(WantedPaper(PaperKind.MINUTES, "C1"))
     paper = replace(paper, issuer=typed, parts=(Paragraph(typed), *paper.parts))
     assert printed(paper, drawing.at).startswith(b"%PDF-")
     document = docx.Document(BytesIO(written(paper)))
@@ -159,7 +159,7 @@ def test_typed_text_stays_text_in_both_formats(drawing, typed):
 
 
 def test_a_letter_that_the_font_lacks_stops_no_paper(drawing):
-    table = Table((None,), (), (Row((Cell("✓ 👍 日本 ﷽"),)),))
+    table = PrintedTable((None,), (), (PrintedRow((Cell("✓ 👍 日本 ﷽"),)),))
     paper = drawing.paper(PAPERS[0])
     odd = replace(paper, title="Đạt ✓ 👍 日本", parts=(Paragraph("ស្រី \u0301 ﷽"), table))
     assert printed(odd, drawing.at).startswith(b"%PDF-")
@@ -171,7 +171,7 @@ def test_an_office_heads_its_papers_as_it_typed_and_the_ledger_fills_the_rest(to
     )
     drawn = Drawing(told.ledger, "2024", lambda _: own)
     typed = Particulars(number="07", date="2024-12-03")
-    paper = drawn.paper(Wanted(PaperKind.REVIEW_NOTICE, "C1"), typed)
+    paper = drawn.paper(WantedPaper(PaperKind.REVIEW_NOTICE, "C1"), typed)
     assert (paper.issuer, paper.number) == ("Cụm thi đua số 6", "Số: 07/TB-CTĐ")
     assert paper.place.endswith("ngày 03 tháng 12 năm 2024")
     assert paper.over == drawn.scores("C1").unit(drawn.scores("C1").places.head_unit)
@@ -180,8 +180,8 @@ def test_an_office_heads_its_papers_as_it_typed_and_the_ledger_fills_the_rest(to
 
 def test_what_is_not_there_has_no_paper(drawing):
     with pytest.raises(Unknown):
-        drawing.paper(Wanted(PaperKind.SUMMARY, "C9"))
+        drawing.paper(WantedPaper(PaperKind.SUMMARY, "C9"))
     with pytest.raises(Unknown):
-        drawing.paper(Wanted(PaperKind.AWARD_PROPOSAL, "C1"))
+        drawing.paper(WantedPaper(PaperKind.AWARD_PROPOSAL, "C1"))
     with pytest.raises((Unknown, Refused)):
-        drawing.paper(Wanted(PaperKind.SCORE_SHEET, "PD"))
+        drawing.paper(WantedPaper(PaperKind.SCORE_SHEET, "PD"))

@@ -21,7 +21,7 @@ from ledger.merkle.reading import base64_of
 from ledger.merkle.tree import root_of
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep
-from ledger.questions.proof import proof_told
+from ledger.questions.proof import proof_view
 from ledger.refusals import NotAllowed, Refused
 from ledger.season_files import init
 from ledger.signing.entry import Entry
@@ -127,10 +127,10 @@ def test_what_is_shown_of_before_is_said_to_be_proven_since_that_day(upgraded, l
     made.publish()
     ledger.log = LogView(tmp_path, verify)
     for position in (1, 9):
-        told = proof_told(ledger, position)
+        told = proof_view(ledger, position)
         assert told.since == begun.recorded_at
         assert f"được chứng thực từ {viet_moment(begun.recorded_at)}" in told.says
-    assert proof_told(ledger, 10).since is None
+    assert proof_view(ledger, 10).since is None
 
 
 def test_it_is_done_once_and_the_same_command_gets_its_first_answer(upgraded, ledger):

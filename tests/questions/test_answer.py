@@ -7,7 +7,7 @@ from decimal import Decimal
 from ledger.actors import Actor, Role
 from ledger.aggregates.scorecard import CriterionAdjusted
 from ledger.events import Recorded
-from ledger.questions.answer import EventView, event_told
+from ledger.questions.answer import EventView, event_view
 
 
 def test_an_event_is_told_with_every_field_and_with_no_other():
@@ -24,7 +24,7 @@ def test_an_event_is_told_with_every_field_and_with_no_other():
             criterion="I.1", before=Decimal(40), after=Decimal(35), reason="thiếu minh chứng"
         ),
     )
-    told = event_told(recorded, voided_by=15)
+    told = event_view(recorded, voided_by=15)
     assert vars(told).keys() == {field.name for field in fields(EventView)}
     assert (told.stream, told.position, told.voided_by) == ("scorecard/2024/PX01", 12, 15)
     assert (told.by.person, told.by.role_name) == ("cb-0001", Role.HEAD.viet)

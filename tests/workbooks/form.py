@@ -6,7 +6,7 @@ from decimal import Decimal
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued, Criterion
 from ledger.questions.answer import CutView
 from ledger.questions.unit_criteria import UnitCriteria
-from ledger.workbooks.self_score_form import Entry, SelfScoreForm
+from ledger.workbooks.self_score_form import SelfScoreForm, TypedLine
 
 TREE = (
     ("I", None, "Phát triển kinh tế, thu ngân sách", "700", None, None),
@@ -27,15 +27,15 @@ TREE = (
     ("P", None, "Văn bản phê bình", "20", "penalty", None),
 )  # fmt: skip
 FILLED = {
-    "I.1": Entry(entered="97,25", note="Số liệu đến 30/11; chờ quyết toán"),
-    "I.2": Entry(entered="101,5"),
-    "I.3": Entry(entered="80"),
-    "I.4": Entry(points="185,5", evidence=("Báo cáo số 12/BC-UBND", "=1+1/QĐ-UBND")),
-    "II.1": Entry(entered="HTT", evidence=("Thông báo số 5-TB/ĐU",)),
-    "II.2": Entry(entered="PASS"),
-    "II.3": Entry(entered="3"),
-    "V": Entry(points="0"),
-    "P": Entry(points="-5"),
+    "I.1": TypedLine(entered="97,25", note="Số liệu đến 30/11; chờ quyết toán"),
+    "I.2": TypedLine(entered="101,5"),
+    "I.3": TypedLine(entered="80"),
+    "I.4": TypedLine(points="185,5", evidence=("Báo cáo số 12/BC-UBND", "=1+1/QĐ-UBND")),
+    "II.1": TypedLine(entered="HTT", evidence=("Thông báo số 5-TB/ĐU",)),
+    "II.2": TypedLine(entered="PASS"),
+    "II.3": TypedLine(entered="3"),
+    "V": TypedLine(points="0"),
+    "P": TypedLine(points="-5"),
 }
 POINTS = {
     "I.1": "243.13", "I.3": "62.50", "I.4": "185.50", "II.1": "112.50", "II.2": "50.00",

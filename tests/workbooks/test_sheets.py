@@ -8,11 +8,11 @@ from io import BytesIO, StringIO
 import openpyxl
 import pytest
 
-from ledger.workbooks.sheet import Column, Sheet, csv_text, workbook
+from ledger.workbooks.sheet import Tab, TabColumn, csv_text, workbook
 
 
 def sheet(*cells):
-    return Sheet("Thử", [Column(f"Cột {n}") for n in range(len(cells))], [cells])
+    return Tab("Thử", [TabColumn(f"Cột {n}") for n in range(len(cells))], [cells])
 
 
 def in_csv(*cells):

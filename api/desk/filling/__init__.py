@@ -6,13 +6,13 @@ Nothing is recorded here: the form is checked and recorded like one that was typ
 """
 
 from api.desk.filling import criteria, proposals, ratings, reprimands, self_scores
-from api.desk.filling.filled_form import KINDS, Difference, FileKind, FilledForm
+from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from api.desk.filling.reading import IGNORED, OfficeTable, read_sheets
 
 __all__ = [
     "IGNORED",
     "KINDS",
-    "Difference",
+    "FileDifference",
     "FileKind",
     "FilledForm",
     "OfficeTable",

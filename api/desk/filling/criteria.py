@@ -10,7 +10,7 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from api.desk.fields import GIVEN
-from api.desk.filling.filled_form import KINDS, Difference, FileKind, FilledForm
+from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from api.desk.filling.reading import OfficeRow, OfficeTable
 from ledger.aggregates.criteria import Criterion, LeafType
 from ledger.code_names import names_of
@@ -127,7 +127,9 @@ def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN4
         yield begins, str(value)
 
 
-def _differences(now: Mapping[str, Criterion], rows: Mapping[str, _Read]) -> Iterator[Difference]:
+def _differences(
+    now: Mapping[str, Criterion], rows: Mapping[str, _Read]
+) -> Iterator[FileDifference]:
     """Yield what the file has otherwise than the table in force."""
     if not now:
         return
@@ -138,7 +140,7 @@ def _differences(now: Mapping[str, Criterion], rows: Mapping[str, _Read]) -> Ite
         figure = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None
         will = f"{after.name} ({viet(figure)})" if after else "không có"
         if plain(was) != plain(will) or (before and before.max != figure):
-            yield Difference(code, was, will)
+            yield FileDifference(code, was, will)
 
 
 KINDS[ACT] = FileKind(ACT, "bộ tiêu chí", COLUMNS, fill)

@@ -10,7 +10,7 @@ from ledger.desk.forms import Typed
 from ledger.tables import Column
 
 
-class Difference(NamedTuple):
+class FileDifference(NamedTuple):
     """Something that stands in the ledger or in the form already, and that the file has otherwise.
 
     `act` changes it, with what its form begins with, if the present one does not.
@@ -34,8 +34,8 @@ class FilledForm:
     typed: Typed
     read: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
-    sent: list[Difference] = field(default_factory=list)
-    drafted: list[Difference] = field(default_factory=list)
+    sent: list[FileDifference] = field(default_factory=list)
+    drafted: list[FileDifference] = field(default_factory=list)
     is_empty: bool = False
     """Whether the file has nothing for the form."""
     is_known: bool = False

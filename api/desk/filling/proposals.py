@@ -1,7 +1,7 @@
 """Fill in proposals for awards (đề nghị khen thưởng) from the list that goes with a letter."""
 
 from api.desk.fields import GIVEN, Filled
-from api.desk.filling.filled_form import KINDS, Difference, FileKind, FilledForm
+from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from api.desk.filling.reading import OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
@@ -37,7 +37,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         fields |= {f"{row}{part}": value for part, value in given.items()}
         if before := proposed.get(one.unit):
             was = ", ".join(AWARDS[level] for level in before)
-            form.sent.append(Difference(names[one.unit], was, AWARDS[one.level]))
+            form.sent.append(FileDifference(names[one.unit], was, AWARDS[one.level]))
             reasons.append(f"{row}reason")
     form.typed = [*((name, value) for name, value in typed if name not in fields), *fields.items()]
     form.reason_in = reasons

@@ -6,7 +6,7 @@ Many lists have a column for each level, with a mark in one of them.
 from collections.abc import Mapping
 
 from api.desk.fields import Filled
-from api.desk.filling.filled_form import KINDS, Difference, FileKind, FilledForm
+from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from api.desk.filling.reading import OfficeRow, OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
@@ -66,7 +66,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         if now != level:
             given = {"organisation": code, "level": level}
             form.sent.append(
-                Difference(
+                FileDifference(
                     known[code],
                     PARTY_LEVELS[now],
                     PARTY_LEVELS[level],

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from ledger.tables import Answers, Column, FileFault, Question, Sheet, Sheets
+from ledger.tables import Answers, Column, FileFault, FileQuestion, Sheet, Sheets
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
 from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
@@ -21,7 +21,7 @@ _HEADINGS = 2
 """A row with at least so many texts can be a header whose words are not known."""
 
 
-class Heading(NamedTuple):
+class FileColumn(NamedTuple):
     """A column of the file: its place, its words, and what it was taken for, if anything."""
 
     at: int
@@ -30,11 +30,11 @@ class Heading(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Part:
+class SheetLayout:
     """A sheet with a table: where its header ends, and what its columns are."""
 
     sheet: Sheet
-    headings: tuple[Heading, ...]
+    headings: tuple[FileColumn, ...]
     last: int
     """The last row of the header among those that are not blank."""
 
@@ -60,7 +60,7 @@ class OfficeTable:
     sheets: Sheets
     """With the headings that a person explained in usual words."""
     columns: tuple[Column, ...]
-    parts: tuple[Part, ...]
+    parts: tuple[SheetLayout, ...]
     answers: Answers
     missing: tuple[str, ...] = ()
     remarks: list[str] = field(default_factory=list)
@@ -72,12 +72,12 @@ class OfficeTable:
         return self.sheets.file
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[FileQuestion]:
         """Return what a person must decide, in the order in which it was met."""
         keys = dict.fromkeys(fault.question for fault in self.faults if fault.question)
         return [QUESTIONS[key] for key in keys]
 
-    def rows(self, part: Part) -> Iterator["OfficeRow"]:
+    def rows(self, part: SheetLayout) -> Iterator["OfficeRow"]:
         """Yield the rows below a header; lines with broken quotation marks are errors."""
         for row in part.sheet.rows[part.last + 1 :]:
             if row.cells is None:
@@ -113,7 +113,7 @@ class OfficeTable:
 
     def _fault(
         self,
-        part: Part,
+        part: SheetLayout,
         line: int,
         column: str,
         says: str,
@@ -140,7 +140,7 @@ class OfficeRow(NamedTuple):
     """A row of a sheet, with its number there."""
 
     table: OfficeTable
-    part: Part
+    part: SheetLayout
     number: int
     cells: Sequence[Cell]
 
@@ -215,7 +215,7 @@ def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
 
 def _part(
     sheet: Sheet, before: Sheet, columns: Sequence[Column], needed: frozenset[str]
-) -> Part | None:
+) -> SheetLayout | None:
     """Return the table of a sheet; None if it has no header at all.
 
     `before` is the sheet with the headings as they were written, which people are shown.
@@ -230,8 +230,8 @@ def _part(
         for at, cell in enumerate(row.cells or ()):
             if words(cell) and at < len(written):
                 written[at] = words(cell)
-    headings = tuple(Heading(at, says, means.get(at)) for at, says in enumerate(written) if says)
-    return Part(sheet, headings, header.last)
+    headings = tuple(FileColumn(at, says, means.get(at)) for at, says in enumerate(written) if says)
+    return SheetLayout(sheet, headings, header.last)
 
 
 def _unknown_header(sheet: Sheet) -> Header | None:

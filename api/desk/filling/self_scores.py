@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal, InvalidOperation
 
 from api.desk.fields import GIVEN, Filled
-from api.desk.filling.filled_form import KINDS, Difference, FileKind, FilledForm
+from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from api.desk.filling.reading import OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
@@ -79,10 +79,12 @@ def fill_one(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         if code in sent and sent[code] != line.figure:
             changed.append(code)
             form.sent.append(
-                Difference(f"{code}. {leaf.name}", viet(sent[code]), viet(line.figure))
+                FileDifference(f"{code}. {leaf.name}", viet(sent[code]), viet(line.figure))
             )
         elif before not in {None, line.figure}:
-            form.drafted.append(Difference(f"{code}. {leaf.name}", viet(before), viet(line.figure)))
+            form.drafted.append(
+                FileDifference(f"{code}. {leaf.name}", viet(before), viet(line.figure))
+            )
     whole = len(card.lines) == len(card.leaves) and all(
         line.figure is not None for line in card.lines.values()
     )
@@ -112,7 +114,7 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
             continue
         form.read += [f"{name}: {says}" for says in card.says()]
         form.sent += [
-            Difference(f"{name}, {code}", viet(sent[code]), viet(card.lines[code].figure))
+            FileDifference(f"{name}, {code}", viet(sent[code]), viet(card.lines[code].figure))
             for code in changed
             if code in sent
         ]

@@ -347,9 +347,9 @@ def results(of: Dossier) -> Iterator[Duty]:
     sent = list(of.of(AgreedScoresReported, "year"))
     reports = []
     for unit in members:
-        told_of = [r for r in council[unit] if _after_agreement(r, agreed[unit])]
+        notices_since = [r for r in council[unit] if _after_agreement(r, agreed[unit])]
         by_report = done_by((r for r in sent if unit in r.facts.units), lambda e: e.sent_on)
-        known = [d for d in (done_by(told_of), by_report) if d]
+        known = [d for d in (done_by(notices_since), by_report) if d]
         reports.append(min(known, key=lambda d: d.on, default=None))
     yield duty(
         of, "AGREED_REPORT", "Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị",

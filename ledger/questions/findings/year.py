@@ -191,7 +191,7 @@ def disagreements(of: Dossier) -> Iterator[Finding]:
         code = stream.split("/")[2]
         if held is not None:
             yield from _not_escalated(code, raised, history, held)
-        yield from _not_told(code, history)
+        yield from _not_notified(code, history)
         yield from _flawed(code, history)
 
 
@@ -218,7 +218,7 @@ def _not_escalated(
         )  # fmt: skip
 
 
-def _not_told(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
     for decided in history:
         if not isinstance(decided.facts, CouncilDecisionIssued):
             continue

@@ -5,7 +5,7 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.journal import Cut
 from ledger.journal.names import events_naming
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_told, told, voiders
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
 from ledger.questions.directory import RoleListed
 from ledger.questions.persons import NOBODY, Seer, names_of
 from ledger.refusals import Unknown
@@ -39,12 +39,12 @@ def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY)
     names = names_of(ledger, events, to).values()
     by = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
     return PersonView(
-        as_of=told(at),
+        as_of=cut_view(at),
         person=who,
         name=next((name for name in names if name != ERASED), next(iter(names), None)),
         roles=tuple(
             RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
             for b in RoleBinding.folded(stream, history).bindings
         ),
-        named_in=tuple(event_told(event, by.get(event.position)) for event in events),
+        named_in=tuple(event_view(event, by.get(event.position)) for event in events),
     )

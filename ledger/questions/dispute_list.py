@@ -27,7 +27,7 @@ from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, told, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.calendar import OwedBy
 from ledger.questions.dossier import Upto, dossier
 from ledger.rulebook.deadlines import due_before
@@ -121,7 +121,9 @@ def disputes(
         if row is not None and _asked(row, state, turn, cluster):
             found.append(row)
     found.sort(key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
-    return Disputes(as_of=told(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found))
+    return Disputes(
+        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found)
+    )
 
 
 def _asked(

@@ -1,0 +1,24 @@
+"""A search for a name finds one thing (ADR 30)."""
+
+import ast
+from collections import defaultdict
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+SOURCES = sorted(file for part in ("ledger", "api") for file in (ROOT / part).rglob("*.py"))
+IN_STORED_SCHEMAS = {
+    "Matter": ["ledger/aggregates/complaint/events.py", "ledger/aggregates/dispute/events.py"],
+}
+
+
+def test_no_two_public_classes_have_one_name():
+    homes = defaultdict(list)
+    for file in SOURCES:
+        for node in ast.parse(file.read_text("utf-8")).body:
+            if isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
+                homes[node.name].append(file.relative_to(ROOT).as_posix())
+    assert {name: files for name, files in homes.items() if len(files) > 1} == IN_STORED_SCHEMAS
+
+
+def test_no_two_files_of_a_folder_differ_only_by_a_plural():
+    assert [file for file in SOURCES if file.with_stem(f"{file.stem}s") in SOURCES] == []
