@@ -24,7 +24,7 @@ from api.incidents import Cause, Incidents
 STOP_SECONDS = 15
 """How long a worker may take to finish its requests before it is killed."""
 _AGAIN_SECONDS = (1.0, 2.0, 5.0, 15.0, 60.0)
-"""How long it is waited before a worker is started again that ended soon after its start."""
+"""Delays before a worker is restarted; they grow while it keeps exiting soon after its start."""
 _LASTED_SECONDS = 60.0
 _CAUSE_SECONDS = 30.0
 """For so long a cause that was found is not looked for again."""

@@ -1,11 +1,11 @@
-"""Answers that are kept until something that they rest on is recorded.
+"""A cache of answers; each is valid until a stream that it depends on gets a new event.
 
 Every page asks who its reader is, what things are called, and which acts may come next. All that
-rests on streams that change rarely, such as roles and clusters, while on the last day of a season
+depends on streams that change rarely, such as roles and clusters, while on the last day of a season
 scorecards change all the time.
 
-An answer is only kept for a request that has looked what was recorded meanwhile, with `look`. For
-everybody else nothing is kept, and each question goes to the database.
+Only a request that has called `look` to check for new events uses the cache. For all other callers
+each question goes to the database.
 """
 
 from collections.abc import Callable, Collection, Hashable
@@ -20,9 +20,9 @@ from ledger.journal.recorder import LedgerRecorder
 T = TypeVar("T")
 
 MOST = 20_000
-"""So many answers are kept at most: a ledger may rest for months, and has many pages."""
+"""The most answers that are cached: a ledger has many pages and may not change for months."""
 _FAR = 1_000
-"""After more events than this everything is asked anew."""
+"""After more new events than this, the whole cache is cleared."""
 _CHANGED = (
     "select position, array(select distinct originator_id from ledger.events"
     " where notification_id > greatest(%s, position - %s)) from ledger.head"
@@ -43,10 +43,10 @@ class Kept:
         self._answers: dict[Hashable, tuple[int, Any]] = {}
 
     def look(self, since: float | None = None) -> None:
-        """Learn in one statement what was recorded meanwhile; from now on this request keeps.
+        """Check for new events with one statement, and enable the cache for this request.
 
-        `since` is when the request came, by `time.monotonic`. In a crowd somebody else has often
-        looked after that, which is enough.
+        `since` is when the request arrived, by `time.monotonic`. Under load, another request has
+        often checked since then, and the statement is skipped.
         """
         if since is not None and self._looked > since:
             self.go_on()
@@ -68,13 +68,13 @@ class Kept:
         self.go_on()
 
     def go_on(self) -> None:
-        """Keep in this context too: its request has looked in another thread."""
+        """Enable the cache in this context; its request called `look` in another thread."""
         _LOOKED.set(self)
 
     def answer(
         self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], *, at: int | None = None
     ) -> T:
-        """Return the answer to a question that rests on some kinds of streams only.
+        """Return the answer to a question that depends on some kinds of streams only.
 
         `kinds` may name single streams too. `at` is the position that it is asked for, if not the
         present one.

@@ -184,9 +184,9 @@ class Action:
     then: tuple[str, ...] = ()
     """The acts that usually come next, whoever submits them."""
     stages: Collection[str] = ()
-    """The stages of a unit's scorecard outside which it is always refused; empty: there are none.
+    """The scorecard stages in which the act is possible; empty if the stage does not matter.
 
-    The decision judges that; pages leave out what they need not offer.
+    The decision enforces this; pages use it only to hide choices that would be refused.
     """
 
     @property

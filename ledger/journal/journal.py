@@ -38,7 +38,7 @@ from ledger.refusals import Conflict, LedgerError, Moved, Refused, Unknown
 S = TypeVar("S", bound=State)
 
 TRIES = 4
-"""How often a decision is retried after a concurrency conflict."""
+"""How many times a decision is tried in all when concurrency conflicts occur."""
 
 ERASED_FINGERPRINT = bytes(32)
 """Replaces the fingerprint of a command whose content was lawfully erased."""

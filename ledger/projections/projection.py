@@ -6,7 +6,7 @@ transaction, where a stream's rows before and after the new events are compared 
 is written; in bulk, stream by stream, by COPY into shadow tables; and in memory, up to a cut or
 with events left out.
 
-The last column of every table is `position`: the event that last moved the row.
+The last column of every table is `position`: the event that last changed the row.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -67,9 +67,9 @@ class RowBuilder:
             self.fold(recorded)
 
     def succeed(self, before: "RowBuilder", position: int) -> None:
-        """Take the place of a draft after a declaration of error, which is at this position.
+        """Replace the builder `before` after a declaration of error at `position`.
 
-        Rows whose content it changed are moved by it; the others stay where they were.
+        Rows that the declaration changed get that position; the others keep their old one.
         """
         for name, rows in self.rows.items():
             known = before.rows[name]
@@ -101,8 +101,8 @@ def carry_on(
 ) -> RowBuilder:
     """Fold new events into a draft of the history so far.
 
-    When one declares a fact entered in error, the rows become what the standing history alone
-    gives; those whose content that changes are moved by the declaration.
+    If an event declares another one entered in error, the rows are rebuilt from the valid events.
+    Rows that change get the declaration's position.
     """
     if draft.append_only:
         draft.fold_all(new)
