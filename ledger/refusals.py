@@ -199,8 +199,9 @@ class Faults:
         """Add an error for each code that occurs more than once in a field's list."""
         known: set[Hashable] = set()
         for n, code in enumerate(codes):
-            if code is not None:
-                self.check(code not in known, says.format(code), under=under, path=(field, n))
+            if code in known:
+                self.add(Refused(says.format(code), under=under or self._under), field, n)
+            elif code is not None:
                 known.add(code)
 
     def refuse(self) -> None:

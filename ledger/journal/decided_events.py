@@ -11,6 +11,12 @@ from ledger.journal.mapper import Mandate, Sealer, Stored
 Decided = Event | Callable[[int], Event]
 """An event, or a function that makes it from the first position of its act."""
 
+Sealing = Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]
+"""Takes an act's first position and its time; returns events in envelopes, and their rows."""
+
+PART = 128
+"""How many events are inserted at a time. The server stores them while the next are serialised."""
+
 
 class DecidedEvent(NamedTuple):
     """A decided event without a position: its stream and version, and its command metadata.
@@ -32,16 +38,19 @@ class DecidedEvent(NamedTuple):
         )
 
 
-def sealing_of(
-    drafts: Sequence[DecidedEvent],
-) -> Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]:
-    """Return the function that serialises events, given the first position and the time."""
+def in_parts(drafts: Sequence[DecidedEvent]) -> list[Sealing]:
+    """Return the functions that serialise an act's events, `PART` events each."""
+    return [sealing_of(drafts[n : n + PART], after=n) for n in range(0, len(drafts), PART)]
+
+
+def sealing_of(drafts: Sequence[DecidedEvent], after: int = 0) -> Sealing:
+    """Return the function that serialises events; the act has `after` others before them."""
 
     def sealing(first: int, at: datetime) -> tuple[Sequence[AnyRecorded], Sequence[Stored]]:
         recorded: list[AnyRecorded] = []
         rows: list[Stored] = []
         sealer: Sealer | None = None
-        for position, draft in enumerate(drafts, first):
+        for position, draft in enumerate(drafts, first + after):
             mandate = draft.mandate(first)
             if sealer is None or sealer.mandate is not mandate:
                 sealer = Sealer(mandate, at)

@@ -20,7 +20,7 @@ from ledger.aggregates.log import Older, key_id
 from ledger.events import AnyRecorded, EnteredInError, Event, State, viet_stream
 from ledger.journal.beginning import NothingOlder, begin_entries, wanting
 from ledger.journal.cut import Cut
-from ledger.journal.decided_events import Decided, DecidedEvent, sealing_of
+from ledger.journal.decided_events import Decided, DecidedEvent, in_parts, sealing_of
 from ledger.journal.entries import EntriesNotBegun
 from ledger.journal.inserting import Command, PositionSpan
 from ledger.journal.known_keys import KeysMoved
@@ -232,14 +232,14 @@ class Journal:
         versions = {s: len(h) for s, h in before.items()}
         for act in acts:
             decided = act.decision(act.kind.folded(act.stream, before[act.stream]))
+            mandate = act.under(under)
             for event in decided if isinstance(decided, Sequence) else (decided,):
-                versions[act.stream] += 1
-                version, mandate = versions[act.stream], act.under(under)
+                versions[act.stream] = version = versions[act.stream] + 1
                 drafts.append(DecidedEvent(act.stream, version, event, mandate, act.caused_by))
         if not drafts:
             return Receipt(())
-        sealing = sealing_of(drafts)
-        append = Append(len(drafts), sealing, before, command, relies_on, writes)
+        sealing, *further = in_parts(drafts)
+        append = Append(len(drafts), sealing, before, command, relies_on, writes, further)
         return Receipt(tuple(self._recorder.append(append)))
 
     def _histories(self, streams: Sequence[str]) -> dict[str, Sequence[AnyRecorded]]:

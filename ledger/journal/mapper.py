@@ -6,7 +6,7 @@ they are never serialised again from a decoded object.
 """
 
 import json
-import secrets
+import os
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -92,9 +92,10 @@ class Sealer:
         own = {"position": position, "stream": stream, "topic": topic, "version": version}
         if clause := event.happens_under():
             own["clause"] = clause
+        salts = os.urandom(2 * _SALT)
         body = salt = None
         if private:
-            body, salt = canonical_event(private), secrets.token_bytes(32)
+            body, salt = canonical_event(private), salts[_SALT:]
             own["commitment"] = commitment(salt, body)
         if names_cause and self.mandate.causation is None:
             cause = getattr(event, "because_of")  # noqa: B009 — not every event has it
@@ -103,11 +104,27 @@ class Sealer:
         state = canonical_event({**self._written, **own, "facts": facts})
         stored = Stored(
             stream, version, topic, state, position, self._recorded_at, self.mandate.on,
-            secrets.token_bytes(32), body, salt,
+            salts[:_SALT], body, salt,
         )  # fmt: skip
-        return blank.model_copy(update={**self._fields, **own, "facts": event}), stored
+        return _filled(blank, {**self._fields, **own, "facts": event}), stored
 
 
+def _filled(blank: AnyRecorded, fields: dict[str, Any]) -> AnyRecorded:
+    """Return `blank.model_copy(update=fields)` in half the time, the way that pickle does."""
+    recorded = object.__new__(type(blank))
+    recorded.__setstate__(
+        {
+            "__dict__": blank.__dict__ | fields,
+            "__pydantic_fields_set__": {*fields},
+            "__pydantic_extra__": None,
+            "__pydantic_private__": None,
+        }
+    )
+    return recorded
+
+
+_SALT = 32
+"""The length of a salt in bytes. An event and its erasable part each have their own."""
 _OPTIONAL = ("on_behalf_of", "command", "correlation", "causation", "regulation", "dated")
 """The fields of a mandate that are stored only if they are given."""
 

@@ -12,7 +12,7 @@ Any failure rolls everything back. It takes two round trips: one to take the loc
 of the streams' chains of entries, one for all the writes and the commit.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
@@ -29,6 +29,7 @@ from psycopg.rows import tuple_row
 
 from ledger.events import AnyRecorded
 from ledger.journal.closing import refusal
+from ledger.journal.decided_events import Sealing
 from ledger.journal.entries import Made, SignedEntries
 from ledger.journal.event_rows import (
     EACH,
@@ -43,7 +44,6 @@ from ledger.journal.event_rows import (
 )
 from ledger.journal.inserting import Command, PositionSpan, insert
 from ledger.journal.known_keys import due, has_signed
-from ledger.journal.mapper import Stored
 from ledger.journal.pool import Pool
 from ledger.journal.statements import Write, write_together
 from ledger.journal.turns import Turns
@@ -101,10 +101,6 @@ class Overtaken(Exception):
     """Concurrency conflict: a stream that the act relied on has changed; nothing was recorded."""
 
 
-Sealing = Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]
-"""Takes the first position and the time; returns the events in envelopes, and their rows."""
-
-
 @dataclass(frozen=True, slots=True)
 class Append:
     """One act to be recorded.
@@ -120,6 +116,8 @@ class Append:
     relies_on: Mapping[str, int]
     writes: Sequence[Write] = ()
     """Further statements for the same transaction, such as storing the names of persons."""
+    further: Sequence[Sealing] = ()
+    """The functions that serialise the rest of the events, if `sealing` does only the first."""
 
 
 class LedgerDatastore(PostgresDatastore):
@@ -271,14 +269,20 @@ class LedgerRecorder(PostgresApplicationRecorder):
             for stream, version in act.relies_on.items():
                 if now.get(stream, 0) != version:
                     raise Overtaken(stream)
-        recorded, rows = act.sealing(head - act.many + 1, at)
         span = PositionSpan(head - act.many + 1, head)
-        if act.many < AHEAD:
+        recorded, rows = act.sealing(span.first, at)
+        if act.many < AHEAD and not act.further:
             entries = self.entries.made(linking, rows)
             insert(cursor, rows, act.command, span, (*entries.writes(), *act.writes))
             self.read_models.write(cursor, act.before, recorded)
-        else:  # the server writes while the entries are signed
+        else:  # the server works on each statement while the next one is prepared
             insert(cursor, rows, act.command, span, ())
+            recorded, rows = [*recorded], [*rows]
+            for sealing in act.further:
+                more_recorded, more_rows = sealing(span.first, at)
+                insert(cursor, more_rows, None, span, ())
+                recorded += more_recorded
+                rows += more_rows
             self.read_models.write(cursor, act.before, recorded)
             entries = self.entries.made(linking, rows)
             write_together(cursor, (*entries.writes(), *act.writes))

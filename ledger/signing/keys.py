@@ -19,6 +19,7 @@ from typing import Self, TypeVar
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
+from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypair
 
 from ledger import durable
 from ledger.merkle.cosignature import COSIGNATURE
@@ -77,6 +78,12 @@ class SigningKey:
     signer: SignerKey
     verifier: VerifierKey
     _private: Ed25519PrivateKey = field(repr=False)
+    _for_sodium: bytes = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        """Prepare the key for libsodium, which makes the same signatures as OpenSSL, but faster."""
+        _, secret = crypto_sign_seed_keypair(self._private.private_bytes_raw())
+        object.__setattr__(self, "_for_sodium", secret)
 
     @classmethod
     def parse(cls, text: str, place: str = "khóa bí mật") -> Self:
@@ -127,7 +134,7 @@ class SigningKey:
 
     def sign(self, message: bytes) -> bytes:
         """Return the Ed25519 signature of a message, 64 bytes."""
-        return self._private.sign(message)
+        return crypto_sign(message, self._for_sodium)[:crypto_sign_BYTES]
 
     def text(self) -> str:
         """Return the key as one line: a secret."""

@@ -11,6 +11,7 @@ from psycopg import Cursor
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.events import Chronicle
+from ledger.journal.decided_events import PART
 from ledger.journal.journal import TRIES, Act, Cut
 from ledger.refusals import Conflict, Refused, Unknown
 from tests.journal.putting import (
@@ -116,6 +117,28 @@ def test_a_decision_may_wait_for_the_position_it_will_take(stand):
     assert [e.facts.name for e in receipt.events] == ["A", "sau 1"]
 
 
+@pytest.mark.parametrize("many", [PART, PART + 1, 2 * PART + 5])
+def test_a_long_act_is_one_command_whose_later_events_know_its_first_position(stand, many):
+    stand.journal.decide(Unit, UNIT, rename, under=UNDER)
+    acts = [Act(Unit, f"unit/U{n}", rename) for n in range(many - 1)]
+    last = UnitRegistered(name="A", from_day=date(2024, 1, 1))
+    named = lambda at: last.model_copy(update={"name": f"sau {at}"})  # noqa: E731 — a decided event
+    acts.append(Act(Unit, "unit/LAST", lambda _: named, caused_by=1))
+    events = stand.journal.record(acts, under=under("lệnh-1"), content=b"1").events
+    assert [e.position for e in events] == [*range(2, many + 2)]
+    assert (events[-1].facts.name, events[-1].causation) == ("sau 2", 3)
+    assert stand.journal.record(acts, under=under("lệnh-1"), content=b"1")[:2] == (events, True)
+    stand.check()
+
+
+def test_a_long_act_whose_last_event_cannot_be_made_records_nothing(stand):
+    acts = [Act(Unit, f"unit/U{n}", rename) for n in range(2 * PART)]
+    acts.append(Act(Unit, UNIT, lambda _: refuse))
+    with pytest.raises(Refused):
+        stand.journal.record(acts, under=under("lệnh-1"), content=b"1")
+    nothing_recorded(stand)
+
+
 def test_an_act_may_have_its_own_day_and_be_put_on_anothers_behalf(stand):
     paper_day = date(2024, 11, 2)
     act = Act(Unit, UNIT, rename, on=paper_day, on_behalf_of="HD")
@@ -176,6 +199,15 @@ def test_a_decision_that_was_overtaken_is_made_again_on_the_stream_as_it_is(stan
     assert made == [0, 1, 2, 3]
     assert receipt.events[0].facts.name == "Tên 3"
     assert stand.journal.head()[0] == TRIES
+
+
+def test_a_long_act_that_was_overtaken_in_its_last_part_is_recorded_once(stand):
+    decision, made = overtaken_by(stand, 1)
+    acts = [*(Act(Unit, f"unit/U{n}", rename) for n in range(PART)), Act(Unit, UNIT, decision)]
+    events = stand.journal.record(acts, under=UNDER).events
+    assert made == [0, 1]
+    assert [e.position for e in events] == [*range(2, PART + 3)]
+    stand.check()
 
 
 def test_a_decision_overtaken_again_and_again_is_a_conflict_and_records_nothing(stand):

@@ -9,11 +9,20 @@ from pathlib import Path
 from threading import Thread
 
 import pytest
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from ledger.merkle.keys import VerifierKey
 from ledger.signing.keys import APP, AppKey, KeyMissing, Keyring, KeyUnusable, SigningKey, verify
 
 ORIGIN = "thidua.example.vn/ha-dong"
+
+
+@pytest.mark.parametrize("message", [b"", b"entry", bytes(range(256)) * 9])
+def test_a_key_signs_the_same_bytes_as_another_library(message):
+    made = SigningKey.new(ORIGIN)
+    for key in (made, SigningKey.parse(made.text()), made.named(f"{ORIGIN}/tiep")):
+        other = Ed25519PrivateKey.from_private_bytes(key.signer.seed)
+        assert key.sign(message) == other.sign(message)
 
 
 def test_three_keys_are_made_for_their_owner_alone_with_names_of_the_origin(tmp_path):
