@@ -49,7 +49,7 @@ class RoundView(Value):
     outcome: str | None = None
     events: tuple[EventView, ...]
     ballot: CouncilBallotRecorded | None = None
-    cut_view: tuple[str, ...] = ()
+    told: tuple[str, ...] = ()
     """Who was notified of the decision."""
     flaws: tuple[str, ...] = ()
     """Flaws of the ballot and the decision, in words; both remain effective."""
