@@ -1,17 +1,19 @@
 """Keep old imports working (tên cũ): modules and names that moved since the first release.
 
 Each line of `old_names.txt` has the old place and the new one; a colon separates a module from a
-name in it. `import ledger` installs the finder below before Python's own. It handles modules that
-no longer exist, and names that are missing from modules that do.
+name in it. `Class.name` is an attribute, `Class.name()` the result of a method, and
+`function(name)` a keyword argument. `import ledger` installs the finder below before Python's own.
+It handles modules that no longer exist, and names that are missing from modules that do.
 """
 
 import sys
-from collections.abc import Mapping, Sequence
-from functools import partial
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial, reduce, wraps
 from importlib import import_module
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import spec_from_file_location
+from operator import attrgetter, methodcaller
 from pathlib import Path
 from types import ModuleType
 
@@ -54,6 +56,33 @@ class _WithOldNames(SourceFileLoader):
         """Run the module's code first, as names that it still has are not looked up here."""
         super().exec_module(module)
         module.__dict__["__getattr__"] = partial(_moved_name, module.__name__, NAMES[self.name])
+        for old, new in NAMES[self.name].items():
+            if "." in old or "(" in old:
+                _add_old_member(module, old, new.partition(":")[2])
+
+
+def _add_old_member(module: ModuleType, old: str, new: str) -> None:
+    """Let a class have an attribute, or a function take a keyword, under its old name too."""
+    path, _, keyword = old.removesuffix(")").partition("(")
+    *owners, name = path.split(".")
+    owner = reduce(getattr, owners, module)
+    if keyword:
+        new_keyword = new.removesuffix(")").partition("(")[2]
+        setattr(owner, name, _taking(getattr(owner, name), keyword, new_keyword))
+    else:
+        member = new.rpartition(".")[2]
+        read = methodcaller(member[:-2]) if member.endswith("()") else attrgetter(member)
+        setattr(owner, name, property(read))
+
+
+def _taking(function: Callable[..., object], old: str, new: str) -> Callable[..., object]:
+    @wraps(function)
+    def call(*args: object, **kwargs: object) -> object:
+        if old in kwargs:
+            kwargs[new] = kwargs.pop(old)
+        return function(*args, **kwargs)
+
+    return call
 
 
 def _moved_name(module: str, moved: Mapping[str, str], name: str) -> object:
