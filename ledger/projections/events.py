@@ -50,7 +50,7 @@ _OF_A_SEASON = frozenset({"season", "guidance", "paper"})
 _CLUSTER_AT = {"cluster": 1, "year": 2, "criteria": 2, "calendar-feed": 2}
 """The index of the cluster in the stream's id, for streams about one cluster."""
 _criterion_of = attrgetter("criterion")
-_NOTHING = Decimal(0)
+_NOTHING = Decimal("0.00")
 _AHEAD = timedelta(hours=7)
 """Vietnam's clocks are so far ahead of the recorded instants, which are in UTC, all year round."""
 

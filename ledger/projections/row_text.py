@@ -17,6 +17,7 @@ CSV = "(format csv, null 'null', encoding 'UTF8')"
 _SUPPORTED = re.compile(r"text|tsvector|date|bool|int[48]|numeric\(\d+,\d+\)")
 _JSON = Encoder()
 _ESCAPE = re.compile(rb"\\(?:u[0-9a-fA-F]{4}|.)")
+_IN_CSV = {rb"\"": b'""'}
 
 
 def supported(sql_type: str) -> bool:
@@ -30,9 +31,23 @@ def as_csv(rows: Iterable[Sequence[object]]) -> bytes:
     >>> as_csv([(1, 'a "b" c'), (2, None)])
     b'1,"a ""b"" c"\n2,null\n'
     """
+    return _unescaped(_escaped_lines(rows), _IN_CSV)
+
+
+def as_csv_rows(rows: Iterable[Sequence[object]]) -> list[bytes]:
+    r"""Return what `as_csv` returns, cut after each row.
+
+    >>> as_csv_rows([(1, "a\nb"), (2, None)])
+    [b'1,"a\nb"\n', b'2,null\n']
+    """
+    text = _escaped_lines(rows)
+    lines = text.splitlines(keepends=True)
+    return [_unescaped(line, _IN_CSV) for line in lines] if b"\\" in text else lines
+
+
+def _escaped_lines(rows: Iterable[Sequence[object]]) -> bytes:
     # JSON escapes the line breaks in a text, so every real one is the end of a row.
-    lines = _JSON.encode_lines(rows)[1:-2].replace(b"]\n[", b"\n") + b"\n"
-    return _unescaped(lines, {rb"\"": b'""'})
+    return _JSON.encode_lines(rows)[1:-2].replace(b"]\n[", b"\n") + b"\n"
 
 
 def as_array(values: Sequence[object]) -> str:

@@ -7,7 +7,7 @@ write to `Marks` what the checks in the order of positions need later.
 import gc
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import groupby
@@ -25,11 +25,12 @@ from ledger.events import AnyRecorded
 from ledger.journal.connecting import connect, only_reads
 from ledger.merkle.reading import HASH_BYTES
 from ledger.merkle.tree import leaf_hash
-from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided
+from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided, fold_spans
 from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import FRESH, LIVE, all_tables
 from ledger.signing.entry import Signature, committed, message_over, oid_of, signature_if_made
+from ledger.verification.checksums import SUMMED, Checksums, live_checksums
 from ledger.verification.entries import SignedRow, Verify, wrong_with
 from ledger.verification.finding import SIGNED, UNREADABLE, Discrepancy
 from ledger.verification.forked import Worker
@@ -59,12 +60,13 @@ EVERY_SECONDS = 0.5
 _ROWS = (
     "select e.originator_id, e.notification_id, e.originator_version, e.topic, e.state,"
     " e.recorded_at, e.on_day, e.salt, x.body, x.salt, n.entry, n.leaf from ledger.events e"
-    " left join ledger.erasable x on x.position = e.notification_id and x.position <= {after}"
+    " left join ledger.erasable x on x.position = e.notification_id and {parts}"
     " left join ledger.entries n on n.position = e.notification_id"
     " where e.originator_id > %s and e.originator_id <= %s and e.notification_id <= %s{some}"
     " order by e.originator_id, e.originator_version, e.notification_id"
 )
-# `erasable_parts.py` reads the parts of later events, in table order.
+_EARLIER_PART = "select from ledger.erasable where position <= %s limit 1"
+"""Only such parts are joined. `erasable_parts.py` reads those of later events, in table order."""
 _KEYS = "select stream, key from ledger.stream_keys where stream > %s and stream <= %s"
 _MOVED = (
     " and e.originator_id in (select originator_id from ledger.events where notification_id > {})"
@@ -97,6 +99,8 @@ class Found:
     """How many rows of each read model the events after the starting position wrote last."""
     broken: bool = False
     """Whether something could not be read, so that checks that need it must be left out."""
+    sums: dict[str, int] = field(default_factory=dict)
+    """The checksums of the rows that the events give, for tables that were compared by them."""
 
     def add(self, found: Sequence[Discrepancy]) -> None:
         """Add findings; beyond the limit only their number."""
@@ -112,6 +116,8 @@ class Found:
         self.broken = self.broken or other.broken
         for name, rows in other.rows.items():
             self.rows[name] += rows
+        for name, checksum in other.sums.items():
+            self.sums[name] = self.sums.get(name, 0) + checksum
 
 
 _Seen = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | None]
@@ -157,7 +163,7 @@ class _Entries:
 
 
 class Uncompared:
-    """Takes the place of `Copies` when no read model is compared, as on a standby."""
+    """Takes the place of `Checksums` when no read model is compared, as on a standby."""
 
     def add(self, table: Table, rows: Rows) -> None:
         """Drop the rows."""
@@ -203,11 +209,60 @@ class Pass:
         helpers = processes if upto - self.marks.after > WORTH_HELP else 0
         row = connection.execute("select pg_export_snapshot()").fetchone()
         snapshot = row[0] if row else ""
+
+        def beside() -> tuple[T, dict[str, int]]:
+            return meanwhile(), live_checksums(connection) if self._summed(connection) else {}
+
         with Spans(divided(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
             if helpers:
-                return self._together(snapshot, spans, report, helpers, meanwhile)
-            known = meanwhile()
-            return self.work(snapshot, spans, report), known
+                found, (known, live) = self._together(snapshot, spans, report, helpers, beside)
+            else:
+                known, live = beside()
+                found = self.work(snapshot, spans, report)
+        differing = {name for name, checksum in found.sums.items() if checksum != live.get(name)}
+        if differing and not found.broken:
+            self._fold_again(connection, differing, found)
+        return found, known
+
+    def _summed(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
+        """Return the tables to compare by checksum, which needs the rows of all streams."""
+        whole = not (self.tail or self.marks.after or only_reads(connection))
+        return all_tables(SUMMED) if whole else ()
+
+    def _fold_again(
+        self, connection: Connection[TupleRow], differing: set[str], found: Found
+    ) -> None:
+        """Compare row by row the read models with a table whose checksum differs."""
+        projections = [p for p in SUMMED if any(table.name in differing for table in p.tables)]
+        tables = all_tables(projections)
+        for table in tables:
+            del found.sums[table.name]
+        with self._comparing(connection, tables, found) as copies:
+            upto = self.marks.upto
+            fold_spans(connection, copies, projections, upto, [EVERYTHING], lambda _: None)
+
+    @contextmanager
+    def _comparing(
+        self, connection: Connection[TupleRow], tables: Sequence[Table], found: Found
+    ) -> Iterator[Copies]:
+        """Take rows into temporary tables; at the end compare these with the live ones."""
+        with connection.transaction(force_rollback=True):
+            for table in tables:
+                made = SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table))
+                connection.execute(made)
+            copies = Copies(connection, tables, FRESH)
+            try:
+                yield copies
+                if not found.broken:
+                    copies.close()
+                    connection.execute(_IN_PILES)
+                    for table in tables:
+                        differing, rows = compare_rows(connection, table, self.marks.after)
+                        found.add(differing)
+                        found.rows[table.name] += rows
+            except psycopg.DataError as error:  # such a value was never recorded
+                says = f"sự kiện không ghi được vào bảng đọc: {error}"
+                found.add([Discrepancy(UNREADABLE, "sổ cái", says)])
 
     def _together(
         self,
@@ -239,7 +294,7 @@ class Pass:
 
     def work(self, snapshot: str, spans: Spans, report: Callable[[int], None]) -> Found:
         """Read spans until none is left, over a connection of its own."""
-        found, tables = Found(), all_tables(PROJECTIONS)
+        found = Found()
         gc.disable()  # a fold makes millions of values and no cycles
         try:
             with connect(self.conninfo) as connection:
@@ -249,22 +304,10 @@ class Pass:
                 if self.tail or only_reads(connection):
                     self._read(connection, spans, Uncompared(), found, report)
                     return found
-                for table in tables:
-                    made = SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table))
-                    connection.execute(made)
-                copies = Copies(connection, tables, FRESH)
-                try:
-                    self._read(connection, spans, copies, found, report)
-                    if not found.broken:
-                        copies.close()
-                        connection.execute(_IN_PILES)
-                        for table in tables:
-                            differing, rows = compare_rows(connection, table, self.marks.after)
-                            found.add(differing)
-                            found.rows[table.name] += rows
-                except psycopg.DataError as error:  # such a value was never recorded
-                    says = f"sự kiện không ghi được vào bảng đọc: {error}"
-                    found.add([Discrepancy(UNREADABLE, "sổ cái", says)])
+                found.sums = {table.name: 0 for table in self._summed(connection)}
+                tables = [t for t in all_tables(PROJECTIONS) if t.name not in found.sums]
+                with self._comparing(connection, tables, found) as copies:
+                    self._read(connection, spans, Checksums(found.sums, copies), found, report)
                 connection.rollback()
         finally:
             gc.enable()
@@ -274,7 +317,7 @@ class Pass:
         self,
         connection: Connection[TupleRow],
         spans: Spans,
-        copies: Copies | Uncompared,
+        copies: Checksums | Uncompared,
         found: Found,
         report: Callable[[int], None],
     ) -> None:
@@ -299,7 +342,7 @@ class Pass:
         stream: str,
         history: Sequence[AnyRecorded],
         drafts: Sequence[type[RowBuilder]],
-        copies: Copies | Uncompared,
+        copies: Checksums | Uncompared,
         found: Found,
     ) -> None:
         """Fold a stream into rows of the read models."""
@@ -322,9 +365,11 @@ class Pass:
         if self.tail and after:
             last = connection.cursor(binary=True).execute(_LAST_BEFORE, (after,))
             leaves = {stream: leaf_hash(entry) for stream, entry in last}
+        earlier = connection.execute(_EARLIER_PART, (after,)).rowcount
+        parts = f"x.position <= {after}" if earlier else "false"
         entries, holds = _Entries(keys, leaves), self._signatures()
         with connection.cursor(name="rows", binary=True) as cursor:
-            cursor.execute(_ROWS.format(after=after, some=some), (*span, self.marks.upto))
+            cursor.execute(_ROWS.format(parts=parts, some=some), (*span, self.marks.upto))
             while rows := cursor.fetchmany(FETCH):
                 seen = entries.seen(rows)
                 # All of a batch at once: a loop that does nothing else keeps the processor's cache.

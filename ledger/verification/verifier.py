@@ -10,7 +10,7 @@ These are the invariants, each with the module that checks it:
     previous entry of its stream (`entries`).
 4.  Every stream replays, and the totals and earlier figures in its events are the computed ones
     (`replaying`).
-5.  Every read model equals a fold of all events (`read_models`).
+5.  Every read model equals a fold of all events (`read_models`, `checksums`).
 6.  Every command names the events that it recorded, and no others (`commands`).
 7.  Every file that was uploaded or that an event names is kept, unchanged (`files`).
 8.  Every regulation that a season adopted is shipped with the adopted text (`regulations`).
@@ -410,7 +410,7 @@ class _Snapshot:
     def _check_surplus_rows(self, found: Found, rows: dict[str, int]) -> Iterator[Discrepancy]:
         """Find rows of read models that no event gives; the rows that events give are compared."""
         known = {finding.where for finding in found.findings if finding.check == "read models"}
-        surplus = [name for name, many in rows.items() if many != found.rows[name]]
+        surplus = [n for n, many in rows.items() if n not in found.sums and many != found.rows[n]]
         if not surplus or (known and self.marks.after):
             return
         if self.marks.after:

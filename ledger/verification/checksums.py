@@ -1,0 +1,67 @@
+"""Checksums of the large read models, so that sound ones need not be compared row by row.
+
+A checksum is the sum of a 64-bit hash of each row's CSV, so the order of the rows does not matter.
+The hash has a secret that is drawn at start and shared with forked processes: nobody can prepare
+other rows with the same sum. A sum that differs is no finding, because equal values can be written
+differently. The rows are then compared in the database.
+"""
+
+import secrets
+from collections.abc import Iterable, Iterator
+
+import psycopg
+from psycopg import Connection
+from psycopg.rows import TupleRow
+from psycopg.sql import SQL, Identifier
+
+from ledger.projections.events import EVENTS
+from ledger.projections.folding import Copies
+from ledger.projections.history import HISTORIES
+from ledger.projections.projection import Rows, Table
+from ledger.projections.row_text import as_csv_rows
+from ledger.projections.scores import SCORES
+from ledger.projections.tables import LIVE, all_tables
+
+SUMMED = (SCORES, HISTORIES, EVENTS)
+"""The read models with about as many rows as there are events."""
+
+_SECRET = secrets.token_bytes(16)
+_COPY = SQL(
+    "copy (select * from {}) to stdout (format csv, null 'null', encoding 'UTF8', force_quote ({}))"
+)
+
+
+def _checksum(rows: Iterable[bytes | memoryview]) -> int:
+    return sum(map(hash, map(_SECRET.__add__, rows)))
+
+
+class Checksums:
+    """Adds the rows of some tables to their checksums, and passes all other rows on."""
+
+    def __init__(self, sums: dict[str, int], others: Copies) -> None:
+        """Take the checksums to add to, by the name of the table."""
+        self._sums, self._others = sums, others
+
+    def add(self, table: Table, rows: Rows) -> None:
+        """Add the rows of one stream."""
+        if table.name not in self._sums:
+            self._others.add(table, rows)
+        elif rows:
+            lines = as_csv_rows([[*key, *row] for key, row in rows.items()])
+            self._sums[table.name] += _checksum(lines)
+
+
+def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
+    """Return the checksum of each live table of `SUMMED`; none if a table cannot be read so."""
+    try:
+        with connection.transaction():
+            return {t.name: _checksum(_live_rows(connection, t)) for t in all_tables(SUMMED)}
+    except (psycopg.ProgrammingError, psycopg.DataError):  # the comparison of rows says why
+        return {}
+
+
+def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[bytes | memoryview]:
+    """Yield the rows of a live table, quoted as `as_csv_rows` quotes them."""
+    quoted = [Identifier(name) for name, kind in table.columns if not kind.startswith("int")]
+    with connection.cursor().copy(_COPY.format(LIVE.of(table), SQL(", ").join(quoted))) as copy:
+        yield from copy
