@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 
 import psycopg
 from psycopg import Connection
+from psycopg.abc import Buffer
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
@@ -31,7 +32,7 @@ _COPY = SQL(
 )
 
 
-def _checksum(rows: Iterable[bytes | memoryview]) -> int:
+def _checksum(rows: Iterable[Buffer]) -> int:
     return sum(map(hash, map(_SECRET.__add__, rows)))
 
 
@@ -60,7 +61,7 @@ def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
         return {}
 
 
-def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[bytes | memoryview]:
+def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[Buffer]:
     """Yield the rows of a live table, quoted as `as_csv_rows` quotes them."""
     quoted = [Identifier(name) for name, kind in table.columns if not kind.startswith("int")]
     with connection.cursor().copy(_COPY.format(LIVE.of(table), SQL(", ").join(quoted))) as copy:

@@ -58,7 +58,8 @@ _FILES_KEPT_AFTER = (
 _NAMED = (
     "notification_id, named[1] from ledger.events,"
     """ regexp_matches(encode(state, 'escape'), '"file":"([0-9a-f]{64})"', 'g') named"""
-    f""" where position('"file":"'::bytea in state) > 0 and topic <> '{HearingFileFrozen.topic}'"""
+    # Only a quick filter. It begins with a letter: a search for a quote stops at every field.
+    f""" where state like '%%file":"%%'::bytea and topic <> '{HearingFileFrozen.topic}'"""
 )
 """Events with the files they name. Canonical JSON escapes quotes, so no text looks like this field.
 

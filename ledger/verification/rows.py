@@ -195,7 +195,8 @@ def check_columns(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         " originator_version, topic, state, notification_id, recorded_at, on_day, salt) > 0"
         " or not (originator_id > %s and originator_id <= %s)"
         " or not recorded_at between '0001-01-02Z' and '9999-12-30Z'"
-        " or not on_day between '0001-01-01' and '9999-12-31' order by 1 limit 20",
+        " or not on_day between '0001-01-01' and '9999-12-31'"
+        " order by notification_id + 0 limit 20",  # + 0: in table order, not through the index
         EVERYTHING,
     ):
         says = "có cột trống, hoặc có chuỗi, giờ, ngày không có thật"

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
-from itertools import groupby
+from itertools import chain, groupby
 from multiprocessing.connection import wait
 from multiprocessing.sharedctypes import RawValue
 from operator import itemgetter
@@ -65,8 +65,9 @@ _ROWS = (
     " where e.originator_id > %s and e.originator_id <= %s and e.notification_id <= %s{some}"
     " order by e.originator_id, e.originator_version, e.notification_id"
 )
-_EARLIER_PART = "select from ledger.erasable where position <= %s limit 1"
-"""Only such parts are joined. `erasable_parts.py` reads those of later events, in table order."""
+_EARLIER_PART = "select from ledger.erasable having min(position) <= %s"
+"""Finds a row if an event up to a position has an erasable part. Only such parts are joined:
+`erasable_parts.py` reads those of later events, in table order."""
 _KEYS = "select stream, key from ledger.stream_keys where stream > %s and stream <= %s"
 _MOVED = (
     " and e.originator_id in (select originator_id from ledger.events where notification_id > {})"
@@ -329,7 +330,8 @@ class Pass:
         if not self.tail:
             connection.execute(_IN_ORDER)
         for span in spans:
-            for stream, (*rows,) in groupby(self._rows(connection, span), _stream_of):
+            batches = self._rows(connection, span)
+            for stream, (*rows,) in groupby(chain.from_iterable(batches), _stream_of):
                 history = self._sound_stream(rows) or self._stream(stream, rows, found)
                 read += len(history or ())
                 report(read)
@@ -355,8 +357,10 @@ class Pass:
             for table in draft.tables:
                 copies.add(table, folded[table.name])
 
-    def _rows(self, connection: Connection[TupleRow], span: StreamSpan) -> Iterator[_Checked]:
-        """Yield the rows of a span with what their entries show."""
+    def _rows(
+        self, connection: Connection[TupleRow], span: StreamSpan
+    ) -> Iterator[Iterator[_Checked]]:
+        """Yield batches of the rows of a span, with what their entries show."""
         after = int(self.marks.after)
         some = (_TAIL if self.tail else _MOVED).format(after) if after else ""
         found = connection.cursor(binary=True).execute(_KEYS, span)
@@ -374,7 +378,7 @@ class Pass:
                 seen = entries.seen(rows)
                 # All of a batch at once: a loop that does nothing else keeps the processor's cache.
                 signed = [holds(one[-1]) for one in seen]
-                yield from zip(map(_stream_of, rows), seen, signed, strict=True)
+                yield zip(map(_stream_of, rows), seen, signed, strict=True)
 
     def _signatures(self) -> Callable[[Signature | None], bool]:
         """Return a function that says whether a known key made a signature."""
