@@ -163,16 +163,15 @@ def pack_entries(entries: Sequence[bytes]) -> bytes:
 def unpack_entries(data: bytes) -> list[bytes]:
     """Return the entries of a bundle. MalformedText: none, more than 256, or an incomplete one."""
     entries: list[bytes] = []
-    at = 0
-    while at < len(data):
-        length = int.from_bytes(data[at : at + 2], "big")
-        entry = data[at + 2 : at + 2 + length]
-        if len(data) < at + 2 or len(entry) != length:
+    at, size = 0, len(data)
+    while at < size:
+        begin = at + 2
+        if begin > size or (end := begin + (data[at] << 8 | data[at + 1])) > size:
             raise MalformedText(f"byte {at}", "bản ghi bị cắt")
         if len(entries) == WIDTH:
             raise MalformedText(f"byte {at}", f"quá {WIDTH} bản ghi trong một gói")
-        entries.append(entry)
-        at += 2 + length
+        entries.append(data[begin:end])
+        at = end
     if not entries:
         raise MalformedText("gói bản ghi", "trống")
     return entries

@@ -4,6 +4,7 @@ There is one row for each event and each unit that it concerns. Everything else 
 read from the journal at the same position. The words contain nothing that may have to be erased.
 """
 
+from collections.abc import Sequence
 from decimal import Decimal
 from typing import Any, ClassVar
 
@@ -46,22 +47,26 @@ class HistoryDraft(RowBuilder):
 
     def fold(self, recorded: AnyRecorded) -> None:
         """Add the event's rows."""
-        facts = recorded.facts
-        units = self.owner + facts.concerns()
-        if not units:
-            return
-        position = recorded.position
-        fields = facts.__dict__  # getattr of a missing field is slow on a model
-        before, after = fields.get("before"), fields.get("after")
-        row: list[Any] = [
-            recorded.on, facts.words(), fields.get("criterion"),
-            before if isinstance(before, Decimal) else None,
-            after if isinstance(after, Decimal) else None,
-            position,
-        ]  # fmt: skip
-        rows = self.rows["history"]
-        for unit in units:
-            rows[self.season, unit, position] = row
+        self.fold_all((recorded,))
+
+    def fold_all(self, events: Sequence[AnyRecorded]) -> None:
+        """Add a row for each event and each unit that it concerns."""
+        rows, season, owner = self.rows["history"], self.season, self.owner
+        for envelope in map(vars, events):  # the attributes of a model are slow to read
+            facts, position = envelope["facts"], envelope["position"]
+            units = owner + facts.concerns()
+            if not units:
+                continue
+            fields = facts.__dict__
+            before, after = fields.get("before"), fields.get("after")
+            row: list[Any] = [
+                envelope["on"], facts.words(), fields.get("criterion"),
+                before if isinstance(before, Decimal) else None,
+                after if isinstance(after, Decimal) else None,
+                position,
+            ]  # fmt: skip
+            for unit in units:
+                rows[season, unit, position] = row
 
 
 def units_of(recorded: AnyRecorded) -> tuple[str, ...]:

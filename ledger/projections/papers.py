@@ -37,6 +37,16 @@ def cited(facts: Event) -> tuple[str | None, str | None]:
 
     The words are one text search vector. Both are None if it names none.
     """
+    fields = facts.__dict__
+    named: list[object] = []
+    for name in _with_papers(type(facts)):
+        if value := fields[name]:
+            named += value if type(value) is tuple else (value,)
+    if not named:
+        return None, None
+    if len(named) == 1 and type(only := named[0]) is DocumentRef:  # the most frequent case
+        _, _, folded, words = _paper(only)
+        return folded, words
     papers = papers_of(facts)
     if not papers:
         return None, None

@@ -62,7 +62,6 @@ _PARTS = (
 _WHOLE = re.compile(b"".join(pattern for _, pattern in _PARTS))
 
 
-_OFFSET = len("+00:00")
 _BLOCK = 64
 _INNER, _OUTER = (bytes(byte ^ pad for byte in range(256)) for pad in (0x36, 0x5C))
 
@@ -74,7 +73,8 @@ def instant(at: datetime) -> str:
     >>> instant(datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC))
     '2026-01-02T03:04:05.000000Z'
     """
-    return at.astimezone(UTC).isoformat(timespec="microseconds")[:-_OFFSET] + "Z"
+    utc = at.astimezone(UTC)  # written in two parts, because writing the offset is slow
+    return f"{utc.date().isoformat()}T{utc.time().isoformat('microseconds')}Z"
 
 
 def committed(salt: bytes, body: bytes) -> bytes:

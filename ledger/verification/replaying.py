@@ -25,6 +25,8 @@ from ledger.projections.projection import kind_of
 from ledger.rulebook.scale import NOTHING
 from ledger.values import SCALE, viet
 
+_REVIEW, _AGREED = Layer.REVIEW, Layer.AGREED  # members of an enum are slow to look up
+
 
 def replay(stream: str, history: Sequence[AnyRecorded]) -> Iterator[tuple[int, str]]:
     """Yield the position of each wrong figure in a stream, and what is wrong with it.
@@ -37,12 +39,13 @@ def replay(stream: str, history: Sequence[AnyRecorded]) -> Iterator[tuple[int, s
         return
     state, totals = kind(stream=stream), _Totals()
     for n, recorded in enumerate(history):
-        if type(recorded.facts) is EnteredInError:
+        facts = recorded.facts
+        if type(facts) is EnteredInError:
             state, totals = kind.folded(stream, history[: n + 1]), _Totals()
             continue
         after = state.after(recorded)
         if isinstance(state, Scorecard) and isinstance(after, Scorecard):
-            for what, figure, computed in _figures(state, recorded.facts, after, totals):
+            for what, figure, computed in _figures(state, facts, after, totals):
                 if figure != computed:
                     says = f"{what} ghi là {viet(figure)}, tính lại là {viet(computed)}"
                     yield recorded.position, says
@@ -65,13 +68,13 @@ class _Totals:
         self, before: Scorecard, after: Scorecard, e: CriterionAdjusted, standing: Decimal | None
     ) -> Decimal | None:
         """Return a layer's total after an event adjusted a line whose figure was `standing`."""
-        layer = Layer.AGREED if e.layer == "AGREED" else Layer.REVIEW
+        layer = _AGREED if e.layer == "AGREED" else _REVIEW
         found = None
         if (
             self._known is not None
             and self._known[:2] == (layer, before.figures_at)
             and standing is not None
-            and (layer is Layer.AGREED or e.criterion not in before.settled)
+            and (layer is _AGREED or e.criterion not in before.settled)
         ):
             found = self._known[2] + e.after - standing
         if found is None or not NOTHING < found < SCALE:  # a clamped total is not the sum
