@@ -44,7 +44,7 @@ def peak(on: Ground) -> Peak:
 
 
 def watched(module: str, given: str, *, every: float = _PAUSE_SECONDS) -> tuple[int, int]:
-    """Run a module in a process of its own, told this on standard input.
+    """Run a module in a process of its own, with `given` on standard input.
 
     Returns the peak of what it and all below it held, in KiB, and of how many processes they were.
     To ask takes some milliseconds of a processor: whoever measures time too asks seldom.

@@ -125,7 +125,7 @@ def _verification(on: Ground, *, signatures: bool) -> tuple[float, int]:
 
 
 def _alone() -> None:
-    """Verify the ledger told on standard input; fail unless it is sound."""
+    """Verify the ledger named on standard input; fail unless it is sound."""
     directory, signed, vkey, owner = sys.stdin.read().split("\n", 3)
     view = LogView(Path(directory) / "log", verify)
     verdict = verify_ledger(

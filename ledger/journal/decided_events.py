@@ -14,7 +14,7 @@ Decided = Event | Callable[[int], Event]
 Sealing = Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]
 """Takes an act's first position and its time; returns events in envelopes, and their rows."""
 
-PART = 128
+PART = 256
 """How many events are inserted at a time. The server stores them while the next are serialised."""
 
 

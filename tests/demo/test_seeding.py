@@ -85,6 +85,11 @@ def test_it_is_told_to_its_end_and_sound(demo):
     assert check_ledger(demo.owner) == []
 
 
+def test_its_read_models_have_the_checksums_of_their_events(demo, monkeypatch):
+    monkeypatch.delattr("ledger.verification.streams.fold_spans")  # needed only if one differs
+    assert check_ledger(demo.owner) == []
+
+
 def test_told_again_it_records_nothing(demo):
     owner = open_ledger(demo.owner, pool=2)
     try:
