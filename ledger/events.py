@@ -51,6 +51,8 @@ class Event(Value):
     """
 
     topic: ClassVar[str] = ""
+    viet_name: ClassVar[str] = ""
+    """What such an event is called in Vietnamese, in a few words."""
     rule_topic: ClassVar[str | None] = None
     """The topic of the regulation that covers it (`ledger.topics`); None if there is none."""
     erasable: ClassVar[tuple[str, ...]] = ()
@@ -73,9 +75,10 @@ class Event(Value):
         cls,
         topic: str = "",
         about: str | None = None,
+        called: str = "",
         **kwargs: Any,  # noqa: ANN401 — pydantic's own
     ) -> None:
-        """Support `class Happened(Event, topic="…", about="…")`.
+        """Support `class Happened(Event, topic="…", about="…", called="…")`.
 
         Registration waits until pydantic knows the fields.
         """
@@ -86,6 +89,7 @@ class Event(Value):
         cls,
         topic: str = "",
         about: str | None = None,
+        called: str = "",
         **kwargs: Any,  # noqa: ANN401 — likewise
     ) -> None:
         """Register the topic and the erasable fields, once."""
@@ -95,7 +99,7 @@ class Event(Value):
             return
         if topic in TOPICS:
             raise TypeError(f"topic {topic} is taken by {TOPICS[topic].__name__}")
-        cls.topic = topic
+        cls.topic, cls.viet_name = topic, called
         if about:
             cls.rule_topic = about
             clause_about(about)  # fails here if the topic does not exist
@@ -123,7 +127,9 @@ class Event(Value):
         return ()
 
 
-class EnteredInError(Event, topic="fact.entered-in-error.v1"):
+class EnteredInError(
+    Event, topic="fact.entered-in-error.v1", called="ghi nhầm, vô hiệu ngay từ đầu"
+):
     """An event of this stream was entered in error (ghi nhầm): void from the start, still visible.
 
     This differs from ended, withdrawn or corrected, which mean that the world changed. If this

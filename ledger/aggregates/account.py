@@ -22,7 +22,7 @@ Mark = Annotated[str, Called("Mã đối chiếu tài khoản"), Field(pattern="
 """The salted SHA-256 of an account, in lower-case hexadecimal."""
 
 
-class AccountLinked(Event, topic="account.linked.v1"):
+class AccountLinked(Event, topic="account.linked.v1", called="gắn tài khoản đăng nhập"):
     """The person may sign in with an account from now on."""
 
     mark: Mark
@@ -32,7 +32,7 @@ class AccountLinked(Event, topic="account.linked.v1"):
         return "Gắn một tài khoản đăng nhập với người này; tài khoản không nằm trong sổ cái"
 
 
-class AccountUnlinked(Event, topic="account.unlinked.v1"):
+class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài khoản đăng nhập"):
     """The person may no longer sign in with an account, which is erased from the table."""
 
     mark: Mark

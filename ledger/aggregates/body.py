@@ -74,7 +74,7 @@ BodyAbove = Annotated[
 ]
 
 
-class BodyRegistered(Event, topic="body.registered.v1"):
+class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ quan"):
     """A body was registered; `under` is the body directly above it (trực thuộc)."""
 
     name: Name
@@ -92,7 +92,7 @@ class BodyRegistered(Event, topic="body.registered.v1"):
         )
 
 
-class BodyRenamed(Renamed, topic="body.renamed.v1"):
+class BodyRenamed(Renamed, topic="body.renamed.v1", called="đổi tên cơ quan"):
     """The body was renamed, effective from a date."""
 
     document: Document | None = None
@@ -102,25 +102,29 @@ class BodyRenamed(Renamed, topic="body.renamed.v1"):
         return f"Đổi tên cơ quan {self.before} thành {self.name} từ ngày {viet_day(self.from_day)}"
 
 
-class BodyDissolved(Dissolved, topic="body.dissolved.v1"):
+class BodyDissolved(
+    Dissolved, topic="body.dissolved.v1", called="cơ quan giải thể, sáp nhập, chia tách"
+):
     """The body was dissolved."""
 
     noun = "Cơ quan"
 
 
-class BodyDivided(Divided, topic="body.divided.v1"):
+class BodyDivided(
+    Divided, topic="body.divided.v1", called="cơ quan chuyển giao một phần, vẫn hoạt động"
+):
     """The body gave named parts to others and continues."""
 
     noun = "Cơ quan"
 
 
-class BodyInherited(Inherited, topic="body.inherited.v1"):
+class BodyInherited(Inherited, topic="body.inherited.v1", called="cơ quan kế thừa"):
     """The body took over from others."""
 
     noun = "Cơ quan"
 
 
-class BodyBound(Event, topic="body.bound.v1"):
+class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội đồng"):
     """The body serves a council (phục vụ Hội đồng).
 
     `to_day` is None while no last day is known.
@@ -140,7 +144,7 @@ class BodyBound(Event, topic="body.bound.v1"):
         )
 
 
-class BodyBindingEnded(Event, topic="body.binding-ended.v1"):
+class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phục vụ Hội đồng"):
     """The body ceased to serve a council; `to_day` was its last day."""
 
     name: Name

@@ -35,7 +35,9 @@ AddressLabel = Annotated[
 ]
 
 
-class CalendarAddressIssued(Event, topic="calendar-feed.address-issued.v1"):
+class CalendarAddressIssued(
+    Event, topic="calendar-feed.address-issued.v1", called="cấp địa chỉ lịch nghĩa vụ"
+):
     """A body or unit got a secret address; only the hash of the secret is kept."""
 
     secret_sha256: SecretHash
@@ -48,7 +50,9 @@ class CalendarAddressIssued(Event, topic="calendar-feed.address-issued.v1"):
         return f"Cấp địa chỉ lịch nghĩa vụ cho {self.issued_to}{label}"
 
 
-class CalendarAddressRevoked(Event, topic="calendar-feed.address-revoked.v1"):
+class CalendarAddressRevoked(
+    Event, topic="calendar-feed.address-revoked.v1", called="thu hồi địa chỉ lịch nghĩa vụ"
+):
     """A secret address was revoked."""
 
     secret_sha256: SecretHash

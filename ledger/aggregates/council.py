@@ -30,7 +30,9 @@ name_codes(Level, _LEVELS)
 LevelOfCouncil = Annotated[Level, Called("Cấp", "Cấp hành chính của Hội đồng.", "DISTRICT")]
 
 
-class CouncilEstablished(Event, topic="council.established.v1", about="cluster.members"):
+class CouncilEstablished(
+    Event, topic="council.established.v1", about="cluster.members", called="thành lập Hội đồng"
+):
     """The council was established (thành lập), at a level of administration, from a day on."""
 
     name: Name
@@ -47,7 +49,10 @@ class CouncilEstablished(Event, topic="council.established.v1", about="cluster.m
 
 
 class StandingBodyNamed(
-    Event, topic="council.standing-body-named.v1", about="council.standing-body"
+    Event,
+    topic="council.standing-body-named.v1",
+    about="council.standing-body",
+    called="giao cơ quan thường trực Hội đồng",
 ):
     """A body became the standing body (Thường trực Hội đồng).
 
@@ -68,7 +73,10 @@ class StandingBodyNamed(
 
 
 class StandingBodyEnded(
-    Event, topic="council.standing-body-ended.v1", about="council.standing-body"
+    Event,
+    topic="council.standing-body-ended.v1",
+    about="council.standing-body",
+    called="thôi làm cơ quan thường trực",
 ):
     """A body ceased to be the standing body; `to_day` was its last day."""
 

@@ -30,7 +30,7 @@ Approver = Annotated[
 ]
 
 
-class ErasureOrdered(Event, topic="erasure.ordered.v1"):
+class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật"):
     """Two persons ordered the erasable parts of events to be erased, based on a law and a document.
 
     `units` are those that the events concern.

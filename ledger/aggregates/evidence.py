@@ -21,7 +21,12 @@ from ledger.values import Code, DocumentRef
 GATHERING = clause_about("evidence.provide")
 
 
-class EvidenceProvided(Event, topic="evidence.provided.v1", about="evidence.provide"):
+class EvidenceProvided(
+    Event,
+    topic="evidence.provided.v1",
+    about="evidence.provide",
+    called="cơ quan khác cung cấp kết quả của đơn vị",
+):
     """A body (`source`) handed over a document on a unit's results, or on one criterion."""
 
     source: Annotated[Code, Called("Cơ quan cung cấp")]

@@ -36,7 +36,7 @@ class StreamHead(Value):
     leaf: Annotated[Base64Hash, Called("Giá trị băm của mục ký")]
 
 
-class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1"):
+class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập gói chứng cứ"):
     """A bundle was made on a unit's score in a season, from these streams up to their ends.
 
     `dispute` is the code of the disagreement that it is about, if any. `without_reasons` says that

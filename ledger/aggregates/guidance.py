@@ -62,7 +62,9 @@ TiedUnits = Annotated[
 ]
 
 
-class AnnualGuidanceIssued(Event, topic="guidance.issued.v1", about="award.quota"):
+class AnnualGuidanceIssued(
+    Event, topic="guidance.issued.v1", about="award.quota", called="ban hành hướng dẫn hằng năm"
+):
     """UBND quận issued its guidance for the season; `replaces` is the previous issue.
 
     `dossier_deadline` is the last day on which a file is on time.
@@ -90,7 +92,12 @@ class AnnualGuidanceIssued(Event, topic="guidance.issued.v1", about="award.quota
         )
 
 
-class QuotaTieDecided(Event, topic="guidance.tie-decided.v1", about="award.quota"):
+class QuotaTieDecided(
+    Event,
+    topic="guidance.tie-decided.v1",
+    about="award.quota",
+    called="Hội đồng quyết định thứ tự ở suất cuối",
+):
     """The council decided the order of units that were tied for the last place of a quota."""
 
     follows = (AnnualGuidanceIssued,)

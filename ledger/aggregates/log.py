@@ -49,7 +49,9 @@ class Older(NamedTuple):
     root: str
 
 
-class EntriesBegun(Event, topic="log.entries-begun.v1"):
+class EntriesBegun(
+    Event, topic="log.entries-begun.v1", called="ký mục cho các sự kiện ghi từ trước"
+):
     """Every older event got its signed entry, with the time at which it was recorded.
 
     If `root` is also in a signed checkpoint or in writing, it proves that none has changed since
@@ -73,7 +75,7 @@ class EntriesBegun(Event, topic="log.entries-begun.v1"):
         )
 
 
-class AppKeyReplaced(Event, topic="log.app-key-replaced.v1"):
+class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa ký của ứng dụng"):
     """Another key of the application signs from the next event on; the old one signed this event.
 
     `app` is the new public key (C2SP vkey), `before` the id of the key replaced: 8 hex digits.
@@ -92,7 +94,9 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1"):
         )
 
 
-class AppKeyRecovered(Event, topic="log.app-key-recovered.v1"):
+class AppKeyRecovered(
+    Event, topic="log.app-key-recovered.v1", called="mất khóa ký, khóa mới tự công bố"
+):
     """The application's key was lost; the new one signs from this event on, this one included.
 
     Only the owner of the database can record it, since the old key cannot sign it.
@@ -120,7 +124,9 @@ class Seen(Value):
     day: Annotated[Day | None, Called("Ngày")] = None
 
 
-class SuccessorBegun(Event, topic="log.successor-begun.v1"):
+class SuccessorBegun(
+    Event, topic="log.successor-begun.v1", called="mở nhật ký mới nối tiếp nhật ký cũ"
+):
     """The ledger was restored from a copy behind its log, so another log follows that one.
 
     `before` is the name of the old log, `position` the last event that both have and `root` the

@@ -33,7 +33,9 @@ KindOfMatter = Annotated[
 ViolationFound = Annotated[bool, Called("Có vi phạm", "Kết luận có vi phạm hay không.")]
 
 
-class MatterOpened(Event, topic="matter.opened.v1", about="award.defer"):
+class MatterOpened(
+    Event, topic="matter.opened.v1", about="award.defer", called="vụ việc đang xem xét, xác minh"
+):
     """A body began to verify a matter about the unit; `name` is the name of its kind."""
 
     happened = "opened_on"
@@ -55,7 +57,9 @@ class MatterOpened(Event, topic="matter.opened.v1", about="award.defer"):
         )
 
 
-class MatterConcluded(Event, topic="matter.concluded.v1", about="award.defer"):
+class MatterConcluded(
+    Event, topic="matter.concluded.v1", about="award.defer", called="kết luận vụ việc"
+):
     """The body concluded whether there was a violation; the matter no longer defers awards."""
 
     follows = (MatterOpened,)

@@ -20,7 +20,7 @@ ERASED = "đã xóa theo quy định"
 """What is shown in place of an erased name."""
 
 
-class PersonNamed(Event, topic="name-register.person-named.v1"):
+class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên vào kho tên"):
     """A person's name was stored, for the first time or in another spelling."""
 
     again: Annotated[bool, Called("Ghi lại")] = False
@@ -32,7 +32,7 @@ class PersonNamed(Event, topic="name-register.person-named.v1"):
         return f"{what} tên của một người vào kho tên; tên không nằm trong sổ cái"
 
 
-class NameErased(Event, topic="name-register.name-erased.v1"):
+class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên theo quy định"):
     """A person's name was erased by law."""
 
     law: LegalBasis

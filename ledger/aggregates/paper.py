@@ -51,7 +51,7 @@ RULE = "Nghị định 30/2020/NĐ-CP Điều 18 khoản 3"
 _BECAUSE = "phải nêu lý do"
 
 
-class DocumentReplaced(Event, topic="paper.replaced.v1"):
+class DocumentReplaced(Event, topic="paper.replaced.v1", called="văn bản được thay thế"):
     """A document with an error of content was replaced by another of equivalent form."""
 
     document: Document
@@ -72,7 +72,7 @@ class DocumentReplaced(Event, topic="paper.replaced.v1"):
         return self.units
 
 
-class DocumentCorrected(Event, topic="paper.corrected.v1"):
+class DocumentCorrected(Event, topic="paper.corrected.v1", called="văn bản được đính chính"):
     """A document with an error of form was corrected by an official letter (đính chính)."""
 
     document: Document
@@ -89,7 +89,7 @@ class DocumentCorrected(Event, topic="paper.corrected.v1"):
         return self.units
 
 
-class DocumentRecalled(Event, topic="paper.recalled.v1"):
+class DocumentRecalled(Event, topic="paper.recalled.v1", called="văn bản bị thu hồi"):
     """A document was recalled (thu hồi) by another."""
 
     document: Document

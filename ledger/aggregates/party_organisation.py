@@ -36,7 +36,10 @@ Certificate = Annotated[
 
 
 class PartyOrganisationRegistered(
-    Event, topic="party-organisation.registered.v1", about="party.condition"
+    Event,
+    topic="party-organisation.registered.v1",
+    about="party.condition",
+    called="đăng ký tổ chức đảng",
 ):
     """A party organisation was registered; `managed_by` is the committee that rates it."""
 
@@ -53,7 +56,12 @@ class PartyOrganisationRegistered(
         )
 
 
-class UnitCovered(Event, topic="party-organisation.unit-covered.v1", about="party.condition"):
+class UnitCovered(
+    Event,
+    topic="party-organisation.unit-covered.v1",
+    about="party.condition",
+    called="xếp loại tính cho đơn vị",
+):
     """The organisation's rating counts for a unit: its own, or another's by certificate (R-18)."""
 
     unit: UnitCode
@@ -77,7 +85,10 @@ class UnitCovered(Event, topic="party-organisation.unit-covered.v1", about="part
 
 
 class UnitCoverageEnded(
-    Event, topic="party-organisation.unit-coverage-ended.v1", about="party.condition"
+    Event,
+    topic="party-organisation.unit-coverage-ended.v1",
+    about="party.condition",
+    called="xếp loại thôi tính cho đơn vị",
 ):
     """The organisation's rating no longer counts for a unit; `to_day` was the last day it did."""
 

@@ -58,7 +58,9 @@ UnitsCovered = Annotated[
 Covers = Annotated[UnitsCovered, Field(min_length=1)]
 
 
-class PartyRatingRecorded(Event, topic="party-rating.recorded.v1", about="party.rating"):
+class PartyRatingRecorded(
+    Event, topic="party-rating.recorded.v1", about="party.rating", called="xếp loại tổ chức đảng"
+):
     """The organisation was rated; `before` is the provisional level that an official one replaces.
 
     `rated_by` is the rating party body as printed, `rated_by_body` its code where the ledger knows
@@ -90,7 +92,9 @@ class PartyRatingRecorded(Event, topic="party-rating.recorded.v1", about="party.
         return self.covers
 
 
-class PartyRatingRevised(Event, topic="party-rating.revised.v1", about="party.rating"):
+class PartyRatingRevised(
+    Event, topic="party-rating.revised.v1", about="party.rating", called="điều chỉnh xếp loại"
+):
     """The competent party body replaced a published level by another."""
 
     follows = (PartyRatingRecorded,)
@@ -120,7 +124,10 @@ class PartyRatingRevised(Event, topic="party-rating.revised.v1", about="party.ra
 
 
 class PartyRatingCoverageCertified(
-    Event, topic="party-rating.coverage-certified.v1", about="party.condition"
+    Event,
+    topic="party-rating.coverage-certified.v1",
+    about="party.condition",
+    called="xác nhận xếp loại dùng cho đơn vị",
 ):
     """A competent party body certified that the rating also counts for these units (R-18)."""
 
@@ -143,7 +150,9 @@ class PartyRatingCoverageCertified(
         return self.units
 
 
-class PartyRatingCancelled(Event, topic="party-rating.cancelled.v1", about="party.rating"):
+class PartyRatingCancelled(
+    Event, topic="party-rating.cancelled.v1", about="party.rating", called="hủy kết quả xếp loại"
+):
     """The competent party body withdrew the rating; there is none until a new one is recorded."""
 
     follows = (PartyRatingRecorded,)

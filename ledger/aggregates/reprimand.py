@@ -97,7 +97,12 @@ PapersForwarded = Annotated[
 ]
 
 
-class ReprimandBatchForwarded(Event, topic="reprimand.batch-forwarded.v1", about="reprimand.batch"):
+class ReprimandBatchForwarded(
+    Event,
+    topic="reprimand.batch-forwarded.v1",
+    about="reprimand.batch",
+    called="chuyển văn bản phê bình, nhắc nhở của tháng",
+):
     """The office forwarded the documents of a month, or stated that there are none (`nil`)."""
 
     happened = "sent_on"
@@ -121,7 +126,10 @@ class ReprimandBatchForwarded(Event, topic="reprimand.batch-forwarded.v1", about
 
 
 class ReprimandDocumentWithdrawn(
-    Event, topic="reprimand.document-withdrawn.v1", about="reprimand.batch"
+    Event,
+    topic="reprimand.document-withdrawn.v1",
+    about="reprimand.batch",
+    called="thu hồi văn bản phê bình, nhắc nhở",
 ):
     """The issuer withdrew a document by another one; a separate act gives the points back.
 

@@ -42,7 +42,7 @@ class Held(NamedTuple):
     role: Role
 
 
-class RoleGranted(Event, topic="role.granted.v1"):
+class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
     """The person may act in a role of a body, or as MEMBER of a unit.
 
     `to_day` is None while no last day is known.
@@ -67,7 +67,7 @@ class RoleGranted(Event, topic="role.granted.v1"):
         return (self.body,) if self.role is Role.MEMBER else ()
 
 
-class RoleEnded(Event, topic="role.ended.v1"):
+class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     """The person may no longer act in a role; `to_day` was the last day."""
 
     body: BodyOfRole

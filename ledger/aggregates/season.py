@@ -60,7 +60,7 @@ RecipientBody = Annotated[
 ]
 
 
-class SeasonOpened(Event, topic="season.opened.v1"):
+class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua"):
     """A season was opened under a council; it includes both days."""
 
     happened = "starts_on"
@@ -79,7 +79,9 @@ class SeasonOpened(Event, topic="season.opened.v1"):
         )
 
 
-class RegulationAdopted(Event, topic="season.regulation-adopted.v1", about="council.adopt"):
+class RegulationAdopted(
+    Event, topic="season.regulation-adopted.v1", about="council.adopt", called="áp dụng quy định"
+):
     """A regulation (quy định) applies to the season from a date; `digest` identifies its content.
 
     If the regulation expires before the season ends, `served_until` is its last day and `instead`
@@ -112,7 +114,7 @@ class RegulationAdopted(Event, topic="season.regulation-adopted.v1", about="coun
         )
 
 
-class SeasonClosed(Event, topic="season.closed.v1"):
+class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi đua"):
     """The season was closed; nothing more is scored in it."""
 
     follows = (SeasonOpened,)
@@ -126,7 +128,12 @@ class SeasonClosed(Event, topic="season.closed.v1"):
         return f"Kết thúc năm thi đua{paper}"
 
 
-class ResultsAggregated(Event, topic="season.results-aggregated.v1", about="council.results"):
+class ResultsAggregated(
+    Event,
+    topic="season.results-aggregated.v1",
+    about="council.results",
+    called="tổng hợp kết quả, báo cáo UBND",
+):
     """The council, by its standing body, reported the clusters' results to the district (C.2-2)."""
 
     clusters: Annotated[tuple[ClusterCode, ...], Field(min_length=1)]

@@ -89,7 +89,7 @@ PublicCode = Annotated[
 ]
 
 
-class UnitRegistered(Event, topic="unit.registered.v1"):
+class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn vị"):
     """A unit was registered."""
 
     name: Name
@@ -103,7 +103,7 @@ class UnitRegistered(Event, topic="unit.registered.v1"):
         return f"Đăng ký đơn vị {self.name} ({self.kind.viet}) từ ngày {viet_day(self.from_day)}"
 
 
-class UnitRenamed(Renamed, topic="unit.renamed.v1"):
+class UnitRenamed(Renamed, topic="unit.renamed.v1", called="đổi tên đơn vị"):
     """The unit was renamed by a document, effective from a date."""
 
     document: Document
@@ -116,7 +116,12 @@ class UnitRenamed(Renamed, topic="unit.renamed.v1"):
         )
 
 
-class UnitDissolved(Dissolved, topic="unit.dissolved.v1", about="cluster.members"):
+class UnitDissolved(
+    Dissolved,
+    topic="unit.dissolved.v1",
+    about="cluster.members",
+    called="đơn vị giải thể, sáp nhập, chia tách",
+):
     """The unit was dissolved."""
 
     noun = "Đơn vị"
@@ -126,7 +131,12 @@ class UnitDissolved(Dissolved, topic="unit.dissolved.v1", about="cluster.members
         return self.successors
 
 
-class UnitDivided(Divided, topic="unit.divided.v1", about="cluster.members"):
+class UnitDivided(
+    Divided,
+    topic="unit.divided.v1",
+    about="cluster.members",
+    called="đơn vị chuyển giao một phần, vẫn hoạt động",
+):
     """The unit gave named parts to others and continues."""
 
     noun = "Đơn vị"
@@ -136,7 +146,9 @@ class UnitDivided(Divided, topic="unit.divided.v1", about="cluster.members"):
         return tuple(share.code for share in self.shares)
 
 
-class UnitInherited(Inherited, topic="unit.inherited.v1", about="cluster.members"):
+class UnitInherited(
+    Inherited, topic="unit.inherited.v1", about="cluster.members", called="đơn vị kế thừa"
+):
     """The unit took over from others."""
 
     noun = "Đơn vị"

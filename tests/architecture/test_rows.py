@@ -4,7 +4,6 @@ A new one fails here with all the rows it lacks, and where they go.
 """
 
 import inspect
-import re
 from collections import Counter
 from collections.abc import Iterable
 from typing import NamedTuple, get_type_hints
@@ -16,7 +15,6 @@ from ledger.aggregates.award import Procedure
 from ledger.events import TOPICS, Chronicle
 from ledger.journal.mapper import UPCASTERS
 from tests.aggregates.test_all_faults import ALL, ALONE, events_in
-from tests.architecture.test_vocabulary import SECTIONS
 from tests.golden import samples
 from tests.season.not_played import NOT_PLAYED
 from tests.season.oracle import RULES
@@ -43,13 +41,7 @@ def decisions() -> set[str]:
 
 def tables() -> list[Rows]:
     """Return every table that has a row for each act, event or decision."""
-    told = re.findall(r"^\| `(\w+)` \| `([\w.-]+)` \|", SECTIONS["3"], re.MULTILINE)
     return [
-        Rows(
-            "docs/vocabulary.md, section 3",
-            [f"`{name}` | `{topic}`" for name, topic in told],
-            {f"`{kind.__name__}` | `{topic}`" for topic, kind in TOPICS.items()},
-        ),
         Rows(
             "tests/golden, written by `make regold`",
             {golden.topic for golden in samples.all_golden()} - {*UPCASTERS},

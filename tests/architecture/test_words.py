@@ -77,3 +77,7 @@ def test_every_code_has_a_name():
     }
     nameless = [key for key, codes in lists.items() if not names_of(codes)]
     assert nameless == []
+
+
+def test_every_event_has_a_vietnamese_name_and_says_what_happened():
+    assert [topic for topic, kind in TOPICS.items() if not (kind.viet_name and kind.__doc__)] == []

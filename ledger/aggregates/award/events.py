@@ -80,7 +80,9 @@ def _against(act: "AwardNominated | AwardProposed | AwardDecided") -> str:
 VerdictThen = Annotated[Verdict, Called("Kết quả xét điều kiện")]
 
 
-class AwardNominated(Event, topic="award.nominated.v1", about="meeting.yearend"):
+class AwardNominated(
+    Event, topic="award.nominated.v1", about="meeting.yearend", called="cụm, khối suy tôn"
+):
     """The cluster nominated the unit (suy tôn) at a meeting."""
 
     level: NominatedLevel
@@ -107,7 +109,9 @@ class AwardNominated(Event, topic="award.nominated.v1", about="meeting.yearend")
         )
 
 
-class AwardProposed(Event, topic="award.proposed.v1", about="award.propose"):
+class AwardProposed(
+    Event, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
+):
     """The council or the district proposed the unit; `nominated` is the cluster's nomination."""
 
     level: AwardLevel
@@ -132,7 +136,9 @@ class AwardProposed(Event, topic="award.proposed.v1", about="award.propose"):
         )
 
 
-class AwardDecided(Event, topic="award.decided.v1", about="award.decide"):
+class AwardDecided(
+    Event, topic="award.decided.v1", about="award.decide", called="quyết định khen thưởng"
+):
     """The authority granted, refused or postponed an award; `proposed` is the level proposed."""
 
     outcome: AwardOutcome
@@ -159,7 +165,12 @@ class AwardDecided(Event, topic="award.decided.v1", about="award.decide"):
         )
 
 
-class AwardReviewFlagged(Event, topic="award.review-flagged.v1", about="award.decide"):
+class AwardReviewFlagged(
+    Event,
+    topic="award.review-flagged.v1",
+    about="award.decide",
+    called="cần xem lại khen thưởng đã tặng",
+):
     """A later event changed the basis of a granted award, which stays granted until cancelled.
 
     `decided` is the position of the grant, `because_of` of the later event; `before` is the
@@ -189,7 +200,12 @@ class AwardReviewFlagged(Event, topic="award.review-flagged.v1", about="award.de
         )
 
 
-class AwardCancelled(Event, topic="award.cancelled.v1", about="award.standards"):
+class AwardCancelled(
+    Event,
+    topic="award.cancelled.v1",
+    about="award.standards",
+    called="hủy bỏ quyết định khen thưởng",
+):
     """The authority that granted the award cancelled it, on a ground of the law (Đ.93)."""
 
     follows = (AwardDecided,)

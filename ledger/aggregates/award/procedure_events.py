@@ -32,7 +32,9 @@ from ledger.terms import Document, MeetingNamed, ReceivedOn
 from ledger.values import Code, Day, Position, Text, Value, viet_day
 
 
-class AwardBallotRecorded(Event, topic="award.ballot-recorded.v1", about="award.standards"):
+class AwardBallotRecorded(
+    Event, topic="award.ballot-recorded.v1", about="award.standards", called="kết quả bỏ phiếu"
+):
     """A ballot on the unit was counted; `needed` votes of all `members` had to be in favour.
 
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
@@ -64,7 +66,12 @@ class AwardBallotRecorded(Event, topic="award.ballot-recorded.v1", about="award.
         )
 
 
-class NominationPublished(Event, topic="award.published.v1", about="award.standards"):
+class NominationPublished(
+    Event,
+    topic="award.published.v1",
+    about="award.standards",
+    called="công khai đơn vị được đề nghị",
+):
     """The nominees for an award were made public (công khai), from a first to a last day."""
 
     level: AwardLevel
@@ -100,7 +107,12 @@ FoundStandards = Annotated[
 ]
 
 
-class StandardsFound(Event, topic="award.standards-found.v1", about="award.standards"):
+class StandardsFound(
+    Event,
+    topic="award.standards-found.v1",
+    about="award.standards",
+    called="thẩm định tiêu chuẩn theo luật",
+):
     """It was recorded which standards of the law the unit met for an award, by which document."""
 
     level: AwardLevel
@@ -118,7 +130,9 @@ class StandardsFound(Event, topic="award.standards-found.v1", about="award.stand
         )
 
 
-class FileReceived(Event, topic="award.file-received.v1", about="award.file"):
+class FileReceived(
+    Event, topic="award.file-received.v1", about="award.file", called="nhận hồ sơ khen thưởng"
+):
     """The unit's award file was received, with these documents.
 
     It was checked against the annual guidance at the position `guidance`: `missing` are the
@@ -151,7 +165,9 @@ class FileReceived(Event, topic="award.file-received.v1", about="award.file"):
         )
 
 
-class FileFoundIncomplete(Event, topic="award.file-found-incomplete.v1", about="award.file"):
+class FileFoundIncomplete(
+    Event, topic="award.file-found-incomplete.v1", about="award.file", called="hồ sơ chưa đủ"
+):
     """The file was found to lack documents, whatever was recorded at its receipt."""
 
     follows = (FileReceived,)
@@ -167,7 +183,9 @@ class FileFoundIncomplete(Event, topic="award.file-found-incomplete.v1", about="
         return f"Hồ sơ đề nghị {AWARDS[self.level]} chưa đủ, còn thiếu: {'; '.join(self.missing)}"
 
 
-class FileReturned(Event, topic="award.file-returned.v1", about="award.file"):
+class FileReturned(
+    Event, topic="award.file-returned.v1", about="award.file", called="trả lại hồ sơ"
+):
     """The file was returned to the unit, which may send another."""
 
     follows = (FileReceived,)
@@ -182,7 +200,12 @@ class FileReturned(Event, topic="award.file-returned.v1", about="award.file"):
         return f"Trả lại hồ sơ đề nghị {AWARDS[self.level]}, theo {self.document.printed}"
 
 
-class ProposalReturned(Event, topic="award.proposal-returned.v1", about="award.propose"):
+class ProposalReturned(
+    Event,
+    topic="award.proposal-returned.v1",
+    about="award.propose",
+    called="trả lại đề nghị khen thưởng",
+):
     """A higher authority returned a proposal to the one who made it, who may make it again."""
 
     level: AwardLevel

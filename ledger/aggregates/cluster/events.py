@@ -32,7 +32,9 @@ from ledger.terms import (
 from ledger.values import DocumentRef, viet_day
 
 
-class ClusterEstablished(Event, topic="cluster.established.v1", about="cluster.members"):
+class ClusterEstablished(
+    Event, topic="cluster.established.v1", about="cluster.members", called="thành lập cụm, khối"
+):
     """The City set up a cluster of similar units, under the direction of a council (A.I.1)."""
 
     name: Name
@@ -52,7 +54,9 @@ class ClusterEstablished(Event, topic="cluster.established.v1", about="cluster.m
         )
 
 
-class ClusterRenamed(Event, topic="cluster.renamed.v1", about="cluster.members"):
+class ClusterRenamed(
+    Event, topic="cluster.renamed.v1", about="cluster.members", called="đổi tên cụm, khối"
+):
     """The cluster was renamed, effective from a date."""
 
     before: NameBefore
@@ -68,7 +72,12 @@ class ClusterRenamed(Event, topic="cluster.renamed.v1", about="cluster.members")
         )
 
 
-class ClusterDissolved(Event, topic="cluster.dissolved.v1", about="cluster.members"):
+class ClusterDissolved(
+    Event,
+    topic="cluster.dissolved.v1",
+    about="cluster.members",
+    called="giải thể, sáp nhập cụm, khối",
+):
     """The City dissolved the cluster; `to_day` was its last day.
 
     `moves` are the members that go to other clusters by the same decision, from the next day on.
@@ -94,7 +103,12 @@ class ClusterDissolved(Event, topic="cluster.dissolved.v1", about="cluster.membe
         return tuple(move.unit for move in self.moves or ())
 
 
-class MemberAdmitted(Event, topic="cluster.member-admitted.v1", about="cluster.members"):
+class MemberAdmitted(
+    Event,
+    topic="cluster.member-admitted.v1",
+    about="cluster.members",
+    called="đơn vị vào cụm, khối",
+):
     """A unit became a member, by a document of the City.
 
     `to_day` is None while no last day is known.
@@ -117,7 +131,9 @@ class MemberAdmitted(Event, topic="cluster.member-admitted.v1", about="cluster.m
         return (self.unit,)
 
 
-class MemberLeft(Event, topic="cluster.member-left.v1", about="cluster.members"):
+class MemberLeft(
+    Event, topic="cluster.member-left.v1", about="cluster.members", called="đơn vị rời cụm, khối"
+):
     """A unit ceased to be a member, by a document of the City; `to_day` was its last day."""
 
     unit: UnitCode
@@ -137,7 +153,10 @@ class MemberLeft(Event, topic="cluster.member-left.v1", about="cluster.members")
 
 
 class LeadershipIntroduced(
-    Event, topic="cluster.leadership-introduced.v1", about="meeting.yearend"
+    Event,
+    topic="cluster.leadership-introduced.v1",
+    about="meeting.yearend",
+    called="giới thiệu cụm, khối trưởng, phó",
 ):
     """The members introduced a unit as Head or Deputy of a coming season (A.II.3.3.b)."""
 
@@ -160,7 +179,12 @@ class LeadershipIntroduced(
         return (self.unit,)
 
 
-class LeadershipAssigned(Event, topic="cluster.leadership-assigned.v1", about="cluster.leadership"):
+class LeadershipAssigned(
+    Event,
+    topic="cluster.leadership-assigned.v1",
+    about="cluster.leadership",
+    called="phân công cụm, khối trưởng, phó",
+):
     """A unit was assigned Head or Deputy for a term (nhiệm kỳ) and, as a rule, for one season."""
 
     unit: UnitCode
@@ -184,7 +208,12 @@ class LeadershipAssigned(Event, topic="cluster.leadership-assigned.v1", about="c
         return (self.unit,)
 
 
-class LeadershipEnded(Event, topic="cluster.leadership-ended.v1", about="cluster.leadership"):
+class LeadershipEnded(
+    Event,
+    topic="cluster.leadership-ended.v1",
+    about="cluster.leadership",
+    called="thôi làm cụm, khối trưởng, phó",
+):
     """A unit ceased to be Head or Deputy before its term ended; its acts stay valid."""
 
     unit: UnitCode
@@ -208,7 +237,12 @@ class LeadershipEnded(Event, topic="cluster.leadership-ended.v1", about="cluster
         return (self.unit,)
 
 
-class DelegationGranted(Event, topic="cluster.delegation-granted.v1", about="cluster.delegation"):
+class DelegationGranted(
+    Event,
+    topic="cluster.delegation-granted.v1",
+    about="cluster.delegation",
+    called="ủy quyền cho cấp phó",
+):
     """The Head authorised the Deputy (ủy quyền) to settle some matters for a time (A.II.2.2).
 
     `acts` are the only acts it is for; if None, every act of the Head within the scope.
@@ -236,7 +270,12 @@ class DelegationGranted(Event, topic="cluster.delegation-granted.v1", about="clu
         return (self.head, self.deputy)
 
 
-class DelegationEnded(Event, topic="cluster.delegation-ended.v1", about="cluster.delegation"):
+class DelegationEnded(
+    Event,
+    topic="cluster.delegation-ended.v1",
+    about="cluster.delegation",
+    called="kết thúc ủy quyền",
+):
     """A delegation was ended; `delegation` is the position of the event that granted it."""
 
     delegation: DelegationAt

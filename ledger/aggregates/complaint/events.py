@@ -67,7 +67,7 @@ def _by(document: DocumentRef | None) -> str:
     return f", theo {document.printed}" if document else ""
 
 
-class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1"):
+class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="nhận khiếu nại"):
     """A complaint about an award decision was received; its author knew of it on `known_on`."""
 
     happened = "received_on"
@@ -86,7 +86,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1"):
         )
 
 
-class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1"):
+class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="thụ lý"):
     """The complaint was accepted for settlement (thụ lý)."""
 
     follows = (ComplaintReceived,)
@@ -103,7 +103,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1"):
         )
 
 
-class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1"):
+class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="không thụ lý"):
     """The complaint was not accepted for settlement (không thụ lý), on a ground of the law."""
 
     follows = (ComplaintReceived,)
@@ -124,7 +124,9 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1"):
         )
 
 
-class ComplexityDeclared(ComplaintEvent, topic="complaint.complexity-declared.v1"):
+class ComplexityDeclared(
+    ComplaintEvent, topic="complaint.complexity-declared.v1", called="ghi vụ việc phức tạp"
+):
     """The matter was declared complex, in the file and with a reason, which extends its deadline.
 
     `defined` says that NĐ 155/2026/NĐ-CP already defined complex matters then.
@@ -147,7 +149,7 @@ class ComplexityDeclared(ComplaintEvent, topic="complaint.complexity-declared.v1
         )
 
 
-class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1"):
+class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="đối thoại"):
     """A dialogue (đối thoại) was held, with minutes; `present` are the units and bodies there."""
 
     follows = (ComplaintReceived,)
@@ -168,7 +170,9 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1"):
         )
 
 
-class ComplaintDecided(ComplaintEvent, topic="complaint.decided.v1"):
+class ComplaintDecided(
+    ComplaintEvent, topic="complaint.decided.v1", called="quyết định giải quyết khiếu nại"
+):
     """The complaint was decided; the granting authority changes the award by an act of its own."""
 
     follows = (ComplaintReceived, ComplaintAccepted)
@@ -188,7 +192,9 @@ class ComplaintDecided(ComplaintEvent, topic="complaint.decided.v1"):
         )
 
 
-class ComplaintDecisionSent(ComplaintEvent, topic="complaint.decision-sent.v1"):
+class ComplaintDecisionSent(
+    ComplaintEvent, topic="complaint.decision-sent.v1", called="gửi quyết định giải quyết"
+):
     """The decision was sent to these addressees; `told` is its position."""
 
     follows = (ComplaintReceived, ComplaintDecided)
@@ -206,7 +212,7 @@ class ComplaintDecisionSent(ComplaintEvent, topic="complaint.decision-sent.v1"):
         )
 
 
-class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1"):
+class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called="rút khiếu nại"):
     """The complaint was withdrawn, by a signed letter."""
 
     follows = (ComplaintReceived,)
@@ -219,7 +225,9 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1"):
         return f"Rút {self.matter.words()}{_by(self.document)}"
 
 
-class SecondComplaintReceived(ComplaintEvent, topic="complaint.second-received.v1"):
+class SecondComplaintReceived(
+    ComplaintEvent, topic="complaint.second-received.v1", called="khiếu nại lần hai"
+):
     """A second complaint was received; `decided` is the first decision, if there was one."""
 
     follows = (ComplaintReceived, ComplaintDecided)

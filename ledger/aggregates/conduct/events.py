@@ -59,7 +59,12 @@ def _units(*units: str | None) -> tuple[str, ...]:
     return tuple(dict.fromkeys(u for u in units if u))
 
 
-class InspectionOpened(Event, topic="conduct.inspection-opened.v1", about="award.defer"):
+class InspectionOpened(
+    Event,
+    topic="conduct.inspection-opened.v1",
+    about="award.defer",
+    called="mở cuộc thanh tra, kiểm tra, kiểm toán",
+):
     """A body began an inspection, check or audit; with signs of violation it defers awards."""
 
     happened = "opened_on"
@@ -82,7 +87,12 @@ class InspectionOpened(Event, topic="conduct.inspection-opened.v1", about="award
         )
 
 
-class InspectionConcluded(Event, topic="conduct.inspection-concluded.v1", about="award.defer"):
+class InspectionConcluded(
+    Event,
+    topic="conduct.inspection-concluded.v1",
+    about="award.defer",
+    called="kết luận thanh tra, kiến nghị kiểm toán",
+):
     """The body concluded: no violation, or a conclusion or recommendation that must be remedied."""
 
     follows = (InspectionOpened,)
@@ -104,7 +114,9 @@ class InspectionConcluded(Event, topic="conduct.inspection-concluded.v1", about=
         )
 
 
-class RemediationCompleted(Event, topic="conduct.remediation-completed.v1", about="award.defer"):
+class RemediationCompleted(
+    Event, topic="conduct.remediation-completed.v1", about="award.defer", called="khắc phục xong"
+):
     """The unit remedied everything that a conclusion or recommendation required."""
 
     follows = (InspectionOpened, InspectionConcluded)
@@ -124,7 +136,10 @@ class RemediationCompleted(Event, topic="conduct.remediation-completed.v1", abou
 
 
 class DeferralExceptionApproved(
-    Event, topic="conduct.deferral-exception-approved.v1", about="award.defer"
+    Event,
+    topic="conduct.deferral-exception-approved.v1",
+    about="award.defer",
+    called="cấp có thẩm quyền chấp thuận ngoại lệ",
 ):
     """The competent authority approved that this one ground does not defer awards (R-21)."""
 
@@ -145,7 +160,10 @@ class DeferralExceptionApproved(
 
 
 class DeferralExceptionRevoked(
-    Event, topic="conduct.deferral-exception-revoked.v1", about="award.defer"
+    Event,
+    topic="conduct.deferral-exception-revoked.v1",
+    about="award.defer",
+    called="thu hồi chấp thuận ngoại lệ",
 ):
     """The exception for one ground was revoked; the ground defers awards again while it is open."""
 
@@ -168,7 +186,12 @@ class DeferralExceptionRevoked(
         )
 
 
-class DisciplineRecorded(Event, topic="conduct.discipline-recorded.v1", about="conduct.exclude"):
+class DisciplineRecorded(
+    Event,
+    topic="conduct.discipline-recorded.v1",
+    about="conduct.exclude",
+    called="kỷ luật cá nhân của đơn vị",
+):
     """A person of the unit was disciplined, for an offence at a time and a place."""
 
     code: FactCode
@@ -197,7 +220,12 @@ class DisciplineRecorded(Event, topic="conduct.discipline-recorded.v1", about="c
         return _units(self.offence_unit)
 
 
-class DisciplineAnnulled(Event, topic="conduct.discipline-annulled.v1", about="conduct.exclude"):
+class DisciplineAnnulled(
+    Event,
+    topic="conduct.discipline-annulled.v1",
+    about="conduct.exclude",
+    called="hủy quyết định kỷ luật",
+):
     """The competent authority annulled a discipline, which no longer counts."""
 
     follows = (DisciplineRecorded,)
@@ -213,7 +241,12 @@ class DisciplineAnnulled(Event, topic="conduct.discipline-annulled.v1", about="c
         return f"Hủy kỷ luật {DISCIPLINES[self.form]} ({self.code}), theo {self.document.printed}"
 
 
-class ProsecutionRecorded(Event, topic="conduct.prosecution-recorded.v1", about="conduct.exclude"):
+class ProsecutionRecorded(
+    Event,
+    topic="conduct.prosecution-recorded.v1",
+    about="conduct.exclude",
+    called="khởi tố, truy tố",
+):
     """A person of the unit came under investigation (khởi tố) or was prosecuted (truy tố)."""
 
     code: FactCode
@@ -235,7 +268,12 @@ class ProsecutionRecorded(Event, topic="conduct.prosecution-recorded.v1", about=
         return _units(self.offence_unit)
 
 
-class ProsecutionAdvanced(Event, topic="conduct.prosecution-advanced.v1", about="conduct.exclude"):
+class ProsecutionAdvanced(
+    Event,
+    topic="conduct.prosecution-advanced.v1",
+    about="conduct.exclude",
+    called="từ khởi tố chuyển sang truy tố",
+):
     """A person under criminal investigation was prosecuted."""
 
     follows = (ProsecutionRecorded,)
@@ -254,7 +292,9 @@ class ProsecutionAdvanced(Event, topic="conduct.prosecution-advanced.v1", about=
         )
 
 
-class ProsecutionEnded(Event, topic="conduct.prosecution-ended.v1", about="conduct.exclude"):
+class ProsecutionEnded(
+    Event, topic="conduct.prosecution-ended.v1", about="conduct.exclude", called="vụ án kết thúc"
+):
     """A prosecution ended; dropping and acquittal take the ground away, a conviction does not."""
 
     follows = (ProsecutionRecorded, ProsecutionAdvanced)
@@ -273,7 +313,12 @@ class ProsecutionEnded(Event, topic="conduct.prosecution-ended.v1", about="condu
         )
 
 
-class ConductAttributed(Event, topic="conduct.attributed.v1", about="conduct.exclude"):
+class ConductAttributed(
+    Event,
+    topic="conduct.attributed.v1",
+    about="conduct.exclude",
+    called="Hội đồng xác định tính cho đơn vị nào",
+):
     """The council decided for which unit a discipline or prosecution counts (R-23)."""
 
     code: FactCode
@@ -294,7 +339,12 @@ class ConductAttributed(Event, topic="conduct.attributed.v1", about="conduct.exc
         return _units(self.before, self.after)
 
 
-class ShortcomingFound(Event, topic="conduct.shortcoming-found.v1", about="award.lower"):
+class ShortcomingFound(
+    Event,
+    topic="conduct.shortcoming-found.v1",
+    about="award.lower",
+    called="Hội đồng xác định hạn chế, khuyết điểm",
+):
     """The council found a shortcoming, or an affair that caused indignation; it lowers awards.
 
     `relies_on` are the events that the finding is based on. If one of them is a reprimand that had
@@ -327,7 +377,12 @@ class ShortcomingFound(Event, topic="conduct.shortcoming-found.v1", about="award
         )
 
 
-class ShortcomingWithdrawn(Event, topic="conduct.shortcoming-withdrawn.v1", about="award.lower"):
+class ShortcomingWithdrawn(
+    Event,
+    topic="conduct.shortcoming-withdrawn.v1",
+    about="award.lower",
+    called="rút kết luận về hạn chế, khuyết điểm",
+):
     """The council withdrew a finding, which no longer lowers awards."""
 
     follows = (ShortcomingFound,)
@@ -346,7 +401,12 @@ class ShortcomingWithdrawn(Event, topic="conduct.shortcoming-withdrawn.v1", abou
         )
 
 
-class DeepReviewRecorded(Event, topic="conduct.deep-review-recorded.v1", about="party.rating"):
+class DeepReviewRecorded(
+    Event,
+    topic="conduct.deep-review-recorded.v1",
+    about="party.rating",
+    called="kết quả kiểm điểm sâu",
+):
     """The result of an in-depth review (kiểm điểm sâu) was provided; it has no effect (R-19)."""
 
     code: FactCode
@@ -365,7 +425,10 @@ class DeepReviewRecorded(Event, topic="conduct.deep-review-recorded.v1", about="
 
 
 class ConditionReplacedByDecision(
-    Event, topic="conduct.condition-replaced.v1", about="party.condition"
+    Event,
+    topic="conduct.condition-replaced.v1",
+    about="party.condition",
+    called="thay điều kiện xếp loại tổ chức đảng",
 ):
     """The council accepted another assessment for a party rating that a unit cannot have (R-18)."""
 
@@ -387,7 +450,10 @@ class ConditionReplacedByDecision(
 
 
 class ConditionReplacementWithdrawn(
-    Event, topic="conduct.condition-replacement-withdrawn.v1", about="party.condition"
+    Event,
+    topic="conduct.condition-replacement-withdrawn.v1",
+    about="party.condition",
+    called="rút quyết định thay điều kiện",
 ):
     """The council withdrew its decision to accept another assessment for the party rating."""
 

@@ -100,7 +100,9 @@ class Origin(Value):
     version: SetVersion
 
 
-class CriteriaSetIssued(Event, topic="criteria.set-issued.v1", about="criteria.scale"):
+class CriteriaSetIssued(
+    Event, topic="criteria.set-issued.v1", about="criteria.scale", called="ban hành bộ tiêu chí"
+):
     """The Head issued a version of the table (ban hành); every change is a new version."""
 
     version: SetVersion
@@ -139,7 +141,9 @@ class CriteriaSetIssued(Event, topic="criteria.set-issued.v1", about="criteria.s
         return self.units
 
 
-class CriteriaSetReported(Event, topic="criteria.set-reported.v1", about="criteria.scale"):
+class CriteriaSetReported(
+    Event, topic="criteria.set-reported.v1", about="criteria.scale", called="báo cáo bộ tiêu chí"
+):
     """The Head reported a version to the district and the council (B.I)."""
 
     follows = (CriteriaSetIssued,)
@@ -157,7 +161,10 @@ class CriteriaSetReported(Event, topic="criteria.set-reported.v1", about="criter
 
 
 class CriterionMarkedNotApplicable(
-    Event, topic="criteria.criterion-marked-not-applicable.v1", about="criteria.scale"
+    Event,
+    topic="criteria.criterion-marked-not-applicable.v1",
+    about="criteria.scale",
+    called="tiêu chí không áp dụng cho đơn vị",
 ):
     """A criterion does not apply to a unit (không giao); `treatment` says how it is scored."""
 

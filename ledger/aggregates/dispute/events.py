@@ -117,7 +117,10 @@ def _conflict(conflict: Conflicted) -> str:
 
 
 class DisagreementRaised(
-    DisputeEvent, topic="dispute.disagreement-raised.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.disagreement-raised.v1",
+    about="dispute.council",
+    called="nêu ý kiến khác nhau",
 ):
     """A member raised a differing opinion (A.I.3), with the disputed and the claimed figure.
 
@@ -139,7 +142,12 @@ class DisagreementRaised(
         return f"Nêu {self.matter.words()}{event}{figure}{claimed}"
 
 
-class PositionStated(DisputeEvent, topic="dispute.position-stated.v1", about="dispute.council"):
+class PositionStated(
+    DisputeEvent,
+    topic="dispute.position-stated.v1",
+    about="dispute.council",
+    called="nêu quan điểm",
+):
     """A unit or body stated its position on the disagreement."""
 
     follows = (DisagreementRaised,)
@@ -158,7 +166,10 @@ class PositionStated(DisputeEvent, topic="dispute.position-stated.v1", about="di
 
 
 class DisagreementSettled(
-    DisputeEvent, topic="dispute.disagreement-settled.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.disagreement-settled.v1",
+    about="dispute.council",
+    called="cụm, khối tự thống nhất",
 ):
     """The cluster settled it itself; if figures changed, separate adjustments record this."""
 
@@ -173,7 +184,12 @@ class DisagreementSettled(
         return f"Thống nhất được trong cụm, khối{where}: {self.matter.words()}"
 
 
-class OpinionReserved(DisputeEvent, topic="dispute.opinion-reserved.v1", about="dispute.council"):
+class OpinionReserved(
+    DisputeEvent,
+    topic="dispute.opinion-reserved.v1",
+    about="dispute.council",
+    called="bảo lưu ý kiến",
+):
     """A unit kept its opinion on record (bảo lưu ý kiến), before or after the decision."""
 
     follows = (DisagreementRaised,)
@@ -193,7 +209,10 @@ class OpinionReserved(DisputeEvent, topic="dispute.opinion-reserved.v1", about="
 
 
 class DisagreementEscalated(
-    DisputeEvent, topic="dispute.disagreement-escalated.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.disagreement-escalated.v1",
+    about="dispute.council",
+    called="báo cáo xin ý kiến quyết định",
 ):
     """The council was asked to decide: by the head, or by the standing body in its stead."""
 
@@ -215,7 +234,10 @@ class DisagreementEscalated(
 
 
 class CouncilDecisionIssued(
-    DisputeEvent, topic="dispute.council-decision-issued.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.council-decision-issued.v1",
+    about="dispute.council",
+    called="Hội đồng quyết định về ý kiến khác nhau",
 ):
     """The council decided, by a document; `effects` has the lines that change, if any.
 
@@ -254,7 +276,10 @@ class CouncilDecisionIssued(
 
 
 class CouncilDecisionNotified(
-    DisputeEvent, topic="dispute.council-decision-notified.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.council-decision-notified.v1",
+    about="dispute.council",
+    called="thông báo quyết định của Hội đồng",
 ):
     """These units and bodies were notified of the decision; `told` is its position."""
 
@@ -277,7 +302,10 @@ class CouncilDecisionNotified(
 
 
 class DisagreementReopened(
-    DisputeEvent, topic="dispute.disagreement-reopened.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.disagreement-reopened.v1",
+    about="dispute.council",
+    called="mở lại ý kiến khác nhau",
 ):
     """A settled or decided disagreement was reopened; `decided` is the earlier result.
 

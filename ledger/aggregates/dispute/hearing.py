@@ -202,7 +202,10 @@ class HearingFile(Value):
 
 
 class HearingFileFrozen(
-    DisputeEvent, topic="dispute.hearing-file-frozen.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.hearing-file-frozen.v1",
+    about="dispute.council",
+    called="chốt hồ sơ giải quyết",
 ):
     """The hearing file was frozen with the report at `escalated`.
 
@@ -255,7 +258,10 @@ MembersVotes = Annotated[
 
 
 class CouncilBallotRecorded(
-    DisputeEvent, topic="dispute.ballot-recorded.v1", about="dispute.council"
+    DisputeEvent,
+    topic="dispute.ballot-recorded.v1",
+    about="dispute.council",
+    called="ghi kết quả biểu quyết của Hội đồng",
 ):
     """The council's ballot over all its members: by member if known, always by count.
 

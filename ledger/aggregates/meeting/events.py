@@ -35,7 +35,12 @@ from ledger.terms import ClusterCode, Document, StatedContent, UnitCode
 from ledger.values import DocumentRef, Value, viet_day
 
 
-class MeetingProposed(Event, topic="meeting.proposed.v1", about="meeting.concurrence"):
+class MeetingProposed(
+    Event,
+    topic="meeting.proposed.v1",
+    about="meeting.concurrence",
+    called="báo cáo Hội đồng về cuộc họp",
+):
     """The Head reported to the council what a meeting is to be about, and on which day."""
 
     planned = "on_day"
@@ -55,7 +60,10 @@ class MeetingProposed(Event, topic="meeting.proposed.v1", about="meeting.concurr
 
 
 class CouncilConcurrenceGiven(
-    Event, topic="meeting.council-concurrence-given.v1", about="meeting.concurrence"
+    Event,
+    topic="meeting.council-concurrence-given.v1",
+    about="meeting.concurrence",
+    called="Hội đồng thống nhất nội dung, thời gian",
 ):
     """The council agreed to a meeting's content and to its day (thống nhất nội dung, thời gian)."""
 
@@ -73,7 +81,7 @@ class CouncilConcurrenceGiven(
         )
 
 
-class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum"):
+class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called="đã họp"):
     """A meeting was held; `members` is the roster of that day, `present` those of it who came.
 
     `ended_on` is the last day of a meeting that took several. Others who came are `guests`: they
@@ -126,7 +134,10 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum"):
 
 
 class ConcurrenceWithheld(
-    Event, topic="meeting.concurrence-withheld.v1", about="meeting.concurrence"
+    Event,
+    topic="meeting.concurrence-withheld.v1",
+    about="meeting.concurrence",
+    called="Hội đồng chưa thống nhất, đề nghị điều chỉnh",
 ):
     """The council did not agree to a meeting as proposed: it refused, or asked for something else.
 
@@ -150,7 +161,9 @@ class ConcurrenceWithheld(
         )
 
 
-class MeetingArranged(Event, topic="meeting.arranged.v1", about="meeting.guests"):
+class MeetingArranged(
+    Event, topic="meeting.arranged.v1", about="meeting.guests", called="đơn vị đăng cai, khách mời"
+):
     """A meeting was prepared: which unit hosts it (đơn vị đăng cai), and who else is invited."""
 
     kind: KindOfMeeting
@@ -196,7 +209,12 @@ class UnitDelegates(Value):
         return f"{self.unit} có {who} ({fit}{f'; thiếu {lacking}' if lacking else ''})"
 
 
-class AttendanceDetailed(Event, topic="meeting.attendance-detailed.v1", about="meeting.attendance"):
+class AttendanceDetailed(
+    Event,
+    topic="meeting.attendance-detailed.v1",
+    about="meeting.attendance",
+    called="thành phần đại biểu dự họp",
+):
     """It was recorded who came from each unit, and whether they were the right people."""
 
     follows = (MeetingHeld,)
@@ -227,7 +245,9 @@ class AttendanceDetailed(Event, topic="meeting.attendance-detailed.v1", about="m
         return tuple(d.unit for d in self.delegates)
 
 
-class AbsenceExplained(Event, topic="meeting.absence-explained.v1", about="meeting.attendance"):
+class AbsenceExplained(
+    Event, topic="meeting.absence-explained.v1", about="meeting.attendance", called="lý do vắng họp"
+):
     """A member gave the reason why it did not come to a meeting (lý do vắng)."""
 
     kind: KindOfMeeting
@@ -249,7 +269,12 @@ class AbsenceExplained(Event, topic="meeting.absence-explained.v1", about="meeti
         return (self.unit,)
 
 
-class ContentRecorded(Event, topic="meeting.content-recorded.v1", about="cluster.quorum"):
+class ContentRecorded(
+    Event,
+    topic="meeting.content-recorded.v1",
+    about="cluster.quorum",
+    called="nội dung, kết quả cuộc họp",
+):
     """The items and the results of a meeting were recorded (nội dung, kết quả)."""
 
     follows = (MeetingHeld,)

@@ -112,7 +112,9 @@ def _own(conflict: Conflicted) -> str:
     return " (cụm trưởng hoặc cụm phó điều chỉnh chính đơn vị mình)" if conflict else ""
 
 
-class SelfScoreSubmitted(Event, topic="scorecard.self-score-submitted.v1", about="score.self"):
+class SelfScoreSubmitted(
+    Event, topic="scorecard.self-score-submitted.v1", about="score.self", called="gửi điểm tự chấm"
+):
     """The unit sent its self-score (tự chấm điểm), all lines at once, to head unit and council.
 
     `rescaling` is given if some criteria do not apply to the unit and the set rescales the others
@@ -138,7 +140,12 @@ class SelfScoreSubmitted(Event, topic="scorecard.self-score-submitted.v1", about
         )
 
 
-class SelfScoreMissing(Event, topic="scorecard.self-score-missing.v1", about="score.self"):
+class SelfScoreMissing(
+    Event,
+    topic="scorecard.self-score-missing.v1",
+    about="score.self",
+    called="không gửi điểm tự chấm",
+):
     """The unit sent no self-score; nothing is invented in its place (R-11)."""
 
     reason: StatedText = None
@@ -148,7 +155,9 @@ class SelfScoreMissing(Event, topic="scorecard.self-score-missing.v1", about="sc
         return "Cụm trưởng ghi nhận đơn vị không gửi điểm tự chấm"
 
 
-class ScorecardReturned(Event, topic="scorecard.returned.v1", about="score.review"):
+class ScorecardReturned(
+    Event, topic="scorecard.returned.v1", about="score.review", called="trả lại phiếu"
+):
     """The head sent the card back to the unit, before reviewing it."""
 
     follows = (SelfScoreSubmitted,)
@@ -161,7 +170,9 @@ class ScorecardReturned(Event, topic="scorecard.returned.v1", about="score.revie
         return f"Cụm trưởng trả lại phiếu (lần gửi {self.submission}) để đơn vị chấm lại"
 
 
-class ReviewOpened(Event, topic="scorecard.review-opened.v1", about="score.review"):
+class ReviewOpened(
+    Event, topic="scorecard.review-opened.v1", about="score.review", called="mở rà soát"
+):
     """The head with the deputy began the review.
 
     From now on the unit cannot change its self-score.
@@ -176,7 +187,12 @@ class ReviewOpened(Event, topic="scorecard.review-opened.v1", about="score.revie
         return f"Mở rà soát phiếu (lần gửi {self.submission})"
 
 
-class CriterionScored(Event, topic="scorecard.criterion-scored.v1", about="score.review"):
+class CriterionScored(
+    Event,
+    topic="scorecard.criterion-scored.v1",
+    about="score.review",
+    called="cơ quan được giao chấm tiêu chí",
+):
     """A criterion that the unit does not score itself got its first points, from the body named."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -201,7 +217,9 @@ class CriterionScored(Event, topic="scorecard.criterion-scored.v1", about="score
         )
 
 
-class CriterionAdjusted(Event, topic="scorecard.criterion-adjusted.v1", about="score.review"):
+class CriterionAdjusted(
+    Event, topic="scorecard.criterion-adjusted.v1", about="score.review", called="điều chỉnh điểm"
+):
     """Other points were set on one criterion (điều chỉnh), in the review or at the meeting."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -236,7 +254,12 @@ class CriterionAdjusted(Event, topic="scorecard.criterion-adjusted.v1", about="s
         )
 
 
-class ReprimandApplied(Event, topic="scorecard.reprimand-applied.v1", about="reprimand.batch"):
+class ReprimandApplied(
+    Event,
+    topic="scorecard.reprimand-applied.v1",
+    about="reprimand.batch",
+    called="trừ điểm theo văn bản phê bình, nhắc nhở",
+):
     """Points were taken from a criterion for a reprimand or reminder document (C.3-2)."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -260,7 +283,12 @@ class ReprimandApplied(Event, topic="scorecard.reprimand-applied.v1", about="rep
         )
 
 
-class ReprimandReversed(Event, topic="scorecard.reprimand-reversed.v1", about="reprimand.batch"):
+class ReprimandReversed(
+    Event,
+    topic="scorecard.reprimand-reversed.v1",
+    about="reprimand.batch",
+    called="trả lại điểm khi văn bản bị thu hồi",
+):
     """Points were given back before the cluster's lock, because a document was withdrawn (R-28).
 
     `application` is the position of the event that took them, `withdrawal` that of the withdrawal.
@@ -293,7 +321,9 @@ class ReprimandReversed(Event, topic="scorecard.reprimand-reversed.v1", about="r
         )
 
 
-class ReviewCompleted(Event, topic="scorecard.review-completed.v1", about="score.review"):
+class ReviewCompleted(
+    Event, topic="scorecard.review-completed.v1", about="score.review", called="hoàn thành rà soát"
+):
     """The head with the deputy closed the review with this total.
 
     None while lines still lack a figure.
@@ -334,7 +364,9 @@ ResultAddressees = Annotated[
 ]
 
 
-class ResultNotified(Event, topic="scorecard.result-notified.v1", about="score.notice"):
+class ResultNotified(
+    Event, topic="scorecard.result-notified.v1", about="score.notice", called="thông báo kết quả"
+):
     """The result was made known to these addressees.
 
     `told` is the position of the event whose figures they received.
@@ -353,7 +385,12 @@ class ResultNotified(Event, topic="scorecard.result-notified.v1", about="score.n
         return f"Thông báo kết quả {viet(self.total)} điểm (theo sự kiện số {self.told}) tới {to}"
 
 
-class ExplanationRequested(Event, topic="scorecard.explanation-requested.v1", about="score.review"):
+class ExplanationRequested(
+    Event,
+    topic="scorecard.explanation-requested.v1",
+    about="score.review",
+    called="yêu cầu giải trình",
+):
     """The head asked the unit to explain one line (giải trình)."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -367,7 +404,9 @@ class ExplanationRequested(Event, topic="scorecard.explanation-requested.v1", ab
         return f"Yêu cầu đơn vị giải trình tiêu chí {self.criterion}"
 
 
-class ExplanationGiven(Event, topic="scorecard.explanation-given.v1", about="score.review"):
+class ExplanationGiven(
+    Event, topic="scorecard.explanation-given.v1", about="score.review", called="giải trình"
+):
     """The unit explained a line; `request` is the position of what it answers, if it was asked."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -383,7 +422,12 @@ class ExplanationGiven(Event, topic="scorecard.explanation-given.v1", about="sco
         return f"Đơn vị giải trình tiêu chí {self.criterion}"
 
 
-class ExplanationAnswered(Event, topic="scorecard.explanation-answered.v1", about="score.review"):
+class ExplanationAnswered(
+    Event,
+    topic="scorecard.explanation-answered.v1",
+    about="score.review",
+    called="trả lời giải trình",
+):
     """The head answered an explanation: accepted, or not, with the reason.
 
     A changed figure is an adjustment of its own.
@@ -419,7 +463,12 @@ class ConfirmedChange(Value):
         )
 
 
-class ChangesConfirmed(Event, topic="scorecard.changes-confirmed.v1", about="score.review"):
+class ChangesConfirmed(
+    Event,
+    topic="scorecard.changes-confirmed.v1",
+    about="score.review",
+    called="xác nhận cùng rà soát",
+):
     """The Deputy confirmed changes that the Head had recorded alone (cùng rà soát).
 
     A document that both signed may stand for the Deputy's own confirmation.
@@ -441,7 +490,12 @@ class ChangesConfirmed(Event, topic="scorecard.changes-confirmed.v1", about="sco
         return f"{by} đã cùng cụm, khối trưởng rà soát: {changes}"
 
 
-class ScoresAgreed(Event, topic="scorecard.scores-agreed.v1", about="score.agree"):
+class ScoresAgreed(
+    Event,
+    topic="scorecard.scores-agreed.v1",
+    about="score.agree",
+    called="thống nhất điểm tại họp trừ bị",
+):
     """The preparatory meeting (họp trừ bị) agreed the card.
 
     Lines in `unsettled` are reserved for the council.
@@ -461,7 +515,12 @@ class ScoresAgreed(Event, topic="scorecard.scores-agreed.v1", about="score.agree
         return f"Họp trừ bị thống nhất tổng {viet(self.total)} điểm{rest}"
 
 
-class ScoreVerified(Event, topic="scorecard.verified.v1", about="score.council"):
+class ScoreVerified(
+    Event,
+    topic="scorecard.verified.v1",
+    about="score.council",
+    called="Hội đồng thẩm định, giữ nguyên",
+):
     """The council verified (thẩm định) the agreed figures without changing them."""
 
     follows = (SelfScoreSubmitted, ScoresAgreed)
@@ -483,7 +542,10 @@ class ReprimandCited(Value):
 
 
 class CouncilScoreDetermined(
-    Event, topic="scorecard.council-score-determined.v1", about="score.council"
+    Event,
+    topic="scorecard.council-score-determined.v1",
+    about="score.council",
+    called="Hội đồng quyết định điểm",
 ):
     """The council determined lines by its own decision, on a document.
 
@@ -512,7 +574,9 @@ class CouncilScoreDetermined(
         return f"Hội đồng quyết định theo {self.document.printed}: {moves}"
 
 
-class ScorecardClosed(Event, topic="scorecard.closed.v1", about="score.council"):
+class ScorecardClosed(
+    Event, topic="scorecard.closed.v1", about="score.council", called="đóng phiếu"
+):
     """The card ended.
 
     The unit left the cluster (NOT_ASSESSED), its card was carried to a successor, or the season

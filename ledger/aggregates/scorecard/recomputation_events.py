@@ -30,7 +30,12 @@ def _leading(how: Computed) -> str:
     return f", so với đơn vị dẫn đầu {how.leader.unit} đạt {how.leader.measured}{target}"
 
 
-class LineRecomputed(Event, topic="scorecard.line-recomputed.v1", about="criteria.scale"):
+class LineRecomputed(
+    Event,
+    topic="scorecard.line-recomputed.v1",
+    about="criteria.scale",
+    called="tính lại tiêu chí theo số liệu của cụm, khối",
+):
     """A line that is scored relative to the cluster's leader was recomputed (tính lại).
 
     `because_of` is the event that caused it, on the card of `moved_by` or on the cluster. Before
@@ -61,7 +66,10 @@ class LineRecomputed(Event, topic="scorecard.line-recomputed.v1", about="criteri
 
 
 class RecomputationFlagged(
-    Event, topic="scorecard.recomputation-flagged.v1", about="criteria.scale"
+    Event,
+    topic="scorecard.recomputation-flagged.v1",
+    about="criteria.scale",
+    called="tính lại tiêu chí đã khóa, chờ Hội đồng",
 ):
     """A line of a locked card would now have another figure, if the council decides so.
 

@@ -40,7 +40,12 @@ from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef, viet_day
 
 
-class DocumentAdopted(Event, topic="year.document-adopted.v1", about="year.programme"):
+class DocumentAdopted(
+    Event,
+    topic="year.document-adopted.v1",
+    about="year.programme",
+    called="thông qua quy chế, chương trình, kế hoạch; ký giao ước",
+):
     """The cluster adopted its rules, programme or plan, or its units signed the pledge (giao ước).
 
     `replaces` is the position of the version that it replaces; `units` are the members of that day,
@@ -87,7 +92,12 @@ class DocumentAdopted(Event, topic="year.document-adopted.v1", about="year.progr
         return self.units
 
 
-class ModelRegistered(Event, topic="year.model-registered.v1", about="model.register"):
+class ModelRegistered(
+    Event,
+    topic="year.model-registered.v1",
+    about="model.register",
+    called="đăng ký mô hình, chuyên đề",
+):
     """A member registered a model or a topic of emulation (đăng ký mô hình, chuyên đề)."""
 
     happened = "registered_on"
@@ -113,7 +123,12 @@ class ModelRegistered(Event, topic="year.model-registered.v1", about="model.regi
         return (self.unit,)
 
 
-class ModelIntroduced(Event, topic="year.model-introduced.v1", about="model.introduce"):
+class ModelIntroduced(
+    Event,
+    topic="year.model-introduced.v1",
+    about="model.introduce",
+    called="giới thiệu mô hình, cách làm mới",
+):
     """A model, an example or a new way of working was found and introduced (phát hiện, giới thiệu).
 
     `unit` owns it, `by_unit` introduced it, and `model` is the event that registered it.
@@ -142,7 +157,9 @@ class ModelIntroduced(Event, topic="year.model-introduced.v1", about="model.intr
         return tuple(dict.fromkeys((self.unit, self.by_unit)))
 
 
-class ModelSpread(Event, topic="year.model-spread.v1", about="model.spread"):
+class ModelSpread(
+    Event, topic="year.model-spread.v1", about="model.spread", called="nhân rộng mô hình"
+):
     """A model known in the cluster was taken up by others (nhân rộng)."""
 
     goes_back = ("model",)
@@ -166,7 +183,9 @@ class ModelSpread(Event, topic="year.model-spread.v1", about="model.spread"):
         return tuple(dict.fromkeys((self.unit, *self.units)))
 
 
-class OpinionGiven(Event, topic="year.opinion-given.v1", about="year.opinion"):
+class OpinionGiven(
+    Event, topic="year.opinion-given.v1", about="year.opinion", called="thành viên góp ý"
+):
     """A member took part in drafting the cluster's rules, programme, criteria or scale (góp ý)."""
 
     unit: UnitCode
@@ -186,7 +205,12 @@ class OpinionGiven(Event, topic="year.opinion-given.v1", about="year.opinion"):
         return (self.unit,)
 
 
-class ReportSubmitted(Event, topic="year.report-submitted.v1", about="year.report"):
+class ReportSubmitted(
+    Event,
+    topic="year.report-submitted.v1",
+    about="year.report",
+    called="báo cáo định kỳ 6 tháng, 01 năm",
+):
     """A periodic report was sent: the cluster's, by its Head to the council, or a member's own.
 
     Reports to the council go through its standing body (R-30), which is `through`.
@@ -219,7 +243,12 @@ class ReportSubmitted(Event, topic="year.report-submitted.v1", about="year.repor
         return (self.unit,)
 
 
-class AchievementsAppraised(Event, topic="year.achievements-appraised.v1", about="award.nominate"):
+class AchievementsAppraised(
+    Event,
+    topic="year.achievements-appraised.v1",
+    about="award.nominate",
+    called="thẩm định thành tích",
+):
     """The Head and the council, with other bodies, appraised members' achievements (thẩm định)."""
 
     units: Units
@@ -242,7 +271,10 @@ class AchievementsAppraised(Event, topic="year.achievements-appraised.v1", about
 
 
 class AgreedScoresReported(
-    Event, topic="year.agreed-scores-reported.v1", about="meeting.concurrence"
+    Event,
+    topic="year.agreed-scores-reported.v1",
+    about="meeting.concurrence",
+    called="báo cáo kết quả chấm điểm đã thống nhất",
 ):
     """The agreed scores were reported to the council's standing members before the year-end."""
 
@@ -265,7 +297,12 @@ class AgreedScoresReported(
         return self.units
 
 
-class ActivityHeld(Event, topic="year.activity-held.v1", about="meeting.thematic"):
+class ActivityHeld(
+    Event,
+    topic="year.activity-held.v1",
+    about="meeting.thematic",
+    called="hoạt động khác của cụm, khối",
+):
     """The cluster held an activity other than a conference; who took part was followed.
 
     `direction` is the document by which the council asked for it.
@@ -294,7 +331,7 @@ class ActivityHeld(Event, topic="year.activity-held.v1", about="meeting.thematic
         return (*self.took_part, *self.stayed_away)
 
 
-class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind"):
+class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called="đôn đốc"):
     """Units, or the cluster through its Head, were reminded of a duty (đôn đốc).
 
     By the council's standing body (C.2-1), or by the Head's helper section (A.II.2.4.b).
