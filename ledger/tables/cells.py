@@ -172,7 +172,7 @@ def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | PointsO
     A dash alone is how people leave a cell blank.
 
     >>> scored("98/100", NOTHING_ANSWERED)
-    Share(points=Decimal('98.00'), most=Decimal('100.00'))
+    PointsOutOf(points=Decimal('98.00'), most=Decimal('100.00'))
     """
     if isinstance(cell, str) and cell.strip() in {"-", "–", "—"}:
         return None

@@ -118,7 +118,7 @@ def test_a_ledger_is_restored_as_on_the_python_of_debian_12(
 
     monkeypatch.setattr(tarfile.TarFile, "extractall", extractall)
     for name in ("data_filter", "tar_filter", "fully_trusted_filter"):
-        monkeypatch.delattr(tarfile, name)
+        monkeypatch.delattr(tarfile, name, raising=False)  # absent on Debian 12 itself
     file = tmp_path / "so.backup"
     assert thidua(stored, "backup", file)[0] == 0
     place = elsewhere(stored)
