@@ -16,7 +16,7 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from ledger.acts.needed import Needed
+from ledger.acts.needed import Needed, NeededWhen
 from ledger.code_names import names_of
 from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.uploads import Upload
@@ -247,7 +247,8 @@ class _Drawing:
         if label in _CODE_LABELS and groups is not None:
             label = _CODE_LABELS[label]
         said = self._worded({"label": label, "hint": hint})
-        label, hint = said["label"], said["hint"]
+        cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
+        label, hint = said["label"], " ".join([said["hint"], *cases]).strip()
         given: dict[str, Any] = {
             "name": name,
             "label": label,

@@ -35,7 +35,8 @@ _BY_PROXIES = frozenset(
 _PROXIED = (
     "yêu cầu này không đến thẳng từ trình duyệt trên máy chạy sổ cái nên không được chọn người; "
     "nếu sổ cái có máy chủ trung gian đứng trước, người quản trị cần đặt THIDUA_PUBLIC_URL (địa "
-    "chỉ công khai), THIDUA_ISSUER và THIDUA_JWKS (nơi cấp danh tính)"
+    "chỉ công khai), rồi mời từng người đặt mật khẩu («thidua account invite») hoặc đặt nơi cấp "
+    "danh tính (THIDUA_ISSUER, cùng THIDUA_CLIENT_ID hoặc THIDUA_JWKS)"
 )
 _ENDED = (
     "sổ cái này đã có tài khoản đăng nhập, hoặc từng có nơi cấp danh tính hay địa chỉ công khai, "

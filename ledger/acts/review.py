@@ -173,7 +173,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     seen: Seen = None,
     reason: Reason = None,
     measured: Result | None = None,
-    documents: Documents = (),
+    documents: Annotated[Documents, NeededWhen("khi không dẫn cuộc họp hay giải trình")] = (),
     meeting: MeetingCode | None = None,
     explanation: ExplanationAt | None = None,
     with_deputy: WithDeputy = False,

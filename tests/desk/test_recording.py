@@ -13,6 +13,7 @@ from tests.acts.conftest import (
     PAPER,
     STANDING,
 )
+from tests.acts.test_ranking import criteria
 from tests.pages.conftest import HTML, Visit
 from tests.pages.reading import Read
 
@@ -278,6 +279,22 @@ def test_the_check_says_what_a_figure_does_to_the_total_and_to_awards(office, at
     assert "được xét đến Cờ thi đua Chính phủ, sau khi ghi được xét đến Bằng khen" in says
     assert "Đánh dấu xem xét lại Cờ thi đua Thành phố" in says
     assert "vì điểm thay đổi tại việc này" in says
+
+
+def test_an_adjustment_is_not_called_no_change_while_the_total_is_incomplete(office, at_desk):
+    criteria(office, **{"II.4": {"scored_by": "HEAD"}})
+    office.reviewing(A)
+    head, path = at_desk(HEAD.person), f"/desk/{HEAD.body}:HEAD/acts/scorecard.adjust"
+    form = head.read(f"{path}?season=2024&unit={A}&criterion=I.3").main.text
+    assert "Bắt buộc khi không dẫn cuộc họp hay giải trình." in form
+    check = head.send(
+        path, criterion="I.3", points="70", reason="thiếu minh chứng",
+        **{"o.season": "2024", "o.unit": A, "documents.0.printed": "BB 9"},
+    ).main.text  # fmt: skip
+    assert "vẫn chưa đủ điểm" in check
+    assert "không đổi" not in check
+    card = head.read(f"/seasons/2024/units/{A}/scorecard").main.text
+    assert "đang có giá trị" not in card
 
 
 def test_a_file_that_was_sent_before_is_chosen_again_with_the_details_of_its_document(clerk):
