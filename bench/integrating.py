@@ -24,7 +24,7 @@ from ledger.log.entry_checks import Trust
 from ledger.log.integrator import Integrator
 from ledger.merkle.reading import ProofError
 from ledger.signing.entry import Entry
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 
 Signed = tuple[bytes, bytes, bytes]
 """A public key, what it signed, and the signature."""

@@ -33,7 +33,8 @@ from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.merkle.cosignature import COSIGNATURE
 from ledger.merkle.keys import VerifierKey
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 from ledger.verification import Request, verify_ledger
 
 NAMES = (

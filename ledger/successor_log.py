@@ -59,8 +59,9 @@ from ledger.merkle.proofs import root_from_tiles
 from ledger.merkle.reading import MerkleError, bytes_of
 from ledger.refusals import Refused
 from ledger.settings import Settings
-from ledger.signing.keys import LOG, WITNESS, Keyring, KeyUnusable, SigningKey, verify
+from ledger.signing.keys import LOG, WITNESS, Keyring, KeyUnusable, SigningKey
 from ledger.signing.promises import PromiseReader, Promises
+from ledger.signing.signatures import verify
 from ledger.values import DocumentRef
 
 NOT_BEHIND = (

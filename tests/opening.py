@@ -7,8 +7,9 @@ from typing import Any
 from ledger import bootstrap, verification
 from ledger.journal.entries import Made, SignedEntries
 from ledger.ledger import Ledger
-from ledger.signing.keys import APP, AppKey, Keyring, verify
+from ledger.signing.keys import APP, AppKey, Keyring
 from ledger.signing.promises import Promises
+from ledger.signing.signatures import verify
 from ledger.verification import Discrepancy
 
 KEY = AppKey.parse(

@@ -23,15 +23,9 @@ from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.merkle.policy import Policy
 from ledger.settings import Settings
-from ledger.signing.keys import (
-    LOG,
-    WITNESS,
-    Keyring,
-    SigningKey,
-    origin_of,
-    verify,
-)
+from ledger.signing.keys import LOG, WITNESS, Keyring, SigningKey, origin_of
 from ledger.signing.promises import PromiseReader, Promises
+from ledger.signing.signatures import verify
 
 MOMENT_SECONDS = 1.0
 """How long a command that records waits for a remote witness or signer."""

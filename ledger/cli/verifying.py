@@ -19,7 +19,7 @@ from ledger.journal.embedded import ServerUnavailable
 from ledger.merkle.note import Note
 from ledger.merkle.reading import MerkleError
 from ledger.settings import Settings
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.system_errors import in_words
 from ledger.verification import Request, VerificationResult, verify_ledger
 

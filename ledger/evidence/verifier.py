@@ -38,7 +38,7 @@ from ledger.evidence.zip import BUNDLE_BYTES, unpacked
 from ledger.merkle.policy import printable
 from ledger.merkle.reading import TEXT_BYTES, MalformedText
 from ledger.signing.entry import ledger_of
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.system_errors import why
 
 LIMITS = (

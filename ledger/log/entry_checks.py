@@ -29,7 +29,7 @@ from ledger.signing.entry import (
     oid_of,
     signature_if_made,
 )
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 
 _ROWS = (
     "select e.notification_id, e.originator_id, e.originator_version, e.topic, e.state,"

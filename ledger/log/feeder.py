@@ -36,7 +36,7 @@ from ledger.merkle.proofs import consistency_proof
 from ledger.merkle.reading import MerkleError
 from ledger.merkle.tiles import TileReader
 from ledger.merkle.witnessing import AddCheckpoint, checkpoint_path, read_signatures, read_size
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 
 T = TypeVar("T")
 

@@ -22,7 +22,7 @@ from ledger.log.view import LogView
 from ledger.merkle.proofs import root_from_tiles
 from ledger.merkle.reading import ProofError
 from ledger.merkle.tree import leaf_hashes
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 
 _ENTRIES = "select entry from ledger.entries where position between %s and %s order by position"
 

@@ -32,7 +32,7 @@ from ledger.merkle.note import Note
 from ledger.merkle.policy import Policy
 from ledger.merkle.proofs import consistency_proof
 from ledger.merkle.reading import MerkleError, ProofError
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.system_errors import NO_ROOM, in_words
 
 EVERY_SECONDS = 1.0

@@ -41,7 +41,8 @@ from ledger.merkle.reading import (
     lines_of,
 )
 from ledger.merkle.tree import EMPTY_ROOT
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 from ledger.system_errors import in_words
 
 _STATE = "signed.json"

@@ -35,7 +35,8 @@ from ledger.merkle.proofs import verify_consistency
 from ledger.merkle.reading import MalformedText, NoteError, ProofError
 from ledger.merkle.tree import EMPTY_ROOT
 from ledger.merkle.witnessing import SIZE_TYPE, AddCheckpoint, checkpoint_path
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 
 EVIDENCE = 1000
 """How many refused checkpoints are stored; a single one proves a fork."""

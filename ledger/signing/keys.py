@@ -13,12 +13,10 @@ import re
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from functools import lru_cache
 from pathlib import Path
 from typing import Self, TypeVar
 
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypair
 
 from ledger import durable
@@ -47,18 +45,6 @@ class KeyUnusable(Exception):
 
 class KeyMissing(KeyUnusable):
     """A key exists neither in its file nor in its variable."""
-
-
-_public_key = lru_cache(64)(Ed25519PublicKey.from_public_bytes)
-
-
-def verify(public: bytes, message: bytes, signature: bytes) -> bool:
-    """Say whether a signature is valid for an Ed25519 public key and a message; never raises."""
-    try:
-        _public_key(public).verify(signature, message)
-    except (InvalidSignature, ValueError):
-        return False
-    return True
 
 
 def origin_of(app: VerifierKey) -> str:

@@ -17,7 +17,8 @@ from ledger.merkle.keys import VerifierKey
 from ledger.merkle.reading import MalformedText
 from ledger.merkle.tree import leaf_hash
 from ledger.signing.entry import Entry, committed, instant, oid_of
-from ledger.signing.keys import origin_of, verify
+from ledger.signing.keys import origin_of
+from ledger.signing.signatures import verify
 
 Verify = Callable[[bytes, bytes, bytes], bool]
 Says = tuple[str, str]

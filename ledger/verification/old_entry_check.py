@@ -12,7 +12,7 @@ from psycopg.rows import TupleRow, class_row
 from ledger.log.announced import out_of_turn
 from ledger.merkle.keys import VerifierKey
 from ledger.merkle.tree import leaf_hash
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.verification.entries import (
     NOT_BEGUN,
     Says,

@@ -50,7 +50,7 @@ from ledger.merkle.policy import Policy
 from ledger.merkle.proofs import frontier_from_tiles
 from ledger.merkle.reading import HASH_BYTES, MerkleError, bytes_of
 from ledger.merkle.tree import Frontier
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.verification.commands import (
     check_commands,
     check_commands_in_database,

@@ -10,7 +10,7 @@ from ledger.merkle.proofs import verify_consistency
 from ledger.merkle.reading import bytes_of
 from ledger.merkle.tiles import unpack_entries
 from ledger.merkle.tree import leaf_hash, leaf_hashes, root_of
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from tests.api.office import CARD, DEPUTY, HEAD, LINES, UNIT
 from tests.log.made import ORIGIN, Made
 

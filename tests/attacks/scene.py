@@ -27,8 +27,9 @@ from ledger.merkle.cosignature import COSIGNATURE
 from ledger.merkle.policy import Policy
 from ledger.merkle.reading import base64_of
 from ledger.signing.entry import committed
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
 from ledger.signing.promises import PromiseReader, Promises
+from ledger.signing.signatures import verify
 from ledger.verification import VerificationResult
 from tests.conftest import Stand
 from tests.log.logged import LOG, TRUST, Logged, as_superuser

@@ -22,8 +22,9 @@ from ledger.merkle.reading import NoteError
 from ledger.merkle.tree import leaf_hash
 from ledger.merkle.witnessing import AddCheckpoint
 from ledger.signing.entry import instant
-from ledger.signing.keys import AppKey, verify
+from ledger.signing.keys import AppKey
 from ledger.signing.promises import PromisesLost
+from ledger.signing.signatures import verify
 from tests.attacks.scene import EVENTS, WITNESSES, now, roll_back, told
 from tests.log.logged import LOG
 from tests.log.test_integrator import resigned

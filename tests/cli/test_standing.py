@@ -20,7 +20,8 @@ from ledger.log.web import below, sent
 from ledger.merkle.note import Note, open_note, signed_with
 from ledger.merkle.policy import Policy
 from ledger.merkle.witnessing import checkpoint_path, read_signatures
-from ledger.signing.keys import Keyring, SigningKey, verify
+from ledger.signing.keys import Keyring, SigningKey
+from ledger.signing.signatures import verify
 from tests.log.logged import Logged, roll_back
 from tests.log.trees import LOG, ORIGIN, Tree
 from tests.merkle.test_notes import ML_DSA

@@ -9,7 +9,7 @@ from ledger.merkle.cosignature import COSIGNATURE
 from ledger.merkle.note import Note, sign
 from ledger.merkle.tiles import bundles_of, new_tiles
 from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from tests.evidence.synthetic import Key
 from tests.opening import KEY
 

@@ -25,7 +25,7 @@ from ledger.questions.proof import proof_view
 from ledger.refusals import NotAllowed, Refused
 from ledger.season_files import init
 from ledger.signing.entry import Entry
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from ledger.values import viet_moment
 from ledger.verification import SIGNED
 from tests import server

@@ -19,7 +19,8 @@ from ledger.merkle.keys import ED25519, SignerKey
 from ledger.merkle.reading import HASH_BYTES
 from ledger.merkle.tiles import bundles_of, entries_path, unpack_entries
 from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 from tests.journal.putting import UNDER, rename
 from tests.log.trees import Clock
 from tests.opening import KEY

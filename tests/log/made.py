@@ -11,7 +11,7 @@ from ledger.merkle.keys import ED25519, SignerKey
 from ledger.merkle.note import Note, sign
 from ledger.merkle.tiles import bundles_of, entries_path, new_tiles, pack_entries, tile_path
 from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 
 ORIGIN = "so-cai.vi-du/2024"
 

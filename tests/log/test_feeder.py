@@ -16,7 +16,8 @@ from ledger.merkle.checkpoint import Checkpoint
 from ledger.merkle.cosignature import COSIGNATURE
 from ledger.merkle.keys import key_id
 from ledger.merkle.policy import Policy
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, WITNESS, Tree, served, submission_only
 
 TREE = Tree(700)

@@ -21,7 +21,7 @@ from ledger.log.signer import (
 from ledger.merkle.note import signed_with
 from ledger.merkle.reading import MalformedText
 from ledger.merkle.tree import EMPTY_ROOT
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, OTHER, Tree, served
 
 TREE = Tree(700)

@@ -10,7 +10,7 @@ from ledger.merkle.proofs import verify_consistency, verify_inclusion
 from ledger.merkle.reading import MerkleError, ProofError
 from ledger.merkle.tiles import tile_path
 from ledger.merkle.tree import leaf_hash, leaf_hashes, root_of
-from ledger.signing.keys import verify
+from ledger.signing.signatures import verify
 from tests.log.made import Made
 
 

@@ -11,7 +11,8 @@ from ledger.log.witness import Witness, WitnessStateLost
 from ledger.merkle.note import Note, open_note, signed_with
 from ledger.merkle.reading import TEXT_BYTES
 from ledger.merkle.witnessing import SIZE_TYPE, checkpoint_path, read_signatures, read_size
-from ledger.signing.keys import SigningKey, verify
+from ledger.signing.keys import SigningKey
+from ledger.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, OTHER, WITNESS, Tree, served
 
 TREE = Tree(700)

@@ -23,7 +23,8 @@ from ledger.signing.entry import (
     unsigned_entry,
     with_signature,
 )
-from ledger.signing.keys import AppKey, verify
+from ledger.signing.keys import AppKey
+from ledger.signing.signatures import verify
 
 ORIGIN = "thidua.example.vn/ha-dong"
 KEY = AppKey.new(f"{ORIGIN}/app")

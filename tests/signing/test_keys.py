@@ -12,7 +12,8 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from ledger.merkle.keys import VerifierKey
-from ledger.signing.keys import APP, AppKey, KeyMissing, Keyring, KeyUnusable, SigningKey, verify
+from ledger.signing.keys import APP, AppKey, KeyMissing, Keyring, KeyUnusable, SigningKey
+from ledger.signing.signatures import verify
 
 ORIGIN = "thidua.example.vn/ha-dong"
 

@@ -14,7 +14,8 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act
 from ledger.merkle.tree import leaf_hash
 from ledger.signing.entry import Entry, committed, oid_of
-from ledger.signing.keys import AppKey, verify
+from ledger.signing.keys import AppKey
+from ledger.signing.signatures import verify
 from ledger.verification import QUICK_TAIL, SIGNED
 from ledger.verification import check_ledger as checked_with
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
