@@ -1,6 +1,6 @@
 """The read models compared with a fold of all events."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
@@ -13,9 +13,11 @@ from ledger.projections.tables import FRESH, LIVE, all_tables
 from ledger.verification.finding import Discrepancy
 
 
-def count_rows(connection: Connection[TupleRow], after: int) -> dict[str, int]:
-    """Return how many rows of each read model were written last after a position."""
-    tables = all_tables(PROJECTIONS)
+def count_rows(
+    connection: Connection[TupleRow], after: int, without: Container[str] = ()
+) -> dict[str, int]:
+    """Return how many rows of each table, but those named, were written last after a position."""
+    tables = [table for table in all_tables(PROJECTIONS) if table.name not in without]
     counted = SQL(" union all ").join(
         SQL("select {}::text, count(*) from {} where position > {}").format(
             table.name, LIVE.of(table), after

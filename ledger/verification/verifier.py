@@ -236,8 +236,6 @@ class _OtherTables(NamedTuple):
     """Positions whose erasable part must be checked in any case."""
     distinct: bool
     """Whether no two commands claim the same event."""
-    rows: dict[str, int]
-    """How many rows of each read model were written last after the starting position."""
 
 
 class _Snapshot:
@@ -305,6 +303,8 @@ class _Snapshot:
             )
         except _Unreadable as unreadable:
             return VerificationResult(0, [*self.kept.findings, *unreadable.findings])
+        # The workers have ended, so the remaining scans may use all processors.
+        self.connection.execute("set local max_parallel_workers_per_gather to default")
         findings = [*self.kept.findings, *self._check_events(found, others)]
         if self.request.quick:
             if not found.broken:
@@ -354,7 +354,6 @@ class _Snapshot:
             published=published,
             doubtful=open_parts(connection, marks, signed=self.reading.signed_form),
             distinct=whole and mark_commands(connection, marks),
-            rows=count_rows(connection, marks.after) if whole else {},
         )
 
     def _check_events(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:
@@ -405,12 +404,13 @@ class _Snapshot:
         yield from check_names(connection)
         yield from check_accounts(connection)
         if not only_reads(connection):
-            yield from self._check_surplus_rows(found, others.rows)
+            yield from self._check_surplus_rows(found)
 
-    def _check_surplus_rows(self, found: Found, rows: dict[str, int]) -> Iterator[Discrepancy]:
+    def _check_surplus_rows(self, found: Found) -> Iterator[Discrepancy]:
         """Find rows of read models that no event gives; the rows that events give are compared."""
         known = {finding.where for finding in found.findings if finding.check == "read models"}
-        surplus = [n for n, many in rows.items() if n not in found.sums and many != found.rows[n]]
+        rows = count_rows(self.connection, self.marks.after, without=found.sums)
+        surplus = [name for name, many in rows.items() if many != found.rows[name]]
         if not surplus or (known and self.marks.after):
             return
         if self.marks.after:
