@@ -171,8 +171,10 @@ def text(given: object) -> str:
         raise Invalid("cần một chuỗi chữ")
     if len(given) > TEXT_LENGTH:
         raise Invalid(f"nội dung dài {len(given)} ký tự, tối đa {TEXT_LENGTH}")
-    seen = _INVISIBLE.sub("", unicodedata.normalize("NFC", given))
-    clean = seen.replace("\u00a0", " ").strip()
+    composed = unicodedata.normalize("NFC", given)
+    if composed.isprintable() and (clean := composed.strip()):  # nothing to remove or to refuse
+        return clean
+    clean = _INVISIBLE.sub("", composed).replace("\u00a0", " ").strip()
     if not clean:
         raise Invalid("nội dung để trống")
     if control := _CONTROL.search(clean):
@@ -331,7 +333,8 @@ class DocumentRef(Value):
 
 def total(lines: Iterable[Decimal]) -> Decimal:
     """Return the exact sum, limited to 0…1000."""
-    return min(max(sum(lines, _ZERO), _ZERO), SCALE)
+    exact = sum(lines, _ZERO)
+    return exact if _ZERO <= exact <= SCALE else min(max(exact, _ZERO), SCALE)
 
 
 def fold_marks(given: str) -> str:

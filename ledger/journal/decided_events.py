@@ -14,8 +14,11 @@ Decided = Event | Callable[[int], Event]
 Sealing = Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]
 """Takes an act's first position and its time; returns events in envelopes, and their rows."""
 
-PART = 256
-"""How many events are inserted at a time. The server stores them while the next are serialised."""
+FIRST_PART, PART = 64, 256
+"""How many events are inserted at first, and at most, at a time.
+
+The server stores a part while the next is serialised. The first is short, so that it starts early.
+"""
 
 
 class DecidedEvent(NamedTuple):
@@ -39,8 +42,12 @@ class DecidedEvent(NamedTuple):
 
 
 def in_parts(drafts: Sequence[DecidedEvent]) -> list[Sealing]:
-    """Return the functions that serialise an act's events, `PART` events each."""
-    return [sealing_of(drafts[n : n + PART], after=n) for n in range(0, len(drafts), PART)]
+    """Return the functions that serialise an act's events, in parts that double up to `PART`."""
+    parts, done, size = [], 0, FIRST_PART
+    while done < len(drafts):
+        parts.append(sealing_of(drafts[done : done + size], after=done))
+        done, size = done + size, min(2 * size, PART)
+    return parts
 
 
 def sealing_of(drafts: Sequence[DecidedEvent], after: int = 0) -> Sealing:

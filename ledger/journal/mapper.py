@@ -85,8 +85,8 @@ class Sealer:
         self, event: Event, stream: str, version: int, position: int
     ) -> tuple[AnyRecorded, Stored]:
         """Return an event in its envelope, and its stored bytes."""
-        blank, topic, erasable, names_cause = _kind(type(event))
-        facts = event.model_dump(mode="json", exclude_none=True)
+        blank, dumped, topic, erasable, names_cause = _kind(type(event))
+        facts = dumped(event, mode="json", exclude_none=True)
         private = {name: value for name in erasable if (value := facts.pop(name, None))}
         own: dict[str, object]
         own = {"position": position, "stream": stream, "topic": topic, "version": version}
@@ -101,12 +101,14 @@ class Sealer:
             cause = getattr(event, "because_of")  # noqa: B009 — not every event has it
             if cause is not None:
                 own["causation"] = cause
-        state = canonical_event({**self._written, **own, "facts": facts})
+        own["facts"] = facts
+        state = canonical_event(self._written | own)
         stored = Stored(
             stream, version, topic, state, position, self._recorded_at, self.mandate.on,
             salts[:_SALT], body, salt,
         )  # fmt: skip
-        return _filled(blank, {**self._fields, **own, "facts": event}), stored
+        own["facts"] = event
+        return _filled(blank, self._fields | own), stored
 
 
 def _filled(blank: AnyRecorded, fields: dict[str, Any]) -> AnyRecorded:
@@ -145,6 +147,8 @@ class _Kind(NamedTuple):
 
     blank: AnyRecorded
     """An empty envelope; copying and filling it is faster than creating a new one."""
+    dumped: Callable[..., dict[str, Any]]
+    """What `model_dump` calls, after passing on a dozen options that are not used here."""
     topic: str
     erasable: tuple[str, ...]
     names_cause: bool
@@ -158,7 +162,8 @@ def _kind(kind: type[Event]) -> _Kind:
         n: None for n, f in envelope.model_fields.items() if f.is_required()
     }
     names_cause = "because_of" in kind.model_fields or hasattr(kind, "because_of")
-    return _Kind(envelope.model_construct(**required), kind.topic, kind.erasable, names_cause)
+    blank, dumped = envelope.model_construct(**required), kind.__pydantic_serializer__.to_python
+    return _Kind(blank, dumped, kind.topic, kind.erasable, names_cause)
 
 
 @cache

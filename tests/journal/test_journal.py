@@ -11,7 +11,7 @@ from psycopg import Cursor
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.events import Chronicle
-from ledger.journal.decided_events import PART
+from ledger.journal.decided_events import FIRST_PART, PART
 from ledger.journal.journal import TRIES, Act, Cut
 from ledger.refusals import Conflict, Refused, Unknown
 from tests.journal.putting import (
@@ -117,7 +117,7 @@ def test_a_decision_may_wait_for_the_position_it_will_take(stand):
     assert [e.facts.name for e in receipt.events] == ["A", "sau 1"]
 
 
-@pytest.mark.parametrize("many", [PART, PART + 1, 2 * PART + 5])
+@pytest.mark.parametrize("many", [FIRST_PART, FIRST_PART + 1, PART, PART + 1, 2 * PART + 5])
 def test_a_long_act_is_one_command_whose_later_events_know_its_first_position(stand, many):
     stand.journal.decide(Unit, UNIT, rename, under=UNDER)
     acts = [Act(Unit, f"unit/U{n}", rename) for n in range(many - 1)]
