@@ -1,10 +1,12 @@
 """What a scorecard's figures are, layer by layer, and those of the demo story (domain §13)."""
 
 from decimal import Decimal
+from random import Random
 
 import pytest
 
 from ledger.aggregates.scorecard import (
+    Adjustment,
     CardStage,
     CriterionScored,
     ExplanationAnswered,
@@ -349,3 +351,27 @@ def test_a_figure_left_of_a_self_score_entered_in_error_makes_no_total_of_zero()
     card = given(Scorecard, *left, stream=STREAM).state
     assert card.sum(Layer.REVIEW) == (None, ())
     assert card.complete_review().total is None
+
+
+@pytest.mark.parametrize("meeting", [None, "meeting/2024/TB-1"])
+@pytest.mark.parametrize("rescaling", [None, Rescaling(reach="950", outside=("V.1", "P.1"))])
+@pytest.mark.parametrize("seed", range(12))
+def test_lines_adjusted_as_one_act_have_the_totals_of_lines_adjusted_singly(
+    seed, rescaling, meeting
+):
+    """A large bonus and a large penalty take the sum beyond both ends of the scale, and back."""
+    rng = Random(seed)  # noqa: S311 — seeded, no secret
+    leaves = LEAVES | {
+        "V.1": Leaf("bonus", Decimal("900.00"), "SELF"),
+        "P.1": Leaf("penalty", Decimal("990.00"), "SELF"),
+    }
+    history = [submitted(leaves=leaves).model_copy(update={"rescaling": rescaling}), *SCORED[1:]]
+    changes = [
+        Adjustment(c, rng.choice(leaves[c].span()), Decimal(FULL[c]), "rà soát", (MINUTES,))
+        for c in rng.sample([*leaves], len(leaves))
+    ]
+    together = state(*history).adjust_all(changes, meeting=meeting)
+    for criterion, points, seen, reason, documents, _ in changes:
+        facts = {"seen": seen, "reason": reason, "documents": documents, "meeting": meeting}
+        history.append(state(*history).adjust(criterion, points, **facts))
+    assert together == tuple(history[len(SCORED) :])

@@ -39,8 +39,9 @@ from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD, CardStage, Layer, 
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Others
+from ledger.rulebook.scale import NOTHING
 from ledger.terms import Conflicted
-from ledger.values import DocumentRef, viet, viet_day
+from ledger.values import SCALE, DocumentRef, total, viet, viet_day
 
 
 class Adjustment(NamedTuple):
@@ -194,13 +195,15 @@ class Review(Computing):
         with_deputy: bool = False,
         conflict: Conflicted = None,
         beside: Mapping[str, Decimal] | None = None,
+        summed: Decimal | None = None,
     ) -> CriterionAdjusted:
         """Change the points of a criterion, of which the author saw `seen`.
 
         At a preparatory meeting this changes the agreed layer, otherwise the review. With
         `measured`, a corrected result, `points` must be what the formula gives. Without it they are
         the author's own and are not computed again. `beside` are points that the same act has just
-        set on other criteria, for the total.
+        set on other criteria, for the total. `summed` is the layer's sum with them, if the caller
+        knows it and the card is not rescaled.
         """
         self._under_review("điều chỉnh")
         leaf = self._leaf(criterion)
@@ -241,12 +244,16 @@ class Review(Computing):
             field="explanation",
         )
         faults.refuse()
+        if summed is None:
+            new_total = self._with(criterion, points, layer, beside)
+        else:
+            new_total = total([summed - standing + points])
         return CriterionAdjusted(
             criterion=criterion,
             layer="AGREED" if meeting else "REVIEW",
             before=standing,
             after=points,
-            total=self._with(criterion, points, layer, beside),
+            total=new_total,
             measured=measured,
             computed=how,
             documents=tuple(documents),
@@ -276,6 +283,7 @@ class Review(Computing):
         )
         events: list[CriterionAdjusted] = []
         beside: dict[str, Decimal] = {}
+        summed = None
         for n, adjustment in enumerate(adjustments):
             with faults.at("lines", n):
                 adjusted = self.adjust(
@@ -289,8 +297,12 @@ class Review(Computing):
                     with_deputy=with_deputy,
                     conflict=conflict,
                     beside=beside,
+                    summed=summed,
                 )
                 beside[adjusted.criterion] = adjusted.after
+                summed = adjusted.total
+                if self.rescaling or summed is None or not NOTHING < summed < SCALE:
+                    summed = None  # a total that is rescaled or cut to the scale is not the sum
                 events.append(adjusted)
         faults.refuse()
         return tuple(events)
