@@ -24,7 +24,7 @@ from ledger.projections.projection import Projection, RowBuilder, Rows, Table, i
 from ledger.projections.row_text import CSV, as_csv, supported
 from ledger.projections.tables import SHADOW, TableSet
 
-FLUSH_ROWS = 4_000
+FLUSH_ROWS = 12_000
 """How many rows of a table one COPY writes."""
 FETCH = 400
 """How many events are read at a time: few enough for the processor's cache."""

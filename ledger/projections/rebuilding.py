@@ -48,6 +48,14 @@ TURN_MILLISECONDS = 200
 PAUSE_SECONDS = 0.5
 """How long the exchange waits for readers at a time, and how long it then lets others read."""
 _LOCK = 7_271_900_002
+_INDEXING = {
+    # The commit of the swap makes durable all that came before it.
+    "synchronous_commit": "off",
+    # Tables are indexed side by side, which keeps the processors busy already.
+    "max_parallel_maintenance_workers": "0",
+    # Rough statistics do until the server collects its own, as it does for any newly filled table.
+    "default_statistics_target": "10",
+}
 
 
 class Progress(NamedTuple):
@@ -89,13 +97,15 @@ class Rebuild:
         with connect(self.conninfo, autocommit=True) as owner, replacing(owner, tables):
             owner.execute("select pg_advisory_lock(%s)", (_LOCK,))
             upto = last_position(owner)
-            for table in tables:
-                owner.execute(SQL("drop table if exists {}").format(SHADOW.of(table)))
-                for statement in create(table, place=SHADOW):
-                    owner.execute(statement)
+            with owner.transaction():
+                for table in tables:
+                    owner.execute(SQL("drop table if exists {}").format(SHADOW.of(table)))
+                    for statement in create(table, place=SHADOW):
+                        owner.execute(statement)
             self._fold(owner, upto, report)
+            waiting = iter(_largest_first(owner, tables))
             with ThreadPoolExecutor(self.workers) as threads:
-                list(threads.map(self._index, _largest_first(owner, tables)))
+                list(threads.map(self._index, [waiting] * self.workers))
             while (behind := last_position(owner)) - upto > TAIL_SHORT:
                 with owner.transaction():
                     self._catch_up(owner.cursor(), upto, behind)
@@ -127,12 +137,13 @@ class Rebuild:
         folded = counted + sum(other.folded for other in others)
         report(Progress(name, folded, folded, time.monotonic() - began))
 
-    def _index(self, table: Table) -> None:
-        """Give a shadow table its key and indexes, over a connection of its own."""
-        with connect(self.conninfo, autocommit=True) as owner:
-            for statement in index(table, place=SHADOW):
-                owner.execute(statement)
-            owner.execute(analyze(table, place=SHADOW))
+    def _index(self, waiting: Iterator[Table]) -> None:
+        """Take shadow tables until none is left, and give each its key and indexes."""
+        with connect(self.conninfo, autocommit=True, session=_INDEXING) as owner:
+            for table in waiting:
+                for statement in index(table, place=SHADOW):
+                    owner.execute(statement)
+                owner.execute(analyze(table, place=SHADOW))
 
     def _catch_up(self, cursor: Cursor[TupleRow], upto: int, head: int) -> None:
         """Apply the events of (upto, head] to the shadow tables."""

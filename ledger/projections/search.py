@@ -7,6 +7,7 @@ found by code and role, never by name.
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple
 
 from ledger.aggregates.cluster import LeadershipAssigned
@@ -76,6 +77,7 @@ _LONGEST = 1_000
 """So much of a text is searched; a document's subject can be a whole paragraph."""
 
 
+@lru_cache(maxsize=1_024)  # clusters and seasons have much the same criteria
 def vector(text: str, *marks: str) -> str:
     """Return the words of a text, and marks, as PostgreSQL writes a text search vector."""
     words = words_of(text)

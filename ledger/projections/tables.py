@@ -54,7 +54,9 @@ def shape(table: Table) -> str:
 def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
     """Return the statements that make a table without its indexes."""
     columns = SQL(", ").join(
-        SQL("{} {}").format(Identifier(name), SQL(kind)) for name, kind in table.columns
+        # The key would otherwise read the whole table once more, to look for empty values.
+        SQL("{} {} not null" if name in table.keys else "{} {}").format(Identifier(name), SQL(kind))
+        for name, kind in table.columns
     )
     name = place.of(table)
     return [
