@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cache, lru_cache
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from ledger.actors import Role
 from ledger.aggregates.season import SeasonOpened
@@ -81,14 +81,17 @@ def made(kind: type[R], *of: object, **more: object) -> R:
     """
     for other in reversed(of):
         more = other.__dict__ | more
-    return _holding(kind, more)
+    return holding(kind, more)
 
 
-def _holding(kind: type[R], fields: dict[str, object]) -> R:
+def holding(kind: type[R], fields: dict[str, Any]) -> R:
     """Return a frozen dataclass that takes a dictionary as its fields, without copying it."""
-    record = object.__new__(kind)
-    object.__setattr__(record, "__dict__", fields)
+    record = _new(kind)
+    _set(record, "__dict__", fields)
     return record
+
+
+_new, _set = object.__new__, object.__setattr__
 
 
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
@@ -117,18 +120,23 @@ def cut_view(cut: AsOf) -> CutView:
 
 def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
     """Return the view of an event for answers."""
+    return holding(EventView, view_fields(recorded, voided_by))
+
+
+def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
+    """Return the fields of an event's view, in a new dictionary."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
-    by = recorded.by
+    own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
     del fields["command"], fields["commitment"]
-    shape = _shape(type(facts))
-    fields["by"] = _by(by.person, by.body, by.role)
+    reason, papers, conflict = _shape(type(facts))
+    fields["by"] = _by(by["person"], by["body"], by["role"])
     fields["says"] = facts.words()
-    fields["reason"] = getattr(facts, shape.reason) if shape.reason else None
-    fields["documents"] = documents_of(facts) if shape.papers else ()
-    fields["conflict"] = getattr(facts, "conflict", None) if shape.conflict else None
+    fields["reason"] = own[reason] if reason else None
+    fields["documents"] = _documents_in(own, papers) if papers else ()
+    fields["conflict"] = own["conflict"] if conflict else None
     fields["voided_by"] = voided_by
-    return _holding(EventView, fields)
+    return fields
 
 
 @lru_cache(maxsize=1_024)
@@ -161,9 +169,13 @@ def reason_of(facts: Event) -> str | None:
 
 def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
     """Return the documents that an event cites."""
+    return _documents_in(facts.__dict__, _shape(type(facts)).papers)
+
+
+def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[DocumentRef, ...]:
     found: list[DocumentRef] = []
-    for name in _shape(type(facts)).papers:
-        value = getattr(facts, name)
+    for name in names:
+        value = fields[name]
         for one in value if isinstance(value, tuple) else (value,):
             if one is not None:
                 found.append(one if isinstance(one, DocumentRef) else one.document)  # noqa: PERF401 — few

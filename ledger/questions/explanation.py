@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from typing import Any
 
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.aggregates.evidence import EvidenceProvided
@@ -27,7 +28,17 @@ from ledger.aggregates.scorecard.movements import LineMovement, movements
 from ledger.events import AnyRecorded, Event, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, made, voiders
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    holding,
+    made,
+    view_fields,
+    voiders,
+)
 from ledger.questions.proof import ProofView, proof_view
 from ledger.questions.scorecard import (
     CardHistory,
@@ -156,28 +167,22 @@ def explained(
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
-    counted: list[tuple[EventView, Sequence[LineMovement]]] = []
+    counted: list[_Counted] = []
     for recorded, moves in movements(f"scorecard/{season}/{unit}", of.history):
-        shown = event_view(recorded, by.get(recorded.position))
+        position = recorded.position
+        shown = view_fields(recorded, by.get(position))
         if not moves:
-            other.append(shown)
+            other.append(holding(EventView, shown))
             continue
-        if shown.voided_by is None:
+        if position not in by:
             counted.append((shown, moves))
-        due_to = causes.get(recorded.position, ())
+        shown["causes"] = causes.get(position, ())
         for layer, code, before, after, how in moves:
             if criterion is None or code == criterion:
-                step = made(
-                    FigureStep,
-                    shown,
-                    layer=layer,
-                    criterion=code,
-                    before=before,
-                    after=after,
-                    computed=how,
-                    causes=due_to,
-                )
-                steps[code].append(step)
+                step = shown.copy() if len(moves) > 1 else shown
+                step["layer"], step["criterion"], step["computed"] = layer, code, how
+                step["before"], step["after"] = before, after
+                steps[code].append(holding(FigureStep, step))
     lines = tuple(
         made(
             LineExplained,
@@ -216,9 +221,11 @@ def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     return tuple(document for document, times in named.items() if times > most)
 
 
-def _way(
-    counted: Iterable[tuple[EventView, Sequence[LineMovement]]], rescaling: Rescaling | None
-) -> Iterator[TotalStep]:
+_Counted = tuple[Mapping[str, Any], Sequence[LineMovement]]
+"""The fields of a valid event's view, and the lines that it sets."""
+
+
+def _way(counted: Iterable[_Counted], rescaling: Rescaling | None) -> Iterator[TotalStep]:
     """Return how the total came about: the self-score, then each move of a line that counts.
 
     Until a line has the figure of its scorer, the unit's own figure counts. Without a valid
@@ -227,7 +234,7 @@ def _way(
     lines: dict[str, Decimal] = {}
     exact = shown = NOTHING
     for event, moves in counted:
-        if event.topic == SelfScoreSubmitted.topic:
+        if event["topic"] == SelfScoreSubmitted.topic:
             lines = {m.criterion: m.after for m in moves}
             exact = sum(lines.values(), NOTHING)
             was, shown = shown, total_of(lines, rescaling)
@@ -243,17 +250,13 @@ def _way(
 
 
 def _step(
-    of: EventView, criterion: str | None, layer: str, was: Decimal, now: Decimal
+    of: Mapping[str, Any], criterion: str | None, layer: str, was: Decimal, now: Decimal
 ) -> TotalStep:
-    return made(
-        TotalStep,
-        position=of.position,
-        criterion=criterion,
-        layer=layer,
-        says=of.says,
-        delta=now - was,
-        total=now,
-    )
+    fields = {
+        "position": of["position"], "criterion": criterion, "layer": layer, "says": of["says"],
+        "delta": now - was, "total": now,
+    }  # fmt: skip
+    return holding(TotalStep, fields)
 
 
 def _evidence(history: Sequence[AnyRecorded]) -> dict[str, list[EventView]]:
