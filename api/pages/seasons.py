@@ -6,6 +6,7 @@ Each calls the same queries as its address under /v1, all for one point in time.
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from decimal import ROUND_FLOOR, Decimal
+from functools import lru_cache
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
 
@@ -19,16 +20,14 @@ from api.pages.moves import moves_of
 from api.pages.rendering import CutAsked, Page, PageCut, address, regulation_said, render
 from api.pages.waterfall import way_of
 from ledger.events import EnteredInError
-from ledger.ledger import Ledger
-from ledger.questions.answer import CutView, unknown_season
-from ledger.questions.card_page import card_page
+from ledger.questions.answer import unknown_season
+from ledger.questions.card_page import card_page, verdicts_on_card
 from ledger.questions.directory import directory, names_in_season, names_now
 from ledger.questions.eligibility import Eligibility, eligibilities_at, eligibility
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.history import History, history
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.questions.standings import standings
-from ledger.refusals import Unknown
 from ledger.values import SCALE, Code, viet
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
@@ -151,12 +150,12 @@ def scorecard_page(
         uncut=_by_layer(explained.uncut) if explained.uncut else None,
         drawn=drawn,
         events={position: escape(page.link(f"/events/{position}")) for position in given},
-        figure_cells=figure_cells,
+        line_begun=line_begun,
         changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
         common=named_for_most(explained.lines),
         moves=moves_of(explained),
         chart=way_of(explained),
-        verdicts=_eligibility(ledger, season, unit, cut, explained.as_of),
+        verdicts=verdicts_on_card(ledger, explained, **cut._asdict()),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
         disagreements=whole.disagreements,
@@ -214,6 +213,8 @@ def shown(line: LineExplained) -> LineShown:
         cells.append((points, giver if points is not None else None, moved))
         before = points
     later = [step for step in line.steps if step.layer != "SELF"]
+    if not later:
+        return LineShown(tuple(cells), line.due is not None, "")
     valid = [step for step in later if step.voided_by is None]
     reasons = [step.reason for step in valid if step.reason]
     voided = "Ghi nhầm, đã vô hiệu." if later and not valid else ""
@@ -221,18 +222,31 @@ def shown(line: LineExplained) -> LineShown:
     return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided)
 
 
-def figure_cells(cells: Sequence[Cell], links: Mapping[int, Markup]) -> Markup:
-    """Return a line's figures as table cells, each with the link to its event.
+def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup]) -> Markup:
+    """Return a line's table row up to its last figure, each figure with the link to its event.
 
-    A card has hundreds of them, which a template draws slowly.
+    A card has hundreds of cells, which a template draws slowly.
     """
-    drawn = []
-    for points, position, moved in cells:
+    parts: list[str] = [_row_head(line.criterion, line.name, viet(line.max), drawn.changed)]
+    for points, position, moved in drawn.cells:
+        if points is None and not moved:
+            parts.append(_NO_FIGURE)
+            continue
         text = viet(points)
         if position:
             text = f'<a class="event" href="{links[position]}">{text}</a>'
-        drawn.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
-    return Markup("\n".join(drawn))  # noqa: S704 — numbers, and addresses that are escaped
+        parts.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
+    return Markup("\n".join(parts))  # noqa: S704 — numbers, and texts that are escaped
+
+
+@lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
+def _row_head(criterion: str, name: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
+    marked = Markup(' class="changed"') if changed else ""
+    return _ROW_HEAD.format(criterion, marked, f"{criterion}. {name}" if name else criterion, most)
+
+
+_NO_FIGURE = f'<td class="figure">{viet(None)}</td>'
+_ROW_HEAD = Markup('<tr id="{}"{}>\n<th scope="row">{}</th>\n<td class="figure">{}</td>')
 
 
 def void_reasons(happened: History) -> Mapping[int, str | None]:
@@ -262,20 +276,3 @@ def _page_of(
     if leaf != "scorecard":
         trail.append((what, f"{at}/{leaf}"))
     return Page(f"{what}: {name}, năm {season}", *cut, trail=tuple(trail))
-
-
-def _eligibility(
-    ledger: Ledger, season: str, unit: str, cut: PageCut, at: CutView
-) -> Eligibility | None:
-    """Return a unit's verdicts for the cut the page's first answer was given for.
-
-    None when there are none. The usual question is the quick one; it is asked again when something
-    was recorded in between.
-    """
-    try:
-        answer = eligibility(ledger, season, unit, **cut._asdict())
-        if answer.as_of.position == at.position:
-            return answer
-        return eligibility(ledger, season, unit, as_of=at.position, valid_on=cut.valid_on)
-    except Unknown:
-        return None

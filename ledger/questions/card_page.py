@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates import KINDS
 from ledger.aggregates.award import (
     LADDER,
     AwardCancelled,
@@ -24,10 +25,12 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.questions.award_register import AwardStatus
 from ledger.questions.directory import NamesView, names_in_season
+from ledger.questions.eligibility import Eligibility, eligibility
 from ledger.questions.explanation import Explanation, explained
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands_of_card
 from ledger.questions.scorecard import card
+from ledger.refusals import Unknown
 from ledger.values import Points
 
 
@@ -65,6 +68,7 @@ class AwardOnCard:
 
 _AROUND = frozenset({"season", "dispute", "reprimand"})
 """The kinds of streams that all cards of a season have around them, and that change seldom."""
+_BUT_CARDS = KINDS.keys() - {"scorecard"}
 
 
 class CardPage(NamedTuple):
@@ -121,6 +125,28 @@ def card_page(
             known=Season.folded(of_season, around.get(of_season, ())),
         ),
     )
+
+
+def verdicts_on_card(
+    ledger: Ledger, shown: Explanation, *, as_of: Moment = None, valid_on: date | None = None
+) -> Eligibility | None:
+    """Return the unit's verdicts at the position of a card's explanation; None if it has none.
+
+    They may name an earlier position, if only the cards of other units have changed since.
+    """
+    season, unit, at = shown.season, shown.unit, shown.as_of.position
+
+    def ask() -> Eligibility | None:
+        try:
+            found = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on)
+            if found.as_of.position == at:  # the quick question, unless events came in between
+                return found
+            return eligibility(ledger, season, unit, as_of=at, valid_on=valid_on)
+        except Unknown:
+            return None
+
+    rest_on = (*_BUT_CARDS, f"scorecard/{season}/{unit}")
+    return ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
 
 
 def awards_on_card(

@@ -176,6 +176,7 @@ def explained(
             continue
         if position not in by:
             counted.append((shown, moves))
+        shown |= _OF_A_STEP
         shown["causes"] = causes.get(position, ())
         for layer, code, before, after, how in moves:
             if criterion is None or code == criterion:
@@ -208,6 +209,8 @@ def explained(
     )
 
 
+_OF_A_STEP = dict.fromkeys(("layer", "criterion", "before", "after", "computed"))
+"""The further fields of a step. They are added before an event's view is copied for each line."""
 _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale",
