@@ -92,6 +92,8 @@ class LogView:
         """Take the log's directory and the function that verifies an Ed25519 signature."""
         self.directory = directory
         self.public = directory / "public"
+        self._policy_file, self._alarm_file = directory / "policy", directory / "alarm.json"
+        self._checkpoints = self.public / "checkpoints"
         self._verify = verify
         self._opened: dict[tuple[bytes, bytes], TrustedCheckpoint] = {}
         self._sizes: tuple[int, list[int]] = 0, []
@@ -103,7 +105,7 @@ class LogView:
 
     def policy_text(self) -> bytes | None:
         """Return the text of the policy; None before the log's first start."""
-        return _content(self.directory / "policy")
+        return _content(self._policy_file)
 
     def size(self) -> int:
         """Return the size of the newest published checkpoint, 0 while there is none."""
@@ -117,7 +119,7 @@ class LogView:
 
     def alarm(self) -> str | None:
         """Return why the log has stopped, in Vietnamese; None while it runs."""
-        written = _content(self.directory / "alarm.json")
+        written = _content(self._alarm_file)
         if written is None:
             return None
         with suppress(ValueError, KeyError, TypeError):
@@ -133,11 +135,11 @@ class LogView:
 
     def checkpoint(self, size: int) -> TrustedCheckpoint | None:
         """Return the checkpoint published at a size; None if there is none."""
-        return self._open(self.public / "checkpoints" / str(size))
+        return self._open(self._checkpoints / str(size))
 
     def checkpoint_text(self, size: int) -> bytes | None:
         """Return the text of the checkpoint published at a size."""
-        return _content(self.public / "checkpoints" / str(size))
+        return _content(self._checkpoints / str(size))
 
     def file(self, named: Tile | Bundle) -> bytes | None:
         """Return a published tile or bundle of entries; None if it does not exist."""
@@ -146,7 +148,7 @@ class LogView:
 
     def sizes(self) -> list[int]:
         """Return the sizes at which a checkpoint was published, ascending."""
-        kept = self.public / "checkpoints"
+        kept = self._checkpoints
         try:
             changed = kept.stat().st_mtime_ns
             if changed != self._sizes[0]:
@@ -157,7 +159,7 @@ class LogView:
 
     def timestamp(self, size: int) -> bytes | None:
         """Return the RFC 3161 answer for the checkpoint of a size, in DER; None without one."""
-        return _content(self.public / "checkpoints" / f"{size}.tsr")
+        return _content(self._checkpoints / f"{size}.tsr")
 
     def tile(self, level: int, n: int, width: int) -> bytes:
         """Return a tile, cut from a wider one if only that is stored: a `TileReader`."""
