@@ -333,8 +333,7 @@ class DocumentRef(Value):
 
 def total(lines: Iterable[Decimal]) -> Decimal:
     """Return the exact sum, limited to 0…1000."""
-    exact = sum(lines, _ZERO)
-    return exact if _ZERO <= exact <= SCALE else min(max(exact, _ZERO), SCALE)
+    return min(max(sum(lines, _ZERO), _ZERO), SCALE)
 
 
 def fold_marks(given: str) -> str:

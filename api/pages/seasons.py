@@ -217,7 +217,7 @@ def shown(line: LineExplained) -> LineShown:
         return LineShown(tuple(cells), line.due is not None, "")
     valid = [step for step in later if step.voided_by is None]
     reasons = [step.reason for step in valid if step.reason]
-    voided = "Ghi nhầm, đã vô hiệu." if later and not valid else ""
+    voided = "Ghi nhầm, đã vô hiệu." if not valid else ""
     changed = line.due is not None or any(step.before != step.after for step in later)
     return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided)
 

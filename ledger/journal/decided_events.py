@@ -17,7 +17,7 @@ Sealing = Callable[[int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored
 FIRST_PART, PART = 64, 256
 """How many events are inserted at first, and at most, at a time.
 
-The server stores a part while the next is serialised. The first is short, so that it starts early.
+The server stores a part while the next is serialised. A short first part lets it start early.
 """
 
 

@@ -148,7 +148,7 @@ class _Kind(NamedTuple):
     blank: AnyRecorded
     """An empty envelope; copying and filling it is faster than creating a new one."""
     dumped: Callable[..., dict[str, Any]]
-    """What `model_dump` calls, after passing on a dozen options that are not used here."""
+    """The serializer of pydantic; calling it directly is faster than `model_dump`."""
     topic: str
     erasable: tuple[str, ...]
     names_cause: bool

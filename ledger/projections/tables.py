@@ -54,7 +54,7 @@ def shape(table: Table) -> str:
 def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
     """Return the statements that make a table without its indexes."""
     columns = SQL(", ").join(
-        # The key would otherwise read the whole table once more, to look for empty values.
+        # Without NOT NULL, adding the primary key scans the whole table for nulls.
         SQL("{} {} not null" if name in table.keys else "{} {}").format(Identifier(name), SQL(kind))
         for name, kind in table.columns
     )

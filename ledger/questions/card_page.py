@@ -25,12 +25,11 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.questions.award_register import AwardStatus
 from ledger.questions.directory import NamesView, names_in_season
-from ledger.questions.eligibility import Eligibility, eligibility
+from ledger.questions.eligibility import Eligibility, eligibilities_at
 from ledger.questions.explanation import Explanation, explained
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands_of_card
 from ledger.questions.scorecard import card
-from ledger.refusals import Unknown
 from ledger.values import Points
 
 
@@ -69,6 +68,7 @@ class AwardOnCard:
 _AROUND = frozenset({"season", "dispute", "reprimand"})
 """The kinds of streams that all cards of a season have around them, and that change seldom."""
 _BUT_CARDS = KINDS.keys() - {"scorecard"}
+"""A unit's verdicts may depend on any kind of stream, but on no card other than its own."""
 
 
 class CardPage(NamedTuple):
@@ -132,18 +132,13 @@ def verdicts_on_card(
 ) -> Eligibility | None:
     """Return the unit's verdicts at the position of a card's explanation; None if it has none.
 
-    They may name an earlier position, if only the cards of other units have changed since.
+    They are cached, so their `as_of` may be another position with the same verdicts.
     """
     season, unit, at = shown.season, shown.unit, shown.as_of.position
 
     def ask() -> Eligibility | None:
-        try:
-            found = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on)
-            if found.as_of.position == at:  # the quick question, unless events came in between
-                return found
-            return eligibility(ledger, season, unit, as_of=at, valid_on=valid_on)
-        except Unknown:
-            return None
+        found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
+        return found[0] if found else None
 
     rest_on = (*_BUT_CARDS, f"scorecard/{season}/{unit}")
     return ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)

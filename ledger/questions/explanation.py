@@ -210,7 +210,7 @@ def explained(
 
 
 _OF_A_STEP = dict.fromkeys(("layer", "criterion", "before", "after", "computed"))
-"""The further fields of a step. They are added before an event's view is copied for each line."""
+"""A step's own fields. Added before a view is copied for each line, so no copy has to grow."""
 _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale",

@@ -202,8 +202,8 @@ class Review(Computing):
         At a preparatory meeting this changes the agreed layer, otherwise the review. With
         `measured`, a corrected result, `points` must be what the formula gives. Without it they are
         the author's own and are not computed again. `beside` are points that the same act has just
-        set on other criteria, for the total. `summed` is the layer's sum with them, if the caller
-        knows it and the card is not rescaled.
+        set on other criteria, for the total. `summed` saves adding up all lines again: it is the
+        exact sum of the layer just before this change, and is never given for a rescaled card.
         """
         self._under_review("điều chỉnh")
         leaf = self._leaf(criterion)
