@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from ledger.tables.cells import BadCell, Reader, a_code, words
-from ledger.tables.proposals import unit_named
+from ledger.tables.names import suggestion, unit_named
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
 from ledger.tables.table import Layout
@@ -20,6 +20,8 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
             except BadCell:
                 if found := unit_named(words(cell), names):
                     return found
+                if alike := suggestion(words(cell), names):
+                    raise BadCell("không đúng tên nào trong danh sách", alike) from None
                 raise
 
         return code_or_name

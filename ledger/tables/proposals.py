@@ -12,6 +12,7 @@ from ledger.rulebook.regulation import AWARDS, AwardCode
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import Header, find_header, plain
+from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
 from ledger.tables.sheets import Cell, Sheet, Sheets
 from ledger.tables.table import TablePart, fault_at
 
@@ -122,26 +123,6 @@ def bare_name(unit: str) -> str:
     'phuong mau hung'
     """
     return _KIND.sub("", plain(unit), count=1)
-
-
-def unit_named(name: str, units: Mapping[str, str]) -> str | None:
-    """Return the code of the only unit with this code or name; «UBND» and the like do not matter.
-
-    >>> unit_named("Phường Mẫu Hưng", {"A": "UBND phường Mẫu Hưng", "B": "UBND phường Mẫu"})
-    'A'
-    >>> unit_named("Đảng bộ phường Mẫu", {"B": "Tổ chức đảng UBND phường Mẫu"})
-    'B'
-    """
-    given = bare_name(name)
-    for same in (str.endswith, str.__eq__):
-        found = [
-            code
-            for code, called in units.items()
-            if plain(name) == plain(code) or same(f" {bare_name(called)}", f" {given}")
-        ]
-        if len(found) == 1:
-            return found[0]
-    return None
 
 
 def award_named(award: str, above: str = "") -> AwardCode | None:

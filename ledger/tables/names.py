@@ -1,0 +1,164 @@
+"""Tell which unit a name in a file means (tên đơn vị). Marks belong to a name: Thạnh is not Thành.
+
+An exact name wins. Text without any marks matches if only one unit fits. Anything else is at most
+a suggestion. Case, signs, the form of Unicode and the place of a tone (Hoà, Hòa) do not matter.
+"""
+
+import re
+import unicodedata
+from collections.abc import Callable, Iterable, Mapping
+from difflib import get_close_matches
+from functools import lru_cache
+
+_TONE = re.compile("[\u0300\u0301\u0303\u0309\u0323]")
+_MARK = re.compile("[\u0300-\u036f]")
+_WORD = re.compile("(?:[^\\W_]|[\u0300-\u036f])+")
+_IN_BRACKETS = re.compile(r"\([^()]*\)")
+_BODY = re.compile(
+    r"(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan) (?=\w))*"
+)
+"""What kind of body it is, or whose party organisation: offices write it or leave it out."""
+_KINDS = (
+    "phường", "xã", "thị trấn", "thị xã", "quận", "huyện", "thành phố", "phòng", "ban", "sở",
+    "trường", "trung tâm", "công ty", "cụm thi đua", "khối thi đua",
+)  # fmt: skip
+"""Words before a proper name. They may be left out, but «xã Mẫu» is not «phường Mẫu»."""
+_ALIKE, _SUGGESTED = 0.8, 3
+
+
+class SeasonNames(dict[str, str]):
+    """Names by code at the end of a season; `earlier` has those given up during it."""
+
+    def __init__(self, names: Mapping[str, str], earlier: Iterable[tuple[str, str]] = ()) -> None:
+        """Take the last names, and pairs of a code and an earlier name."""
+        super().__init__(names)
+        self.earlier = tuple((code, name) for code, name in earlier if code in names)
+
+
+def unit_named(name: str, units: Mapping[str, str]) -> str | None:
+    """Return the code of the only unit with this code or name; «UBND» and the like do not matter.
+
+    >>> units = {"A": "UBND phường Mẫu Thành", "B": "UBND phường Hoà Mẫu"}
+    >>> [unit_named(name, units) for name in ("HÒA MẪU", "phuong Mau Thanh", "phường Mẫu Thạnh")]
+    ['B', 'A', None]
+    >>> unit_named("Đảng bộ phường Mẫu", {"B": "Tổ chức đảng UBND phường Mẫu"})
+    'B'
+    """
+    if name in units:
+        return name
+    if not (given := spelling(name)):
+        return None
+    short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
+    forms = [(code, _forms(called)) for code, called in _borne(units)]
+    for read in _readings(given):
+        for found in (
+            {c for c, of in forms if given in (read(of[0]), spelling(c))},
+            {c for c, of in forms if _without_body(given) == read(of[1])},
+            {c for c, of in forms if _without_body(given) in map(read, of)},
+            {c for c, of in forms if short in map(read, (of[1], _without_kind(of[1])))},
+        ):
+            if found:
+                return found.pop() if len(found) == 1 else None
+    return None
+
+
+def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> str | None:
+    """Return the only unit that the texts above a table name, or else the title of its sheet.
+
+    >>> unit_in_head(["Đơn vị: UBND PHƯỜNG MẪU HƯNG"], "", {"A": "phường Mẫu Hưng", "B": "Mẫu"})
+    'A'
+    """
+    named = {code for text in head for code in _within(text, units)}
+    if named:
+        return named.pop() if len(named) == 1 else None
+    return unit_named(title, units)
+
+
+def suggestion(name: str, units: Mapping[str, str]) -> str | None:
+    """Return what would be accepted in place of a name that is no unit's; None if nothing is alike.
+
+    >>> suggestion("Mẫu Thạnh", {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Hưng"})
+    '«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này'
+    """
+    given = _unmarked(_without_kind(_without_body(spelling(name))))
+    proper = [(code, called, _unmarked(_forms(called)[-1])) for code, called in _borne(units)]
+    alike = [one for one in proper if one[2] == given]
+    alike = alike or [one for one in proper if _has(one[2], given)]
+    if not alike:
+        close = get_close_matches(given, [one[2] for one in proper], _SUGGESTED, _ALIKE)
+        alike = [one for one in proper if one[2] in close]
+    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called, _ in alike[:_SUGGESTED])
+    return f"{names}, nếu đúng là đơn vị này" if given and names else None
+
+
+def is_collective(name: str) -> bool:
+    """Tell whether a name begins as that of a body does, and no person's.
+
+    >>> is_collective("Trường THCS Mẫu"), is_collective("UBND xã Mẫu"), is_collective("Trương Mẫu")
+    (True, True, False)
+    """
+    given = spelling(name)
+    return _without_body(given) != given or given.startswith(_BEGINNINGS)
+
+
+@lru_cache(maxsize=4096)
+def spelling(name: str) -> str:
+    """Return the words of a name for comparing: small letters, each tone at the end of its word.
+
+    >>> spelling("Hoà  Thuý") == spelling("HÒA-THÚY"), spelling("Thạnh") == spelling("Thành")
+    (True, False)
+    """
+    letters = unicodedata.normalize("NFKD", name.casefold()).replace("ð", "đ")
+    return " ".join(_TONE.sub("", w) + "".join(_TONE.findall(w)) for w in _WORD.findall(letters))
+
+
+_BEGINNINGS = tuple(f"{spelling(kind)} " for kind in _KINDS)
+
+
+def _borne(units: Mapping[str, str]) -> list[tuple[str, str]]:
+    return [*units.items(), *(units.earlier if isinstance(units, SeasonNames) else ())]
+
+
+def _unmarked(spelt: str) -> str:
+    return _MARK.sub("", spelt).replace("đ", "d")
+
+
+def _readings(spelt: str) -> tuple[Callable[[str], str], ...]:
+    """Return how names are read to compare them with a text: as they are, then without marks."""
+    return (str, _unmarked) if spelt == _unmarked(spelt) else (str,)
+
+
+def _without_body(spelt: str) -> str:
+    body = _BODY.match(_unmarked(spelt))
+    return spelt.split(" ", body[0].count(" ") if body else 0)[-1]
+
+
+def _without_kind(spelt: str) -> str:
+    kinds = (kind for one in _BEGINNINGS for kind in (one, _unmarked(one)))
+    return next((spelt.removeprefix(kind) for kind in kinds if spelt.startswith(kind)), spelt)
+
+
+@lru_cache(maxsize=4096)
+def _forms(name: str) -> tuple[str, ...]:
+    """Return a name whole, without «UBND», and then without its brackets, its kind, or both."""
+    whole = spelling(name)
+    bare, short = _without_body(whole), _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
+    return whole, bare, short, _without_kind(bare), _without_kind(short)
+
+
+def _within(text: str, units: Mapping[str, str]) -> set[str]:
+    """Return the units whose names stand in a text, and not only as a part of a longer name."""
+    given = spelling(text)
+    names = [(code, _forms(called)[2]) for code, called in _borne(units)]
+    alike = {_unmarked(name) for _, name in names if _has(_unmarked(given), _unmarked(name))}
+    longest = {name for name in alike if not any(_has(one, name) for one in alike - {name})}
+    for read in _readings(given):
+        if found := {
+            c for c, name in names if _unmarked(name) in longest and _has(given, read(name))
+        }:
+            return found
+    return set()
+
+
+def _has(text: str, words: str) -> bool:
+    return f" {words} " in f" {text} "
