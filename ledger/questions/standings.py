@@ -22,7 +22,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
-from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.in_force import rules_on, status_in
 from ledger.questions.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.refusals import Unknown
@@ -53,8 +53,9 @@ class Standing(LayerPoints):
 class Standings(Answer):
     """The units of a cluster in a season, the first first.
 
-    `regulation` is the one in force on the day asked for, else at the season's end. `scale` says by
-    which clause a total was cut, where one was, and by what units are ranked then.
+    `regulation` is the one in force on the day asked for, else at the season's end; so are the
+    names. `scale` says by which clause a total was cut, where one was, and by what units are ranked
+    then.
     """
 
     season: str
@@ -139,17 +140,17 @@ def standings(
     day = year.within(valid_on or date.max)
     rules = rules_on(year, day)
     if as_of is None and valid_on is None:
-        scores, names, at = _now(ledger, season, members)
+        scores, names, at = _now(ledger, season, members, day)
     else:
         then = Cut(cut.position, valid_on)
-        scores, names = _then(ledger, season, members, then), _names(ledger, members, then)
+        scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
     rows = ranked(members, scores, names, rules)
-    return Standings.model_construct(
+    return Standings(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
-        name=state.names.last,
+        name=state.names.on(day),
         regulation=rules.id,
         regulation_status=status_in(year, day),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
@@ -167,8 +168,7 @@ def ranked(
     found: list[tuple[Decimal | None, Standing]] = []
     for unit, left_on in members:
         score = scores.get(unit, NO_SCORE)
-        row = made(
-            Standing,
+        row = Standing(
             rank=None, unit=unit, name=names.get(unit, ""), stage=score.stage, own=score.own,
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
@@ -189,7 +189,7 @@ def ranked(
 
 
 def _now(
-    ledger: Ledger, season: str, members: Sequence[MemberPlace]
+    ledger: Ledger, season: str, members: Sequence[MemberPlace], day: date
 ) -> tuple[dict[str, Score], dict[str, str], AsOf]:
     units = [unit for unit, _ in members]
     with ledger.reading() as connection:
@@ -200,7 +200,10 @@ def _now(
             (season, units),
         ).fetchall()
         names = connection.execute(
-            "select unit, name from reading.unit where unit = any(%s)", (units,)
+            "select unit, coalesce((select n.name from reading.name n where n.code = u.unit"
+            " order by n.from_day > %s, abs(n.from_day - %s) limit 1), u.name)"
+            " from reading.unit u where unit = any(%s)",
+            (day, day, units),
         ).fetchall()
     return {row[0]: Score(*row[1:]) for row in scores}, dict(names), at
 
@@ -212,10 +215,10 @@ def _then(
     return scores_of(ledger.journal.each(streams, cut))
 
 
-def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut) -> dict[str, str]:
+def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut, day: date) -> dict[str, str]:
     streams = [f"unit/{unit}" for unit, _ in members]
     histories = ledger.journal.each(streams, cut)
-    return {s.partition("/")[2]: Unit.folded(s, history).names.last for s, history in histories}
+    return {s.partition("/")[2]: Unit.folded(s, events).names.on(day) for s, events in histories}
 
 
 def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:

@@ -23,6 +23,11 @@ _KINDS = (
     "trường", "trung tâm", "công ty", "cụm thi đua", "khối thi đua",
 )  # fmt: skip
 """Words before a proper name. They may be left out, but «xã Mẫu» is not «phường Mẫu»."""
+_AFTER_A_NAME = re.compile(
+    r"$|[^\w ]| (?:n[aă]m \d|qu[aậ]n |huy[eệ]n |th[aà]nh ph[oố] |t[iỉ]nh |thu[oộ]c |t[uự] ch[aấ]m)",
+    re.IGNORECASE,
+)
+"""Where a name may end in a title: «phường Mẫu» is not named by «phường Mẫu Lạ»."""
 _ALIKE, _SUGGESTED = 0.8, 3
 
 
@@ -70,7 +75,7 @@ def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> s
     """
     named = {code for text in head for code in _within(text, units)}
     if named:
-        return named.pop() if len(named) == 1 else None
+        return (named.pop() or None) if len(named) == 1 else None
     return unit_named(title, units)
 
 
@@ -147,17 +152,21 @@ def _forms(name: str) -> tuple[str, ...]:
 
 
 def _within(text: str, units: Mapping[str, str]) -> set[str]:
-    """Return the units whose names stand in a text, and not only as a part of a longer name."""
-    given = spelling(text)
+    """Return the units whose whole names stand in a text; an empty code for one with other marks."""
+    text = unicodedata.normalize("NFC", text)
     names = [(code, _forms(called)[2]) for code, called in _borne(units)]
-    alike = {_unmarked(name) for _, name in names if _has(_unmarked(given), _unmarked(name))}
+    ends = [spelling(text[: end.start()]) for end in _AFTER_A_NAME.finditer(text)]
+    alike = {
+        bare
+        for bare in (_unmarked(name) for _, name in names)
+        if any(f" {_unmarked(part)}".endswith(f" {bare}") for part in ends)
+    }
     longest = {name for name in alike if not any(_has(one, name) for one in alike - {name})}
+    given = spelling(text)
     for read in _readings(given):
-        if found := {
-            c for c, name in names if _unmarked(name) in longest and _has(given, read(name))
-        }:
+        if found := {c for c, n in names if _unmarked(n) in longest and _has(given, read(n))}:
             return found
-    return set()
+    return {""} if alike else set()
 
 
 def _has(text: str, words: str) -> bool:
