@@ -31,7 +31,7 @@ from ledger.desk.papers import outdated_among
 from ledger.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view
-from ledger.questions.directory import names_now
+from ledger.questions.directory import names_now, names_over_time
 from ledger.questions.foreseen import (
     awards_moved,
     declared_errors,
@@ -40,6 +40,7 @@ from ledger.questions.foreseen import (
     unit_of,
     units_concerned,
 )
+from ledger.questions.foreseen_findings import findings_caused
 from ledger.refusals import LedgerError, Unknown
 from ledger.rulebook.leadership import leaders_called
 from ledger.values import viet
@@ -163,6 +164,8 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
+        caused=findings_caused(ledger, events),
+        in_sentences=names_over_time(ledger, None, None),
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
         questions=_questions(ledger, form, found.moved, names),
         unsure="unsure" in request.query_params,
