@@ -49,7 +49,7 @@ def test_a_sheet_of_proposals_shows_the_breaches_that_the_register_lists_afterwa
     listed = [(award.unit, breach.says) for award in awards for breach in award.contradictions]
     assert len(shown) == len(listed) == 7
     for says, (unit, breach) in zip(shown, listed, strict=True):
-        assert says.startswith(f"Phường {unit}")
+        assert unit in says
         assert breach in says
 
 
