@@ -62,7 +62,7 @@ from ledger.rulebook.leadership import VIET_LEADS
 from ledger.topics import clause_about
 from ledger.values import viet_day
 
-READING = 6
+READING = 7
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
