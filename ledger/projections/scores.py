@@ -30,6 +30,7 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.stages import after_determination
 from ledger.events import AnyRecorded, Event
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table
 from ledger.rulebook.scale import NOTHING as _NO_POINTS
@@ -107,6 +108,7 @@ class CardDraft(RowBuilder):
         self.gone: Rows = {}
         self.reached = 0
         self.stage = CardStage.EMPTY
+        self.closed_from: CardStage | None = None
         self.moved: dict[str, Decimal] = {}
         self.settled: dict[str, Decimal] = {}
         self.determined: dict[str, Decimal] = {}
@@ -161,10 +163,9 @@ class CardDraft(RowBuilder):
         self._touch(e.criterion, recorded.position)
 
     def council(self, recorded: AnyRecorded, e: CouncilScoreDetermined) -> None:
-        """Set lines by the council's decision."""
+        """Set lines by the council's decision, which begins its layer but verifies nothing."""
         self.set_lines(recorded, e)
-        if self.stage is not CardStage.VERIFIED:
-            self._enter(CardStage.VERIFIED, recorded)
+        self._enter(after_determination(self.stage, self.closed_from), recorded, _TO_COUNCIL)
 
     folds: ClassVar[Mapping[type, Callable[[Any, AnyRecorded, Any], None]]] = {
         SelfScoreSubmitted: submitted,
@@ -183,10 +184,12 @@ class CardDraft(RowBuilder):
         ScorecardClosed: entered,
     }
 
-    def _enter(self, stage: CardStage, recorded: AnyRecorded) -> None:
+    def _enter(self, stage: CardStage, recorded: AnyRecorded, layers: int = 0) -> None:
+        if stage is CardStage.CLOSED:
+            self.closed_from = self.stage
         self.stage = stage
         self.at = recorded.position
-        reached = _REACHED.get(stage, self.reached)
+        reached = layers or _REACHED.get(stage, self.reached)
         if reached != self.reached:
             self.reached = reached
             for row in self.lines.values():

@@ -134,7 +134,22 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
         return None  # nothing of a file may be known from after its report
     if part is not None and part.reading == READING:
         part = procedure_heard(stream, readings, part.cluster, part.at, part.on)
-    return prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
+    again = prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
+    return again and _with_frozen_stage(again, frozen.file.card)
+
+
+def _with_frozen_stage(again: Prepared, frozen: CardHeard | None) -> Prepared:
+    """Accept the stage VERIFIED for a card on which the council had only determined lines.
+
+    Files that earlier versions froze call such a card so.
+    """
+    card = again.file.card
+    if not (card and frozen) or (card.stage, frozen.stage) != ("AGREED", "VERIFIED"):
+        return again
+    if all(line.council is None for line in card.lines):
+        return again
+    file = again.file.model_copy(update={"card": card.model_copy(update={"stage": frozen.stage})})
+    return again._replace(file=file, sha256=digest(file))
 
 
 def digest(file: HearingFile) -> str:

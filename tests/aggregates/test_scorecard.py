@@ -351,7 +351,7 @@ def test_the_council_determines_lines_by_a_decision_even_undisputed_ones(history
 def test_a_determination_leaves_the_agreed_layer_as_it_was():
     event = determine({"I.1": "585"}, {"I.1": "590"})(state(*AGREED))
     after = state(*AGREED, event)
-    assert after.stage is CardStage.VERIFIED
+    assert after.stage is CardStage.AGREED
     assert after.sum(Layer.AGREED)[0] == Decimal("930.00")
     assert after.sum(Layer.COUNCIL)[0] == Decimal("925.00")
 

@@ -271,7 +271,7 @@ def test_the_story_of_unit_a_ends_at_938_50():
     assert history[-1].total == Decimal("938.50")
 
     final = state(*history)
-    assert final.stage is CardStage.VERIFIED
+    assert final.stage is CardStage.AGREED
     assert [final.sum(layer)[0] for layer in Layer] == [
         Decimal("947.50"),
         Decimal("935.50"),

@@ -58,7 +58,10 @@ def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one
                 c.papers[f["paper"]] = (f["at"], f["criterion"])
             c.answered |= {f["withdrawal"]} if what == "reprimand reversed" else set()
         elif what == "determined":
-            c.stage, c.closed_from = "VERIFIED", None
+            # Deciding a line begins the council's layer, and verifies no card.
+            verified = (c.closed_from if c.stage == "CLOSED" else c.stage) == "VERIFIED"
+            c.reached = 4
+            c.stage, c.closed_from = "VERIFIED" if verified else "AGREED", None
             c.council.update(f["lines"])
             c.due = {k: p for k, p in c.due.items() if k not in f["lines"]}
             c.papers |= dict.fromkeys(f["papers"], (f["at"], next(iter(f["lines"]))))
@@ -77,7 +80,8 @@ def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one
             c.requests[f["at"]] = f["criterion"]
         elif what == "explained":
             c.explanations[f["at"]] = f["criterion"]
-        c.reached = REACHED.get(c.stage, c.reached)
+        if what == "self-scored" or what in STAGES:
+            c.reached = REACHED.get(c.stage, c.reached)
         if what not in UNMOVED:
             c.moved_at = f["at"]
     return c

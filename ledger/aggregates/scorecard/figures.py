@@ -29,7 +29,14 @@ from ledger.aggregates.scorecard.events import (
 )
 from ledger.aggregates.scorecard.recomputation_events import LineRecomputed, RecomputationFlagged
 from ledger.aggregates.scorecard.reprimand_references import Applied, Paper, Withdrawal
-from ledger.aggregates.scorecard.stages import LOCKED, OPEN_FOR_HEAD, TAKES, CardStage, Layer
+from ledger.aggregates.scorecard.stages import (
+    LOCKED,
+    OPEN_FOR_HEAD,
+    TAKES,
+    CardStage,
+    Layer,
+    after_determination,
+)
 from ledger.events import AnyRecorded, Event, State
 from ledger.refusals import Conflict, Refused
 from ledger.rulebook.formulas import Computed
@@ -71,10 +78,7 @@ _BEGUN_BY: Mapping[CardStage, tuple[str, tuple[type[Event], ...]]] = {
         (ReviewCompleted,),
     ),
     CardStage.AGREED: ("phiếu của đơn vị {} đã được thống nhất tại họp trừ bị", (ScoresAgreed,)),
-    CardStage.VERIFIED: (
-        "phiếu của đơn vị {} đã được thẩm định",
-        (ScoreVerified, CouncilScoreDetermined),
-    ),
+    CardStage.VERIFIED: ("phiếu của đơn vị {} đã được thẩm định", (ScoreVerified,)),
     CardStage.CLOSED: ("phiếu của đơn vị {} đã đóng", (ScorecardClosed,)),
 }
 """The words for each stage of a card, and the kinds of events that begin the stage."""
@@ -371,7 +375,7 @@ class Figures(State):
                 now = {f.criterion: f.after for f in e.lines}
                 cited = {(r.batch, r.code): Applied(at, tuple(now)) for r in e.reprimands}
                 return self.but(
-                    stage=CardStage.VERIFIED,
+                    stage=after_determination(self.stage, self.closed_from),
                     closed_from=None,
                     determined={**self.determined, **now},
                     reprimands={**self.reprimands, **cited},

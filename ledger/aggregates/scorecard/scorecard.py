@@ -6,7 +6,7 @@
          ReprimandReversed* -> ReviewCompleted
       -> ResultNotified*, ExplanationRequested -> ExplanationGiven -> ExplanationAnswered
       -> ScoresAgreed                                       the cluster's lock (B.II.4)
-      -> ScoreVerified | CouncilScoreDetermined*            the council's figure (B.II.3)
+      -> ScoreVerified, CouncilScoreDetermined*             the council, in any order (B.II.3)
       -> ScorecardClosed                                    the unit left, or the season ended
 
 There are four layers, and none ever overwrites another: what the unit gave itself (SELF), what the
@@ -81,7 +81,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
     def notified_layer(self) -> Layer:
         """Return the layer whose figures the addressees are notified of at this stage."""
         known = {CardStage.REVIEWED: Layer.REVIEW, CardStage.AGREED: Layer.AGREED}
-        return known.get(self.stage, Layer.COUNCIL)
+        return Layer.COUNCIL if self.determined else known.get(self.stage, Layer.COUNCIL)
 
     # Decisions of the unit
 
@@ -338,15 +338,10 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         )
 
 
-_OF_LINES = set(Line.model_fields)
-"""One set for all lines, as each would otherwise have its own."""
-
-
 def _under(leaf: Leaf, line: SelfScored, unit: str, others: Others) -> Line:
     achieved = Measured(unit, line.key or line.measured, others)
     points, how = leaf.settled(line.criterion, line.points, achieved)
-    return Line.model_construct(  # all of this was validated already, and large files have many
-        _fields_set=_OF_LINES,
+    return Line(
         criterion=line.criterion,
         points=points,
         measured=line.measured,

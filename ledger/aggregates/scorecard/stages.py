@@ -58,6 +58,15 @@ TAKES = frozenset({CardStage.SUBMITTED, *OPEN_FOR_HEAD})
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED})
 
 
+def after_determination(stage: CardStage, closed_from: CardStage | None) -> CardStage:
+    """Return a card's stage after the council has determined lines: locked, but not verified by it.
+
+    The decision opens a closed card again.
+    """
+    before = closed_from if stage is CardStage.CLOSED else stage
+    return CardStage.VERIFIED if before is CardStage.VERIFIED else CardStage.AGREED
+
+
 SCORERS = {
     "SELF": "chính đơn vị",
     "HEAD": "cụm, khối trưởng",
