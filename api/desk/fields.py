@@ -92,6 +92,17 @@ class FormField:
     """The records of a list, each with its fields."""
     seldom: bool = False
     """Whether it is rarely needed, and stands in a fold."""
+    form: str = ""
+    """Which form it is in, on a page with several."""
+
+    @property
+    def id(self) -> str:
+        """Return its id on the page."""
+        return f"{self.form}-{self.name}" if self.form else self.name
+
+    def within(self, form: str) -> "FormField":
+        """Return it and its parts with ids that no other form of the page has."""
+        return replace(self, form=form, parts=tuple(part.within(form) for part in self.parts))
 
     @property
     def filled(self) -> bool:

@@ -4,6 +4,7 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
+from dataclasses import replace
 from decimal import Decimal
 from typing import Annotated
 
@@ -72,7 +73,9 @@ def hearing_page(
         steps=_steps(ledger, caller.person, answer) if now else (),
         voting=hats[BALLOT],
         deciding=hats[DECISION],
-        ballot_fields=_fields(BALLOT, "document", "dissent"),
+        sitting=next((one for one in answer.sessions if one.held_on == ledger.today()), None),
+        motion_fields=_motion(),
+        ballot_fields=tuple(f.within("ballot") for f in _fields(BALLOT, "document", "dissent")),
         decision_fields=_fields(DECISION, "reasons", "document"),
         outcome_fields=_fields(DECISION, "outcome"),
     )
@@ -116,6 +119,13 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
         if held.role in may and bodies.get(held.role) == held.body:
             return Hat(Actor(person=person, body=held.body, role=held.role))
     return None
+
+
+def _motion() -> tuple[FormField, ...]:
+    """Return the field for what is voted on where no points are in dispute."""
+    (motion,) = _fields(BALLOT, "motion")
+    outcome = next(part for part in motion.parts if part.name == "motion.outcome")
+    return (replace(outcome, label=motion.label, hint=motion.hint),)
 
 
 def _fields(act: str, *names: str) -> tuple[FormField, ...]:

@@ -5,6 +5,7 @@ decision.
 """
 
 from collections.abc import Sequence
+from datetime import date
 from typing import Annotated, Any
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
@@ -13,7 +14,15 @@ from ledger.acts.faults import of_part
 from ledger.acts.lookups import held_meeting, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
-from ledger.aggregates.award import Award, FoundStandards, Level, Received, Voters, Votes
+from ledger.aggregates.award import (
+    Award,
+    AwardNominated,
+    FoundStandards,
+    Level,
+    Received,
+    Voters,
+    Votes,
+)
 from ledger.aggregates.award.terms import (
     Against,
     Blank,
@@ -44,7 +53,7 @@ from ledger.terms import (
     UnitCode,
 )
 from ledger.topics import clause_about
-from ledger.values import DocumentRef, EffectiveDay, PastDay, Value, is_code
+from ledger.values import DocumentRef, EffectiveDay, PastDay, Value, is_code, viet_day
 
 STANDARD = clause_about("award.standards")
 DOSSIER = clause_about("award.file")
@@ -165,7 +174,24 @@ def _ballot(
         return Act(Award, stream, of_part(decision, "results", n))
 
     relies_on = {held.stream: held.version} if held else {}
-    return desk.record([on(n, result) for n, result in enumerate(results)], relies_on=relies_on)
+    receipt = desk.record([on(n, result) for n, result in enumerate(results)], relies_on=relies_on)
+    if held is None or held.held_on is None or voters != "COUNCIL":
+        return receipt
+    streams = [AWARD.format(season=season, unit=result.unit) for result in results]
+    later = [a.code(2) for a in desk.states(Award, streams) if _nominated_after(a, held.held_on)]
+    if not later:
+        return receipt
+    says = (
+        f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước ngày suy tôn {', '.join(later)}; "
+        "hãy xem lại có đúng phiên họp không"
+    )
+    return receipt._replace(notices=(*receipt.notices, says))
+
+
+def _nominated_after(award: Award, day: date) -> bool:
+    """Tell whether a unit was first nominated after a day; the council may vote on it before."""
+    first = next((r for r in award.past if isinstance(r.facts, AwardNominated)), None)
+    return first is not None and first.on > day
 
 
 @act(

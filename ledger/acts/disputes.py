@@ -1,6 +1,7 @@
 """Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
 
 from collections.abc import Callable, Sequence
+from decimal import Decimal
 from functools import partial
 from typing import Annotated
 
@@ -10,7 +11,6 @@ from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.faults import at_places
 from ledger.acts.lookups import (
     after_what,
-    council_meeting,
     meeting_named,
     new,
     of_cluster,
@@ -18,15 +18,20 @@ from ledger.acts.lookups import (
 )
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
+from ledger.acts.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
     CouncilBallot,
+    CouncilBallotRecorded,
+    CouncilDecisionIssued,
+    CouncilMotion,
     CouncilSession,
     Dispute,
     Effect,
     Kind,
     Matter,
     MembersVotes,
+    Motion,
 )
 from ledger.aggregates.dispute.terms import (
     ClaimedPoints,
@@ -37,14 +42,15 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
-from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.fields import Called
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
+from ledger.questions.dispute_list import arose_on
 from ledger.questions.dossier import Upto
 from ledger.questions.hearing import prepared, procedure_heard
-from ledger.refusals import Moved
+from ledger.refusals import Moved, Refused
 from ledger.terms import (
     Addressees,
     ClusterCode,
@@ -59,7 +65,7 @@ from ledger.terms import (
     UnitCode,
 )
 from ledger.topics import clause_about
-from ledger.values import Code, Value
+from ledger.values import Code, Value, viet_day
 
 DISPUTE = "dispute/{season}/{dispute}"
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
@@ -296,11 +302,12 @@ def escalate(
     stream=DISPUTE,
     then=("dispute.decide",),
 )
-def record_ballot(
+def record_ballot(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     dispute: Code,
     *,
+    motion: CouncilMotion | None = None,
     votes: MembersVotes = (),
     ballot: Annotated[
         CouncilBallot | None, NeededWhen("khi không ghi ý kiến của từng thành viên")
@@ -312,20 +319,81 @@ def record_ballot(
     """Record the council's ballot over all its members; absentees vote in writing.
 
     A ballot without a session, without a quorum or with members missing is recorded too, and shown
-    as such.
+    as such. So is one without a motion, to which no decision can then be compared.
     """
     registered(desk, (v.unit for v in votes), "votes")
-    stream = council_meeting(desk, season, meeting)
-    held = desk.state(Meeting, stream) if stream else None
+    known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
+    held = _session(desk, season, meeting, known)
     session = CouncilSession(held.stream, held.members, held.quorate) if held else None
-    return desk.decide(
+    figure = _moved_from(desk, season, known, motion) if motion else None
+    receipt = desk.decide(
         Dispute,
-        DISPUTE.format(season=season, dispute=dispute),
+        known.stream,
         lambda d: d.record_ballot(
-            votes=votes, ballot=ballot, session=session, document=document, dissent=dissent
+            votes=votes,
+            ballot=ballot,
+            session=session,
+            document=document,
+            dissent=dissent,
+            motion=motion,
+            figure=figure,
         ),
         relies_on={held.stream: held.version} if held else None,
     )
+    if motion is None:
+        says = "chưa ghi phương án biểu quyết, nên sổ không cho biết các thành viên đồng ý điều gì"
+        return receipt._replace(notices=(*receipt.notices, says))
+    return _compared(receipt, known)
+
+
+def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Meeting | None:
+    """Return the council's session that an act names. Refused: it was before the matter arose."""
+    held = meeting_named(desk, season, code, MeetingKind.COUNCIL)
+    if held and held.held_on and dispute.arose:
+        arose = arose_on(desk.ledger, dispute)
+        desk.faults.check(
+            held.held_on >= arose,
+            f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
+            f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ ngày "
+            "đó trở đi",
+            under=COLLECTIVE,
+            field="meeting",
+        )
+    return held
+
+
+def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
+    """Return the points that a motion would replace. Refused: no decision could adopt it."""
+    desk.faults.check(
+        (motion.points is None) != (motion.outcome is None),
+        "phương án biểu quyết là một mức điểm, hoặc một hướng giải quyết, một trong hai",
+        under=COLLECTIVE,
+        field="motion",
+    )
+    if motion.points is None or dispute.matter is None:
+        return None
+    card = desk.state(Scorecard, CARD.format(season=season, unit=dispute.matter.unit))
+    criterion = dispute.matter.criterion or ""
+    with desk.faults.at("motion"):
+        if criterion not in card.leaves:
+            raise Refused(
+                "ý kiến này không nói về điểm của một tiêu chí; hãy chọn hướng giải quyết",
+                under=COLLECTIVE,
+                field="points",
+            )
+        card.leaves[criterion].check(criterion, motion.points)
+    return card.figure(criterion, Layer.COUNCIL)
+
+
+def _compared(receipt: Receipt, before: Dispute) -> Receipt:
+    """Return a receipt with a warning if ballot and decision now contradict each other."""
+    made = [recorded.facts for recorded in receipt.events]
+    voted = next((e for e in made if isinstance(e, CouncilBallotRecorded)), before.ballot)
+    decided = next((e for e in made if isinstance(e, CouncilDecisionIssued)), before.decision)
+    if voted is None or decided is None or not voted.is_contradicted_by(decided):
+        return receipt
+    says = f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}"
+    return receipt._replace(notices=(*receipt.notices, says))
 
 
 class Decided(Value):
@@ -380,8 +448,9 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     """
     ours = of_cluster(desk, (e.unit for e in effects), "effects")
     registered(desk, voters_from, "voters_from")
-    at = council_meeting(desk, season, meeting)
     stream = DISPUTE.format(season=season, dispute=dispute)
+    known = desk.state(Dispute, stream)
+    held = _session(desk, season, meeting, known)
     lines = [
         Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
     ]
@@ -396,7 +465,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             outcome=outcome,
             ballot=ballot,
             dissent=dissent,
-            meeting=at,
+            meeting=held.stream if held else None,
             voters_from=voters_from,
         ),
     )
@@ -416,7 +485,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         )
 
     cards = [Act(Scorecard, f"scorecard/{season}/{u}", determined(u)) for u in units]
-    return record_with_reviews(desk, season, units, [decided, *cards], cause="SCORE_MOVED")
+    receipt = record_with_reviews(desk, season, units, [decided, *cards], cause="SCORE_MOVED")
+    return _compared(receipt, known)
 
 
 @act(

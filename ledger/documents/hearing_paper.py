@@ -37,6 +37,10 @@ def hearing_paper(
         Heading("Điểm đi qua các bước"),
         _steps(sheet, known),
     ]
+    if voted := sheet.ballot:
+        result = f"; {voted.result}" if voted.result else ""
+        count = f"Ngày {viet_day(voted.on)}: {voted.ballot.words()}{result}."
+        parts += [Heading("Hội đồng đã biểu quyết"), Notes((count,))]
     if sheet.decision:
         parts += [Heading("Hội đồng đã quyết định"), Notes((_decided(sheet, sheet.decision),))]
     elif options:

@@ -21,7 +21,7 @@ from ledger.aggregates.dispute import (
     DisputeStage,
 )
 from ledger.aggregates.dispute.terms import OUTCOMES
-from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.season import Season
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing
@@ -124,6 +124,18 @@ def disputes(
     return Disputes(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found)
     )
+
+
+def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
+    """Return the day on which the current round of a disagreement began; `date.min` without one.
+
+    One that was raised at a meeting arose there, even if it was entered later.
+    """
+    if (begun := dispute.arose) is None:
+        return date.min
+    if stream := getattr(begun.facts, "meeting", None):
+        return Meeting.folded(stream, ledger.journal.history(stream, cut)).held_on or begun.on
+    return begun.on
 
 
 def _asked(

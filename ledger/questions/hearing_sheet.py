@@ -12,6 +12,7 @@ from decimal import Decimal
 from ledger.actors import Role
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.events import LADDER
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
     DisagreementEscalated,
@@ -22,16 +23,16 @@ from ledger.aggregates.dispute import (
     PositionStated,
 )
 from ledger.aggregates.dispute.events import Ballot
-from ledger.aggregates.dispute.hearing import Vote
+from ledger.aggregates.dispute.hearing import Motion, Vote
 from ledger.aggregates.meeting import MeetingHeld, MeetingKind
-from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Event, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, event_view, reason_of
-from ledger.questions.dispute_list import DisputeRow, disputes
+from ledger.questions.dispute_list import DisputeRow, arose_on, disputes
 from ledger.questions.dispute_options import DisputeOptions, dispute_options
 from ledger.questions.hearing import papers
 from ledger.questions.like_cases import LikeCase, like_cases
@@ -77,13 +78,19 @@ class SideView:
 
 @dataclass(frozen=True, kw_only=True)
 class BallotView:
-    """How the council voted: by count, and by member where that is known."""
+    """How the council voted: by count, and by member where that is known.
+
+    `result` says in words what was voted on and whether it was carried; `meeting` is the session.
+    """
 
     position: int
     on: date
     ballot: Ballot
     votes: tuple[Vote, ...] = ()
     dissent: str | None = None
+    motion: Motion | None = None
+    result: str | None = None
+    meeting: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,8 +114,9 @@ class AwardStep:
 class HearingSheet(Answer):
     """A disagreement as the council hears it.
 
-    `session` is the council's last session, whose members vote. `votable` and `decidable` tell
-    whether a ballot and a decision can still be recorded.
+    `sessions` are those of the council since the matter arose, at which it can have been heard;
+    `session` is the last of them. `votable` and `decidable` tell whether a ballot and a decision
+    can still be recorded.
     """
 
     season: str
@@ -124,6 +132,7 @@ class HearingSheet(Answer):
     ballot: BallotView | None = None
     decision: EventView | None = None
     session: SessionView | None = None
+    sessions: tuple[SessionView, ...] = ()
     votable: bool = False
     decidable: bool = False
 
@@ -156,22 +165,27 @@ def hearing_sheet(
     scored = Scorecard.folded(card, histories[card])
     on_card = row.criterion is not None and row.criterion in scored.leaves
     figure = scored.figure(row.criterion, Layer.COUNCIL) if on_card and row.criterion else None
+    year = Season.folded(of_season, histories[of_season])
+    head = _head(ledger, year, row, cut)
+    arose = arose_on(ledger, state, cut)
+    sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     return HearingSheet(
         as_of=known.as_of,
         valid_on=valid_on,
         season=season,
-        council=Season.folded(of_season, histories[of_season]).council,
+        council=year.council,
         dispute=code,
         matter=row,
         line=_line(ledger, season, unit, row.criterion, cut) if on_card else None,
-        sides=tuple(_sides(row, card, histories[card], events)),
+        sides=tuple(_sides(row, head, card, histories[card], events)),
         report=_last(events, DisagreementEscalated),
         consequences=dispute_options(ledger, state, figure, tried, cut),
         award=_award(Award.folded(award, histories[award])),
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(state, events),
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
-        session=last_session(ledger, season, cut),
+        session=sessions[-1] if sessions else None,
+        sessions=sessions,
         votable=state.stage is DisputeStage.ESCALATED
         or (state.decision is not None and state.ballot is None),
         decidable=state.stage is DisputeStage.ESCALATED,
@@ -185,12 +199,35 @@ def _line(
     return next((line for line in card.lines if line.criterion == criterion), None)
 
 
+def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
+    """Return the unit that led the cluster when the disagreement was raised."""
+    stream = f"cluster/{row.cluster}"
+    cluster = Cluster.folded(stream, ledger.journal.history(stream, cut))
+    return cluster.holder("HEAD", season.within(row.raised_on), season.code(1))
+
+
+def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
+    """Return for whom an event speaks, whoever entered it."""
+    if isinstance(recorded.facts, SelfScoreSubmitted):
+        return recorded.stream.rpartition("/")[2], Role.MEMBER
+    if isinstance(recorded.facts, LineRecomputed) and head:
+        return head, Role.HEAD
+    if recorded.on_behalf_of and recorded.by.role is Role.DEPUTY:
+        return recorded.on_behalf_of, Role.HEAD
+    return recorded.on_behalf_of or recorded.by.body, recorded.by.role
+
+
 def _sides(
-    row: DisputeRow, stream: str, card: Sequence[AnyRecorded], events: Sequence[AnyRecorded]
+    row: DisputeRow,
+    head: str | None,
+    stream: str,
+    card: Sequence[AnyRecorded],
+    events: Sequence[AnyRecorded],
 ) -> Iterator[SideView]:
     """Yield the sides, the unit that disagrees first.
 
-    A side has spoken to the disagreement, or set the disputed line before it was raised.
+    A side has spoken to the disagreement, or set the disputed line before it was raised. If
+    nobody else has, the other side is the head of the cluster.
     """
     raised = next(r.position for r in events if isinstance(r.facts, DisagreementRaised))
     said: list[tuple[AnyRecorded, Decimal | None]] = [
@@ -206,9 +243,10 @@ def _sides(
     ]
     of_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
     for recorded, points in said:
-        side = (recorded.on_behalf_of or recorded.by.body, recorded.by.role)
-        of_side.setdefault(side, []).append((recorded, points))
+        of_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
     first = (row.raised_by, Role.MEMBER)
+    if head and of_side.keys() <= {first}:
+        of_side[head, Role.HEAD] = []
     for body, role in sorted(of_side, key=lambda side: side != first):
         its = of_side[body, role]
         yield SideView(
@@ -252,6 +290,9 @@ def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
         ballot=voted.ballot,
         votes=state.ballot.votes if state.ballot else (),
         dissent=voted.dissent,
+        motion=state.ballot.motion if state.ballot else None,
+        result=state.ballot.motion_words() or None if state.ballot else None,
+        meeting=voted.meeting.rpartition("/")[2] if voted.meeting else None,
     )
 
 
@@ -268,6 +309,11 @@ def _award(award: Award) -> AwardStep | None:
 
 def last_session(ledger: Ledger, season: str, cut: Cut | None = None) -> SessionView | None:
     """Return the last session of the council in the season that names its members."""
+    return next(reversed(_sessions(ledger, season, cut)), None)
+
+
+def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
+    """Return the council's sessions in the season that name their members, in order."""
     streams = ledger.journal.streams(f"meeting/{season}/", cut)
     held = [
         SessionView(
@@ -282,4 +328,4 @@ def last_session(ledger: Ledger, season: str, cut: Cut | None = None) -> Session
         and recorded.facts.kind is MeetingKind.COUNCIL
         and recorded.facts.members
     ]
-    return max(held, key=lambda session: (session.held_on, session.code), default=None)
+    return sorted(held, key=lambda session: (session.held_on, session.code))

@@ -248,6 +248,7 @@ def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decisi
     page.click("text=YK-01: UBND phường Mẫu A")
     for n, opinion in enumerate(("FOR", "FOR", "AGAINST", "FOR", "FOR")):
         page.check(f"input[name='votes.{n}.opinion'][value={opinion}]")
+    page.fill("[id='motion.points']", "73")
     page.click("text=Kiểm tra biểu quyết")
     assert "4 đồng ý, 1 không đồng ý" in page.inner_text("main")
     before, _ = ledger.journal.head()
@@ -256,6 +257,7 @@ def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decisi
     page.goto(SHEET)
     votes = page.inner_text("section[aria-labelledby=votes]")
     assert "4 đồng ý, 1 không đồng ý, 0 không có ý kiến, trên 5 thành viên" in votes
+    assert "Phương án «tính 73,00 điểm» được quá nửa số thành viên đồng ý" in votes
     assert "Văn phòng HĐND và UBND quận Mẫu: không đồng ý" in votes
     assert "Phòng Tài chính - Kế hoạch quận Mẫu: đồng ý, bằng văn bản" in votes
 

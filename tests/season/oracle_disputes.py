@@ -16,7 +16,9 @@ CLOSED = {"SETTLED", "DECIDED", "NOTIFIED"}
 
 def dispute_of(known: list[Fact], code: str) -> Any:
     """Return a disagreement as it stands in its present round."""
-    d = SimpleNamespace(stage="EMPTY", matter=None, claimed=None, reserved=set(), voted=False)
+    d = SimpleNamespace(
+        stage="EMPTY", matter=None, claimed=None, reserved=set(), voted=False, arose=None
+    )
     for f in known:
         if f["stream"] != f"dispute/{SEASON}/{code}":
             continue
@@ -34,6 +36,8 @@ def dispute_of(known: list[Fact], code: str) -> Any:
             d.stage = "NOTIFIED" if what == "decision notified" else what.upper()
         if what == "raised":
             d.claimed = f["claimed"]
+        if what in {"raised", "reopened"}:
+            d.arose = f["on"]
     return d
 
 
@@ -130,6 +134,8 @@ def vote(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact
             no(422, A_I_3)
         elif session["kind"] != "COUNCIL":
             no(422, "B.II.3")
+        elif d.arose and session["day"] < d.arose:
+            no(422, A_I_3)  # a session cannot have heard what did not exist yet
     return [fact(code, "ballot recorded", d.matter)]
 
 

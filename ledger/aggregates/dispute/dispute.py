@@ -43,6 +43,7 @@ from ledger.aggregates.dispute.hearing import (
     Flaw,
     HearingFile,
     HearingFileFrozen,
+    Motion,
     Vote,
     ballot_recorded,
     check_ballot,
@@ -217,6 +218,8 @@ class Dispute(State, kind="dispute", called="ý kiến khác nhau {1}, năm {0}"
         session: CouncilSession | None = None,
         document: DocumentRef | None = None,
         dissent: str | None = None,
+        motion: Motion | None = None,
+        figure: Decimal | None = None,
     ) -> CouncilBallotRecorded:
         """Record the ballot over all members, by member or by count, with its flaws."""
         if self.matter is None or self.stage not in VOTED_ON:
@@ -231,7 +234,15 @@ class Dispute(State, kind="dispute", called="ý kiến khác nhau {1}, năm {0}"
             session=session,
             document=document,
             dissent=dissent,
+            motion=motion,
+            figure=figure,
         )
+
+    @property
+    def arose(self) -> AnyRecorded | None:
+        """Return the event that began the current round; None if nothing was raised."""
+        begins = (DisagreementRaised, DisagreementReopened)
+        return next((r for r in reversed(self.past) if isinstance(r.facts, begins)), None)
 
     @property
     def flaws(self) -> tuple[Flaw, ...]:

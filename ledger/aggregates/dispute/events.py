@@ -91,6 +91,11 @@ class Ballot(Value):
         """Return how many members gave their opinion."""
         return self.votes_for + self.votes_against + self.abstained
 
+    @property
+    def carried(self) -> bool:
+        """Tell whether more than half of all members, present or not, are in favour."""
+        return 2 * self.votes_for > self.members
+
     def words(self) -> str:
         """Return the ballot in plain Vietnamese."""
         return (

@@ -8,6 +8,7 @@ The order of events is in `ledger.aggregates.dispute`.
 """
 
 from collections.abc import Sequence
+from decimal import Decimal
 from typing import Annotated, Literal, NamedTuple, get_args
 
 from pydantic import Field
@@ -21,12 +22,14 @@ from ledger.aggregates.dispute.events import (
     Matter,
 )
 from ledger.aggregates.dispute.terms import (
+    OUTCOMES,
     ClaimedPoints,
     CurrentPoints,
     DisputedAt,
     Dissent,
     InterestedUnits,
     Opinion,
+    Outcome,
 )
 from ledger.code_names import name_codes, names_of
 from ledger.events import ERASABLE
@@ -54,11 +57,12 @@ COLLECTIVE = clause_about("dispute.council")
 BallotFlaw = Literal["NO_MEETING", "NO_QUORUM", "NOT_ALL_MEMBERS", "NOT_A_MEMBER", "OWN_UNIT"]
 """The flaws of a ballot, which is recorded and shown with them."""
 
-Flaw = BallotFlaw | Literal["NO_BALLOT", "PARTY_NOT_TOLD"]
+Flaw = BallotFlaw | Literal["NO_BALLOT", "NOT_AS_VOTED", "PARTY_NOT_TOLD"]
 """The flaws of a decision of the council, which is valid all the same."""
 
 FLAWS: dict[Flaw, str] = {
     "NO_BALLOT": "quyết định không ghi kết quả biểu quyết của Hội đồng",
+    "NOT_AS_VOTED": "quyết định khác với kết quả biểu quyết của Hội đồng",
     "PARTY_NOT_TOLD": "còn đơn vị trong cuộc chưa được thông báo quyết định",
     "NO_MEETING": "không gắn với phiên họp Hội đồng đã tổ chức",
     "NO_QUORUM": "phiên họp không đủ 2/3 thành viên",
@@ -257,6 +261,35 @@ MembersVotes = Annotated[
 ]
 
 
+class Motion(Value):
+    """What the council voted on (phương án): points for the disputed line, or an outcome."""
+
+    points: Annotated[
+        Points | None, Called("Mức điểm", "Số điểm của tiêu chí được đưa ra biểu quyết.", "73.00")
+    ] = None
+    outcome: Annotated[
+        Outcome | None, Called("Hướng giải quyết", "Khi không biểu quyết về một mức điểm.")
+    ] = None
+
+    def words(self) -> str:
+        """Return the motion in plain Vietnamese."""
+        points = [] if self.points is None else [f"tính {viet(self.points)} điểm"]
+        return ", ".join([OUTCOMES[self.outcome], *points] if self.outcome else points)
+
+    def is_adopted_by(self, decision: CouncilDecisionIssued, standing: Decimal | None) -> bool:
+        """Tell whether a decision says the same; `standing` are the line's points before it."""
+        line = (decision.matter.unit, decision.matter.criterion)
+        decided = next(
+            (e.after for e in decision.effects if (e.unit, e.criterion) == line), standing
+        )
+        return self.outcome == decision.outcome if self.points is None else self.points == decided
+
+
+CouncilMotion = Annotated[
+    Motion, Called("Phương án biểu quyết", "Điều mà các thành viên đồng ý hay không đồng ý.")
+]
+
+
 class CouncilBallotRecorded(
     DisputeEvent,
     topic="dispute.ballot-recorded.v1",
@@ -266,10 +299,13 @@ class CouncilBallotRecorded(
     """The council's ballot over all its members: by member if known, always by count.
 
     `flaws` are its flaws; `interested` are the parties that had a member among those who voted.
+    `figure` are the disputed line's points when a motion on points was put.
     """
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
     meeting: MeetingNamed | None = None
+    motion: CouncilMotion | None = None
+    figure: CurrentPoints | None = None
     ballot: CouncilBallot
     votes: MembersVotes = ()
     flaws: Annotated[tuple[BallotFlaw, ...], Called("Điểm cần lưu ý")] = ()
@@ -283,15 +319,29 @@ class CouncilBallotRecorded(
         """Return the members who keep their opinion on record."""
         return tuple(v.member for v in self.votes if v.reserves)
 
+    def is_contradicted_by(self, decision: CouncilDecisionIssued) -> bool:
+        """Tell whether a decision departs from a carried motion, or adopts one that failed."""
+        if self.motion is None:
+            return False
+        return self.motion.is_adopted_by(decision, self.figure) != self.ballot.carried
+
+    def motion_words(self) -> str:
+        """Return the motion and whether it was carried, in Vietnamese; empty without a motion."""
+        if self.motion is None:
+            return ""
+        result = "được" if self.ballot.carried else "không được"
+        return f"phương án «{self.motion.words()}» {result} quá nửa số thành viên đồng ý"
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
+        motion = f"; {self.motion_words()}" if self.motion else ""
         writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
         kept = f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
         flaws = f"; lưu ý: {'; '.join(FLAWS[f] for f in self.flaws)}" if self.flaws else ""
         who = f" ({', '.join(self.interested)})" if self.interested else ""
         return (
             f"Hội đồng biểu quyết về {self.matter.words()}: {self.ballot.words()}{writing}"
-            f"{kept}{flaws}{who}"
+            f"{motion}{kept}{flaws}{who}"
         )
 
 
@@ -303,7 +353,7 @@ class CouncilSession(NamedTuple):
     quorate: bool
 
 
-def ballot_recorded(
+def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     matter: Matter,
     round_: int,
     *,
@@ -312,6 +362,8 @@ def ballot_recorded(
     session: CouncilSession | None,
     document: DocumentRef | None,
     dissent: str | None,
+    motion: Motion | None = None,
+    figure: Decimal | None = None,
 ) -> CouncilBallotRecorded:
     """Return the ballot over all members. Refused: it is not either by member or by count."""
     if bool(votes) == (ballot is not None):
@@ -338,6 +390,8 @@ def ballot_recorded(
         matter=matter,
         round=round_,
         meeting=session.stream if session else None,
+        motion=motion,
+        figure=figure,
         ballot=count,
         votes=tuple(votes),
         flaws=tuple(flaw for flaw, stands in found if stands),
@@ -358,6 +412,7 @@ def decision_flaws(
     count = decision.ballot
     found: list[tuple[Flaw, bool]] = [
         ("NO_BALLOT", ballot is None and count is None),
+        ("NOT_AS_VOTED", ballot is not None and ballot.is_contradicted_by(decision)),
         ("NO_MEETING", decision.meeting is None and not (ballot and ballot.meeting)),
         ("NOT_ALL_MEMBERS", count is not None and count.votes < count.members),
         ("OWN_UNIT", bool(decision.interested)),
