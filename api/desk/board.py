@@ -33,10 +33,9 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 
 
 @router.get("/work")
-def latest(ledger: Asked, hat: Worn) -> Response:
-    """Lead to the board of the latest season."""
-    season = at_work(ledger, hat.actor.person, ledger.today()).season
-    return RedirectResponse(hat.link(f"/seasons/{season}/work" if season else ""), 303)
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the board of the running season."""
+    return RedirectResponse(hat.in_season("/work"), 303)
 
 
 @router.get("/seasons/{season}/work")
@@ -69,7 +68,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
             for turn in (turns(ledger, season, hat.actor) if cut == (None, None) else ())
         ],
         table=ACTIONS,
-        about_form=lambda form: about(ledger, hat.actor, form, names),
+        about_form=lambda form: about(ledger, hat.actor, form, names, season),
         reminded_on=lambda work: min((reminded[at] for at in work.reminded_by), default=None),
         letters=[
             (cluster, hat.link(f"/seasons/{season}/clusters/{cluster}/reminder"))

@@ -11,7 +11,7 @@ from api.asking import ROLE_OF_BODY, Asked, By, acting
 from api.pages.rendering import address
 from ledger.actors import Actor, Role
 from ledger.acts.policy import holds_role
-from ledger.questions.present_roles import at_work
+from ledger.questions.present_roles import at_work, seasons_of
 from ledger.refusals import NotAllowed
 
 _LEADERS = (
@@ -50,6 +50,8 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     ),
 }
 """What a role does most: the name of the page, and the act that is done there or its address."""
+_OF_SEASON = frozenset({"/work", "/own-card", "/session", "/inspections"})
+"""Pages that each season has."""
 
 
 class Hat(NamedTuple):
@@ -58,6 +60,10 @@ class Hat(NamedTuple):
     actor: Actor
     title: str = ""
     """What the role is called here, such as Khối trưởng."""
+    seasons: tuple[str, ...] = ()
+    """The seasons in which the role works, the running one first."""
+    season: str | None = None
+    """The season that the page is about, if it is one of several: links to other pages keep it."""
 
     @property
     def written(self) -> str:
@@ -68,13 +74,24 @@ class Hat(NamedTuple):
         """Return the address of a page of the desk in this role."""
         return address(f"/desk/{self.written}{path}")
 
+    def in_season(self, path: str) -> str:
+        """Return the address of a season's page: of the same season, or else of the running one."""
+        season = self.season or next(iter(self.seasons), None)
+        return self.link(f"/seasons/{season}{path}" if season else "")
+
     @property
     def rooms(self) -> tuple[tuple[str, str], ...]:
         """Return the pages on which this role does most of its work: name and address."""
-        return tuple(
-            (says, self.link(to) if to.startswith("/") else self.form_of(to))
-            for says, to in ROOMS.get(self.actor.role, ())
-        )
+        return tuple((says, self.room(to)) for says, to in ROOMS.get(self.actor.role, ()))
+
+    def room(self, to: str) -> str:
+        """Return the address of a page or of an act's form, without leaving the season."""
+        if not to.startswith("/"):
+            return self.form_of(to, season=self.season)
+        if self.season and to in _OF_SEASON:
+            return self.in_season(to)
+        asks = self.season and to.startswith("/loads/")
+        return self.link(to) + (f"?{urlencode({'season': self.season})}" if asks else "")
 
     def form_of(self, act: str, **given: object) -> str:
         """Return the address of an act's form in this role, with what is known of it filled in."""
@@ -96,7 +113,10 @@ def _hat(
         raise NotAllowed(f"hôm nay anh/chị không giữ vai trò {role} của {body}")
     roles = at_work(ledger, caller.person, ledger.today()).roles
     own = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
-    worn = worn._replace(title=next(own, worn.actor.role.viet))
+    seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
+    named = request.path_params.get("season") or request.query_params.get("season")
+    season = named if named in seasons and len(seasons) > 1 else None
+    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons, season)
     request.state.hat = worn
     return worn
 

@@ -12,7 +12,6 @@ from ledger.aggregates.conduct.terms import INSPECTIONS
 from ledger.code_names import names_of
 from ledger.questions.directory import names_in_season
 from ledger.questions.inspections import inspections
-from ledger.questions.present_roles import at_work
 from ledger.rulebook.regulation import InspectionStatus
 from ledger.values import Code
 
@@ -26,10 +25,9 @@ _NEXT = {
 
 
 @router.get("/inspections")
-def latest(ledger: Asked, hat: Worn) -> Response:
-    """Lead to the inspections of the latest season."""
-    season = at_work(ledger, hat.actor.person, ledger.today()).season
-    return RedirectResponse(hat.link(f"/seasons/{season}/inspections" if season else ""), 303)
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the inspections of the running season."""
+    return RedirectResponse(hat.in_season("/inspections"), 303)
 
 
 @router.get("/seasons/{season}/inspections")

@@ -13,7 +13,6 @@ from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.questions.directory import names_in_season
 from ledger.questions.own_card import own_card
-from ledger.questions.present_roles import at_work
 from ledger.refusals import NotAllowed
 from ledger.values import Code
 
@@ -21,10 +20,9 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 
 
 @router.get("/own-card")
-def latest(ledger: Asked, hat: Worn) -> Response:
-    """Lead to the unit's card of the latest season."""
-    season = at_work(ledger, hat.actor.person, ledger.today()).season
-    return RedirectResponse(hat.link(f"/seasons/{season}/own-card" if season else ""), 303)
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the unit's card of the running season."""
+    return RedirectResponse(hat.in_season("/own-card"), 303)
 
 
 @router.get("/seasons/{season}/own-card")

@@ -142,12 +142,19 @@ def concerned(
     ]
 
 
-def about(ledger: Ledger, by: Actor, form: Form, names: Mapping[str, str]) -> str:
-    """Return what tells a form from others of its act, such as the month or the unit."""
+def about(
+    ledger: Ledger, by: Actor, form: Form, names: Mapping[str, str], season: str | None = None
+) -> str:
+    """Return what tells a form from others of its act, such as the month or the unit.
+
+    `season` is that of the page; a form of another season says so.
+    """
     action = ACTIONS[form.act]
     choices = Choices(ledger, by, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
-    parts = (_named(n, place[n], names, choices) for n in action.parameters if n in place)
+    parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
+    if season and form.place.get("season", season) != season:
+        parts.append(f"năm {form.place['season']}")
     return "; ".join(parts)
 
 

@@ -1,6 +1,7 @@
 """The menu (mục lục) on top of every page: the season's pages, and the desks of whoever reads."""
 
 import re
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from starlette.requests import Request
@@ -8,7 +9,7 @@ from starlette.requests import Request
 from api.sign_in.identity import Caller
 from ledger.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.present_roles import AtWork, PresentRole
+from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
 READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
@@ -37,19 +38,19 @@ class Menu(NamedTuple):
 def menu_of(request: Request, at: AtWork) -> Menu | None:
     """Return the menu for a request, given its reader's roles; None for people who have none."""
     ledger: Ledger = request.app.state.ledger
-    roles, latest = at
+    roles, running = at
     if not roles:
         return None
     path: str = request.scope["path"]
     named = _OF_SEASON.match(path)
-    pages = _pages(named[1] if named else latest, log=ledger.log is not None)
+    season = named[1] if named else running
+    pages = _pages(season, log=ledger.log is not None)
+    desks = {desk(role): role for role in roles if role.role not in READERS}
     return Menu(
         tuple(MenuLink(n, p, p == path) for n, p in pages),
         tuple(
-            MenuLink(role.viet, f"{p}/work", path == p or path.startswith(f"{p}/"))
-            for role in roles
-            if role.role not in READERS
-            for p in [desk(role)]
+            MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{p}/"))
+            for p, role in desks.items()
         ),
         roles[0].viet,
         MenuLink(f"Năm {named[1]}", f"/seasons/{named[1]}") if named else None,
@@ -66,6 +67,13 @@ def menu_of_error(status: int, caller: Caller | None) -> Menu | None:
 def desk(role: PresentRole) -> str:
     """Return the address of the desk of a role."""
     return f"/desk/{role.body}:{role.role.value}"
+
+
+def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None) -> str:
+    """Return the address of a role's board; it names the season if the role has several."""
+    seasons = seasons_of(roles, role.body, role.role)
+    named = season in seasons and len(seasons) > 1
+    return f"{desk(role)}/seasons/{season}/work" if named else f"{desk(role)}/work"
 
 
 def _pages(season: str | None, *, log: bool) -> list[tuple[str, str]]:

@@ -63,7 +63,8 @@ def offers(
 def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
     """Return the acts that a person may submit in some stage of the scorecard."""
     about = dict(shown)
-    roles = [r for r in at_work(ledger, person, ledger.today()).roles if r.role not in READERS]
+    present = at_work(ledger, person, ledger.today(), about.get("season")).roles
+    roles = [r for r in present if r.role not in READERS]
     if not about.keys() - {"season"} or not roles:
         return []
     today = ledger.today()

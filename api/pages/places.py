@@ -5,7 +5,7 @@ from datetime import date
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from api.pages.menu import READERS, MenuLink, desk
+from api.pages.menu import READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
 from ledger.actors import Actor, Role
@@ -13,7 +13,7 @@ from ledger.acts.act import ACTIONS
 from ledger.ledger import Ledger
 from ledger.questions.board import act_for
 from ledger.questions.calendar import DutyView, duties_of_cluster
-from ledger.questions.present_roles import AtWork, PresentRole
+from ledger.questions.present_roles import AtWork, PresentRole, at_work
 from ledger.questions.turns import Turn, turns
 
 SHOWN = 5
@@ -44,23 +44,32 @@ class RoleOverview(NamedTuple):
     """The address of the calendar of a unit's cluster; empty for others."""
     forms: Mapping[str, str]
     """The addresses of the forms that meet the duties, by duty."""
+    season: str | None = None
+    """The season that all of this is about."""
 
 
 def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
-    """Return what each role of a person needs first."""
-    known: dict[str, Sequence[DutyView]] = {}
+    """Return what each role of a person needs first in each of its seasons, the running first."""
+    seasons = dict.fromkeys([at.season, *(s for role in at.roles for s in role.seasons)])
+    working = [
+        (role, season)
+        for season in seasons
+        for role in at_work(ledger, person, ledger.today(), season).roles
+        if season in role.seasons
+    ]
+    idle = [(role, None) for role in at.roles if not role.seasons]
+    known: dict[tuple[str | None, str | None], Sequence[DutyView]] = {}
     found = []
-    for role in at.roles:
-        if role.cluster and at.season and role.cluster not in known:
-            known[role.cluster] = duties_of_cluster(ledger, at.season, role.cluster)
-        mine = _together(d for d in known.get(role.cluster or "", ()) if waits_for(d, role))
-        calendar_at = f"/seasons/{at.season}/clusters/{role.cluster}/calendar"
-        links, more = _links(role, at.season), len(mine[SHOWN:])
-        forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, at.season, d))}
-        waiting = _turns(ledger, at.season, person, role)
-        shown = mine[:SHOWN]
+    for role, season in (*working, *idle):
+        if role.cluster and season and (season, role.cluster) not in known:
+            known[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
+        mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
+        calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
+        links, more = _links(role, season, board_of(role, at.roles, season)), len(mine[SHOWN:])
+        forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, season, d))}
+        waiting = _turns(ledger, season, person, role)
         found.append(
-            RoleOverview(role, waiting, shown, more, links, calendar_at if mine else "", forms)
+            RoleOverview(role, waiting, mine[:SHOWN], more, links, calendar, forms, season)
         )
     return tuple(found)
 
@@ -112,9 +121,9 @@ def _form(role: PresentRole, season: str | None, duty: DutyView) -> str:
     return f"{address(f'{desk(role)}/acts/{act}')}?{known}"
 
 
-def _links(role: PresentRole, season: str | None) -> list[MenuLink]:
+def _links(role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
     """Return the pages of a role: its desk, then what it reads most."""
-    pages = [] if role.role in READERS else [("Việc cần làm", f"{desk(role)}/work")]
+    pages = [] if role.role in READERS else [("Việc cần làm", board)]
     if season:
         pages += _pages(role, f"/seasons/{season}")
     return [MenuLink(name, path) for name, path in pages]

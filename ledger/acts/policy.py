@@ -18,7 +18,7 @@ from ledger.aggregates.body import Body
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.ledger import Ledger
-from ledger.questions.directory import bodies_of_kinds, roles_of, standing_bodies
+from ledger.questions.directory import bodies_of_kinds, councils_served, roles_of, standing_bodies
 from ledger.refusals import NotAllowed, Refused
 from ledger.values import viet_day
 
@@ -32,6 +32,7 @@ __all__ = [
     "Scope",
     "acts_as",
     "cluster_of",
+    "councils_served",
     "held",
     "holds_role",
     "may_read",
@@ -249,19 +250,6 @@ def _own_delegations(may: tuple[Right, ...], by: Actor, scope: Scope) -> str:
 
 def _said(act: str) -> str:
     return f"«{TABLE[act].says}»" if act in TABLE else act
-
-
-def councils_served(
-    ledger: Ledger, body: str, on: date, standing: Mapping[str, str]
-) -> tuple[str, ...]:
-    """Return the codes of the councils that a body serves on a day.
-
-    These are the councils to which it is bound and those whose standing body it is. A body that
-    serves none, such as one above the councils, is not limited to any.
-    """
-    stream = f"body/{body}"
-    bound = Body.folded(stream, ledger.journal.histories([stream])[stream]).councils.on(on)
-    return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
 
 
 def in_whose_stead(

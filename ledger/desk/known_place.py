@@ -28,6 +28,7 @@ from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
+from ledger.questions.present_roles import at_work, seasons_of
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import AWARDS
 
@@ -94,7 +95,7 @@ class KnownPlace:
 
     @property
     def season(self) -> str:
-        """Return the season of the place, or else the latest one that is open."""
+        """Return the season of the place, or else the running one of the role."""
         return self._place.get("season") or next(iter(self._seasons), "")
 
     @cached_property
@@ -112,18 +113,25 @@ class KnownPlace:
 
     @cached_property
     def _seasons(self) -> dict[str, str]:
-        """Return the seasons of the role's councils: open ones first, then the latest."""
+        """Return the seasons of the role's councils; those that it works in come first."""
         with self._ledger.glancing() as connection:
             rows = connection.execute(
                 "select season, name, council from reading.season where starts_on is not null"
                 " order by closed, starts_on desc, season"
             ).fetchall()
-        own = self._councils
-        return {season: name for season, name, council in rows if not own or council in own}
+        own = self._councils or {of for season, _, of in rows if season in self._working}
+        names = {season: name for season, name, council in rows if not own or council in own}
+        return {season: names[season] for season in (*self._working, *names) if season in names}
+
+    @cached_property
+    def _working(self) -> tuple[str, ...]:
+        """Return the seasons in which the role works, the running one first."""
+        roles = at_work(self._ledger, self._by.person, self._ledger.today()).roles
+        return seasons_of(roles, self._by.body, self._by.role)
 
     @property
     def open_season(self) -> str:
-        """Return the only season that is open; empty if there are several or none."""
+        """Return the only open season in which the role works; empty if there are several or none."""
         return next(iter(self._open), "") if len(self._open) == 1 else ""
 
     @cached_property
@@ -132,19 +140,26 @@ class KnownPlace:
             rows = connection.execute(
                 "select season from reading.season where starts_on is not null and not closed"
             ).fetchall()
-        return tuple(season for (season,) in rows if season in self._seasons)
+        return tuple(season for (season,) in rows if season in (self._working or self._seasons))
 
     @cached_property
     def _members(self) -> tuple[dict[str, tuple[str, str]], dict[str, _Unit]]:
-        """Return clusters with name and council, and units with name and clusters."""
+        """Return clusters with name and council, and units with name and clusters.
+
+        A unit's first cluster is its cluster in the season of the place.
+        """
         with self._ledger.reading() as connection:
             clusters = connection.execute(
                 "select cluster, name, council from reading.cluster order by cluster"
             ).fetchall()
             units = connection.execute(
-                "select u.unit, u.name, coalesce(array_agg(m.cluster order by m.from_day desc)"
+                "select u.unit, u.name, coalesce(array_agg(m.cluster order by"
+                " m.from_day > least(greatest(%s, s.starts_on), s.ends_on), m.from_day desc)"
                 " filter (where m.from_day is not null), '{}') from reading.unit u"
-                " left join reading.member m using (unit) group by u.unit, u.name order by u.name"
+                " left join reading.member m using (unit)"
+                " left join reading.season s on s.season = %s"
+                " group by u.unit, u.name order by u.name",
+                (self._ledger.today(), self._place.get("season")),
             ).fetchall()
         return (
             {cluster: (name, council) for cluster, name, council in clusters},
@@ -177,7 +192,7 @@ class KnownPlace:
         stream = f"cluster/{cluster}"
         state = Cluster.folded(stream, self._ledger.journal.histories([stream])[stream])
         lead, today = LEADS[self._by.role], self._ledger.today()
-        seasons = [self._place.get("season"), *self._seasons, None]
+        seasons = [self.season] if "season" in self._place else [*self._seasons, None]
         return any(state.holder(lead, today, season) == self._by.body for season in seasons)
 
     def _organisations(self) -> Names:

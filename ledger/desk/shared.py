@@ -122,27 +122,36 @@ def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
 def owner(ledger: Ledger, by: Actor, act: str, place: Mapping[str, str]) -> str | None:
     """Return who shares the form of an act at a place; None: it is its author's own.
 
-    The leaders of a cluster share what is about it, and the people of one role in a body the rest.
+    Those who lead a cluster in a season share what is about it in that season, and the people of
+    one role in a body the rest.
     """
     if act not in ACTS:
         return None
     if by.role in _LEADERS:
-        return place.get("cluster") if place.get("cluster") in owners(ledger, by) else None
+        cluster = place.get("cluster")
+        return cluster if cluster in owners(ledger, by, place.get("season")) else None
     return f"{by.body}:{by.role.value}"
 
 
-def owners(ledger: Ledger, by: Actor) -> tuple[str, ...]:
-    """Return whose shared forms somebody may open in a role today."""
+def owners(ledger: Ledger, by: Actor, season: str | None = None) -> tuple[str, ...]:
+    """Return whose shared forms somebody may open in a role today, by default in any season."""
     if by.role not in _LEADERS:
         return (f"{by.body}:{by.role.value}",)
-    held = at_work(ledger, by.person, ledger.today()).roles
+    held = at_work(ledger, by.person, ledger.today(), season).roles
     return tuple(r.cluster for r in held if r.cluster and (r.body, r.role) == (by.body, by.role))
 
 
 def begun(ledger: Ledger, by: Actor) -> list[Form]:
     """Return the forms that wait for somebody in a role: their own, and those shared with them."""
     found = forms.waiting(ledger, by.person, owners(ledger, by))
-    return [form for form in found if form.owner or form.by == by]
+    return [form for form in found if is_open_to(ledger, form, by)]
+
+
+def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:
+    """Tell whether a role may open a form; next year's leaders have no part in this year's."""
+    if form.owner is None:
+        return form.by == by
+    return form.owner in owners(ledger, by, form.place.get("season"))
 
 
 def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:

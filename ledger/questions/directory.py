@@ -367,6 +367,19 @@ def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     )
 
 
+def councils_served(
+    ledger: Ledger, body: str, on: date, standing: Mapping[str, str]
+) -> tuple[str, ...]:
+    """Return the codes of the councils that a body serves on a day.
+
+    These are the councils to which it is bound and those whose standing body it is. A body that
+    serves none, such as one above the councils, is not limited to any.
+    """
+    stream = f"body/{body}"
+    bound = Body.folded(stream, ledger.journal.histories([stream])[stream]).councils.on(on)
+    return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
+
+
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
     """Return the standing body of each council on a day, as known now or at a point in time."""
     found = {}

@@ -1,13 +1,18 @@
-"""Query: in which roles can a person work today, and what is the body of each called?"""
+"""Query: in which roles and seasons can a person work today, and what is each body called?
 
+The open seasons of a council are worked on side by side. If it has none, its latest one stands in.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
 from datetime import date
 from typing import NamedTuple
 
 from ledger.actors import Role
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
-from ledger.questions.directory import roles_of
+from ledger.questions.directory import councils_served, roles_of, standing_bodies
 from ledger.rulebook.leadership import Leads, leaders_called
 
 _LEADS: dict[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
@@ -17,20 +22,26 @@ _PLACES = (
     " union all select body, name from reading.body"
     " union all select council, name from reading.council) known where code = any(%s)"
 )
-_LATEST = (
-    "select season, ends_on from reading.season where starts_on is not null"
-    " order by starts_on desc, season limit 1"
+_SEASONS = (
+    "select season, council, starts_on, ends_on, closed from reading.season"
+    " where starts_on is not null order by closed, starts_on > %s, starts_on desc, season"
 )
+"""Open seasons first, and among them those that have begun, the latest first."""
+_COUNCILS = "select cluster, council from reading.cluster where cluster = any(%s)"
 
 
 class PresentRole(NamedTuple):
-    """A role that somebody holds today; `name` is that of its body, `cluster` that of a unit."""
+    """A role that somebody holds today; `name` is that of its body, `cluster` that of a unit.
+
+    `seasons` are those in which the role works, the running one first; `cluster` is of the first.
+    """
 
     body: str
     role: Role
     title: str
     name: str
     cluster: str | None = None
+    seasons: tuple[str, ...] = ()
 
     @property
     def viet(self) -> str:
@@ -39,7 +50,7 @@ class PresentRole(NamedTuple):
 
 
 class AtWork(NamedTuple):
-    """The roles of a person today, and the latest season, in whose matters clusters are led."""
+    """The roles of a person today, and the season that is shown if none is asked for."""
 
     roles: tuple[PresentRole, ...]
     season: str | None
@@ -52,39 +63,82 @@ NOWHERE = AtWork((), None)
 _RESTS_ON = frozenset({"role", "unit", "body", "council", "cluster", "season"})
 
 
-def at_work(ledger: Ledger, person: str, on: date) -> AtWork:
-    """Return a person's roles on a day; the members of a unit that leads a cluster also lead it."""
-    key = ("at work", person, on)
-    return ledger.kept.answer(_RESTS_ON, key, lambda: _at_work(ledger, person, on))
+def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) -> AtWork:
+    """Return a person's roles on a day; the members of a unit that leads a cluster also lead it.
+
+    With a season, open or closed, clusters and leaders are those of that season alone.
+    """
+    key = ("at work", person, on, season)
+    return ledger.kept.answer(_RESTS_ON, key, lambda: _at_work(ledger, person, on, season))
 
 
-def _at_work(ledger: Ledger, person: str, on: date) -> AtWork:
-    roles = roles_of(ledger, person).held(on)
-    if not roles:
+def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:
+    """Return the seasons in which one of a person's roles works, in any cluster."""
+    same = (one for one in roles if (one.body, one.role) == (body, role))
+    return tuple(dict.fromkeys(season for one in same for season in one.seasons))
+
+
+def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork:
+    held = roles_of(ledger, person).held(on)
+    if not held:
         return NOWHERE
     with ledger.glancing() as connection:
-        names = dict(connection.execute(_PLACES, ([held.body for held in roles],)).fetchall())
-        season, ends_on = connection.execute(_LATEST).fetchone() or (None, None)
-        units = [held.body for held in roles if held.role is Role.MEMBER] if season else []
-        in_season = min(on, ends_on or on)
-        clusters = {
-            unit: belongs_to(memberships(connection, unit), in_season, None) for unit in units
-        }
-    found = []
-    for held in roles:
-        name = names.get(held.body, held.body)
-        if cluster := clusters.get(held.body):
-            of = f"cluster/{cluster}"
-            state = Cluster.folded(of, ledger.journal.histories([of])[of])
-            found += [
-                PresentRole(held.body, lead, leader_title(state, led_as), name, cluster)
-                for lead, led_as in _LEADS.items()
-                if state.holder(led_as, on, season) == held.body
-            ]
-        found.append(
-            PresentRole(held.body, held.role, held.role.viet, name, clusters.get(held.body))
-        )
-    return AtWork(tuple(found), season)
+        names = dict(connection.execute(_PLACES, ([one.body for one in held],)).fetchall())
+        known = [
+            Season(stream=f"season/{code}", council=of, starts_on=first, ends_on=last, closed=over)
+            for code, of, first, last, over in connection.execute(_SEASONS, (on,))
+        ]
+    seasons = [s for s in known if s.code(1) == asked] or _in_work(known)
+    roles: list[PresentRole] = []
+    for body, role in held:
+        granted = PresentRole(body, role, role.viet, names.get(body, body))
+        if role is Role.MEMBER:
+            roles += _of_unit(ledger, granted, seasons, on)
+            continue
+        councils: Collection[str] = (body,)
+        if role is not Role.COUNCIL:
+            councils = councils_served(ledger, body, on, standing_bodies(ledger, on))
+        roles.append(granted._replace(seasons=_of_councils(seasons, councils)))
+    own = {season for one in roles for season in one.seasons}
+    return AtWork(tuple(roles), next((s.code(1) for s in seasons if s.code(1) in own), None))
+
+
+def _in_work(seasons: Sequence[Season]) -> list[Season]:
+    """Return the open seasons, and the latest of each council that has no open one."""
+    first = {season.council: season for season in reversed(seasons)}
+    return [season for season in seasons if not season.closed or season is first[season.council]]
+
+
+def _of_councils(seasons: Sequence[Season], councils: Collection[str]) -> tuple[str, ...]:
+    """Return the codes of the councils' seasons; a body that serves none works in all."""
+    return tuple(s.code(1) for s in seasons if not councils or s.council in councils)
+
+
+def _of_unit(
+    ledger: Ledger, member: PresentRole, seasons: Sequence[Season], on: date
+) -> Iterator[PresentRole]:
+    """Yield the roles of a unit's member: those in which the unit leads, then its own."""
+    with ledger.glancing() as connection:
+        joined = memberships(connection, member.body)
+        councils = dict(connection.execute(_COUNCILS, ([m.cluster for m in joined],)).fetchall())
+    clusters = {
+        season.code(1): cluster
+        for season in seasons
+        for own in [[m for m in joined if councils.get(m.cluster) == season.council]]
+        if (cluster := belongs_to(own, on, season))
+    }
+    for cluster in dict.fromkeys(clusters.values()):
+        stream = f"cluster/{cluster}"
+        state = Cluster.folded(stream, ledger.journal.histories([stream])[stream])
+        there = [season for season, of in clusters.items() if of == cluster]
+        for role, leads in _LEADS.items():
+            if led := tuple(s for s in there if state.holder(leads, on, s) == member.body):
+                title = leader_title(state, leads)
+                yield member._replace(role=role, title=title, cluster=cluster, seasons=led)
+    yield member._replace(
+        cluster=next(iter(clusters.values()), None),
+        seasons=tuple(clusters) or _of_councils(seasons, councils.values()),
+    )
 
 
 def leader_title(cluster: Cluster, role: Leads) -> str:

@@ -189,7 +189,7 @@ def _of_role(ledger: Ledger, season: str, by: Actor) -> Sequence[str]:
     """Return the clusters in which a role works: those that it leads, or all of the season."""
     if by.role not in {Role.HEAD, Role.DEPUTY}:
         return clusters_of(ledger, season)
-    held = at_work(ledger, by.person, ledger.today()).roles
+    held = at_work(ledger, by.person, ledger.today(), season).roles
     return [r.cluster for r in held if (r.body, r.role) == (by.body, by.role) and r.cluster]
 
 
