@@ -29,6 +29,7 @@ from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
+from ledger.questions.season_names import season_names
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import AWARDS
 
@@ -131,7 +132,7 @@ class KnownPlace:
 
     @property
     def open_season(self) -> str:
-        """Return the only open season in which the role works; empty if there are several or none."""
+        """Return the role's only open season; empty if it has several or none."""
         return next(iter(self._open), "") if len(self._open) == 1 else ""
 
     @cached_property
@@ -417,7 +418,11 @@ class KnownPlace:
         _, units = self._members
         unit = units.get(self._place.get("unit", ""))
         here = self._place.get("cluster") or next(iter(unit.clusters if unit else ()), None)
-        return {unit: one.name for unit, one in units.items() if here in one.clusters}
+        return self.named_in_season(*(unit for unit, one in units.items() if here in one.clusters))
+
+    def named_in_season(self, *units: str) -> Names:
+        """Return units by the names that they had in the season, which its files use."""
+        return season_names(self._ledger, self.season, units)
 
     def criteria_of(self, unit: str) -> list[Criterion]:
         """Return the criteria on which a unit is scored, with the headings above them."""
@@ -470,9 +475,14 @@ class KnownPlace:
     @property
     def forwarded(self) -> frozenset[str]:
         """Return the documents of criticism and reminder of the season, as they are printed."""
-        batches = self._ledger.journal.below(f"reprimand/{self.season}/").items()
-        return frozenset(
-            paper.document.printed
-            for stream, history in batches
-            for paper in ReprimandBatch.folded(stream, history).documents.values()
-        )
+        return frozenset(self.units_reprimanded)
+
+    @cached_property
+    def units_reprimanded(self) -> Mapping[str, frozenset[str]]:
+        """Return the units that each of these documents names."""
+        units: dict[str, frozenset[str]] = {}
+        for stream, history in self._ledger.journal.below(f"reprimand/{self.season}/").items():
+            for paper in ReprimandBatch.folded(stream, history).documents.values():
+                printed = paper.document.printed
+                units[printed] = units.get(printed, frozenset()).union(paper.units)
+        return units
