@@ -1,7 +1,7 @@
 """Read a dump of a ledger made by PostgreSQL's own `pg_dump` as if it were a backup.
 
-Only the rows of the ledger's tables are used, which have the same format as in a backup. Roles,
-rights and read models are created again.
+Only the rows of the tables in the backed up schemas are used, which have the same format as in a
+backup. Roles, rights and read models are created again.
 """
 
 import hashlib
@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from typing import BinaryIO
 
 from ledger.backup.archive import BackupPart, BackupUnusable, Migrated, Summary
+from ledger.backup.tables import SCHEMAS
 
-_COPY = re.compile(rb'COPY (ledger|public)\.(\w+) \(([\w", ]+)\) FROM stdin;\n')
+_COPY = re.compile(rb'COPY (\w+)\.(\w+) \(([\w", ]+)\) FROM stdin;\n')
 _COPY_OTHER = re.compile(rb"COPY .* FROM stdin;\n")
 _END_OF_ROWS = b"\\.\n"
 _BEGINNING = b"--\n-- PostgreSQL database dump\n"
@@ -78,9 +79,9 @@ def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
         if copied := _COPY.fullmatch(line):
             schema, table, columns = (part.decode() for part in copied.groups())
             rows = _rows(file)
-            if schema == "ledger" or table == "migrations":
-                names = tuple(name.strip(' "') for name in columns.split(","))
-                name = f"{schema}.{table}"
+            name = f"{schema}.{table}"
+            if schema in SCHEMAS or name == _MIGRATIONS:
+                names = tuple(column.strip(' "') for column in columns.split(","))
                 yield BackupPart(name=name, columns=names, bytes=0, sha256=""), rows
             for _ in rows:  # another program's table, or rows that the caller did not read
                 pass

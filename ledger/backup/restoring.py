@@ -12,14 +12,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
 
-from psycopg import Connection, DataError
+from psycopg import Connection, DataError, IntegrityError
 from psycopg.sql import SQL, Identifier
 
 from ledger.backup.archive import BackupPart, Summary, parts, read_summary
 from ledger.backup.dump import dump_parts, is_dump, read_dump_summary
 from ledger.backup.files import unpack
 from ledger.backup.placing import place_files, refuse_older_log
-from ledger.backup.tables import SCHEMA, SPELLING, DumpedTable, root, tables
+from ledger.backup.tables import SCHEMA, SCHEMAS, SPELLING, DumpedTable, root, tables
 from ledger.backup.taking import FILES, LedgerPlace
 from ledger.durable import make_directory
 from ledger.journal.connecting import connect
@@ -37,6 +37,12 @@ _SEQUENCES = """
     select a.attname, pg_get_serial_sequence(%s, a.attname) from pg_attribute a
      where a.attrelid = %s::regclass and a.attnum > 0 and not a.attisdropped
        and pg_get_serial_sequence(%s, a.attname) is not null
+"""
+_FOREIGN_KEYS = """
+    select n.nspname, t.relname, c.conname, pg_get_constraintdef(c.oid)
+      from pg_constraint c join pg_class t on t.oid = c.conrelid
+           join pg_namespace n on n.oid = t.relnamespace
+     where c.contype = 'f' and c.conparentid = 0 and n.nspname = any(%s)
 """
 # A service running on the empty ledger would continue in the restored one, without the guard.
 _OTHERS = """
@@ -81,6 +87,8 @@ class RestoreResult(NamedTuple):
     """A log existed and was kept; it may contain events recorded after the backup."""
     log_elsewhere: bool
     """There are signed entries but no log here; another machine may know later events."""
+    absent: tuple[str, ...] = ()
+    """Tables that the file lacks, as a dump of some schemas or tables does; they stay empty."""
 
 
 def migrations_of(summary: Summary) -> list[Migration]:
@@ -161,32 +169,41 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         # recorded, and the next run finds the log and keeps it.
     shutil.rmtree(draft, ignore_errors=True)
     log_elsewhere = copy.root != EMPTY_ROOT and not policy_file(place.data / "log").exists()
-    return RestoreResult(erased, kept_log, log_elsewhere)
+    return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent))
 
 
 class _Loading:
-    """Fills the tables of a restored ledger while their triggers are off."""
+    """Fills the tables of a restored ledger while their triggers and foreign keys are off.
+
+    So the tables may come in any order; a dump has them in that of the alphabet.
+    """
 
     def __init__(self, connection: Connection[Any]) -> None:
         self._connection = connection
         self._tables = {table.part: table for table in tables(connection)}
+        self._temporary = {table.part for table in tables(connection, temporary=True)}
+        self.absent = list(self._tables)
         self._switch("disable")
+        self._keys = connection.execute(_FOREIGN_KEYS, ([*SCHEMAS],)).fetchall()
+        for schema, table, key, _ in self._keys:
+            dropped = SQL("alter table {} drop constraint {}")
+            connection.execute(dropped.format(Identifier(schema, table), Identifier(key)))
 
     def load(self, table: DumpedTable, data: Iterable[bytes]) -> None:
         """Load rows into a table, replacing those that the migrations inserted."""
-        if table.part not in self._tables:
+        if table.part in self._temporary:  # a dump has sessions and unsent letters too
+            return
+        if table.part not in self.absent:
             raise CannotRun(f"bản sao lưu có bảng {table.part} mà cấu trúc của nó không có")
+        self.absent.remove(table.part)
         name = table.identifier
         self._connection.execute(SQL("delete from {}").format(name))
         try:
             with self._connection.cursor() as cursor, cursor.copy(table.copy("from stdin")) as copy:
                 for piece in data:
                     copy.write(piece)
-        except DataError as error:  # a dump has no checksum that would have shown this before
-            raise CannotRun(
-                f"bản sao lưu hỏng ở bảng {table.name}: {error.diag.message_primary}. Chưa phục "
-                "hồi gì; hãy chép lại tệp từ nơi lưu, hoặc dùng bản khác"
-            ) from None
+        except (DataError, IntegrityError) as error:  # a dump has no checksum to show this before
+            raise _damaged(table.name, error.diag.message_primary) from None
         whole = f'{table.schema}."{table.name}"'
         for column, sequence in self._connection.execute(_SEQUENCES, (whole, whole, whole)):
             self._connection.execute(
@@ -195,7 +212,15 @@ class _Loading:
             )
 
     def end(self) -> None:
-        """Switch the triggers on again."""
+        """Switch foreign keys and triggers on again. CannotRun: a row refers to a missing one."""
+        for schema, table, key, definition in self._keys:
+            added = SQL("alter table {} add constraint {} {}")
+            try:
+                self._connection.execute(
+                    added.format(Identifier(schema, table), Identifier(key), SQL(definition))
+                )
+            except IntegrityError as error:
+                raise _damaged(table, error.diag.message_detail) from None
         self._switch("enable")
 
     def _switch(self, way: str) -> None:
@@ -203,6 +228,13 @@ class _Loading:
             self._connection.execute(
                 SQL("alter table {} {} trigger user").format(table.identifier, SQL(way))
             )
+
+
+def _damaged(table: str, how: str | None) -> CannotRun:
+    return CannotRun(
+        f"bản sao lưu hỏng ở bảng {table}: {how}. Chưa phục hồi gì; hãy chép lại tệp từ nơi lưu, "
+        "hoặc dùng bản khác"
+    )
 
 
 def _holds(connection: Connection[Any]) -> bool:
@@ -228,7 +260,8 @@ def _clear_empty(owner: str) -> None:
                 f"khung nhìn {', '.join(views)} lấy dữ liệu từ sổ trống trong cơ sở dữ liệu này: "
                 "hãy lưu định nghĩa, xóa khung nhìn đó rồi chạy lại, và lập lại sau khi phục hồi"
             )
-        connection.execute("drop schema if exists ledger, reading, desk cascade")
+        for schema in (*SCHEMAS, "reading"):
+            connection.execute(SQL("drop schema if exists {} cascade").format(Identifier(schema)))
         connection.execute("drop table public.migrations")
 
 

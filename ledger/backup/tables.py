@@ -16,7 +16,7 @@ from ledger.merkle.tree import Frontier
 
 SCHEMA = "ledger"
 SCHEMAS = (SCHEMA, "desk")
-"""In this order they are restored."""
+"""The schemas whose tables are backed up and restored."""
 # The format of rows must not depend on the server's settings or version.
 SPELLING = """
     set local datestyle to 'ISO, YMD'; set local timezone to 'UTC'; set local bytea_output to 'hex';
@@ -30,7 +30,7 @@ _TABLES = """
       join pg_namespace n on n.oid = c.relnamespace
      where n.nspname = any(%s) and c.relkind in ('r', 'p') and not c.relispartition
        and a.attnum > 0 and not a.attisdropped and a.attgenerated = ''
-       and coalesce(obj_description(c.oid, 'pg_class'), '') not like 'not in backups%%'
+       and (coalesce(obj_description(c.oid, 'pg_class'), '') like 'not in backups%%') = %s
      group by n.nspname, c.relname order by n.nspname desc, c.relname
 """
 _LEAVES = """
@@ -63,9 +63,12 @@ class DumpedTable(NamedTuple):
         return SQL("copy {} ({}) {}").format(self.identifier, columns, SQL(way))
 
 
-def tables(connection: Connection[Any]) -> list[DumpedTable]:
-    """Return the tables of the ledger in a database; empty if there is no ledger."""
-    rows = connection.execute(_TABLES, ([*SCHEMAS],)).fetchall()
+def tables(connection: Connection[Any], *, temporary: bool = False) -> list[DumpedTable]:
+    """Return the tables of the ledger in a database; empty if there is no ledger.
+
+    `temporary`: return those that backups leave out instead.
+    """
+    rows = connection.execute(_TABLES, ([*SCHEMAS], temporary)).fetchall()
     return [DumpedTable(name, tuple(columns), schema) for name, columns, schema in rows]
 
 

@@ -133,6 +133,11 @@ def restore_command(
         f"hành lại các lệnh xóa có trong sổ: {done.erased.parts} phần nội dung, "
         f"{done.erased.names} tên người, {done.erased.accounts} tài khoản"
     )
+    if done.absent:
+        say(
+            f"CHÚ Ý: tệp này không có các bảng {', '.join(done.absent)}, nên nội dung của chúng "
+            "KHÔNG được phục hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác"
+        )
     if done.kept_log:
         say("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu")
     if mark := restored(first_log(settings)):
