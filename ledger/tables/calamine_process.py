@@ -1,13 +1,15 @@
-"""Read a workbook from standard input and write its rows as lines of JSON.
+"""Read a workbook from standard input and write its rows as lines of JSON, as people see them.
 
 This runs in a process of its own (see `ledger.tables.workbooks`), because a damaged or malicious
 workbook can take all memory, which ends the process that reads it. It imports nothing of the
 ledger, so that it starts quickly.
 
-The first line lists the sheets. Each further line is a row that is not blank: the sheet's number,
-the row's number and its cells. Dates and times are lists with one ISO text. What a workbook shows
-as 97,25% is stored as 0.9725; it is written as people see it. The library does not say which cells
-are percentages, so their looks are read here: of .xlsx, .ods and .xls (formats MS-CFB, MS-XLS).
+The first line lists the sheets, or is a word for why there are none. Each further line is a row
+that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
+with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
+
+The library gives no formats, and returns errors and formulas without a value as empty text. So
+these are read here: of .xlsx, .ods, .xls and .xlsb (ECMA-376, ODF, MS-CFB, MS-XLS, MS-XLSB).
 """
 
 import io
@@ -16,147 +18,327 @@ import re
 import resource
 import struct
 import sys
-from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, time, timedelta
-from zipfile import ZipFile, is_zipfile
+from decimal import ROUND_HALF_UP, Decimal
+from functools import cache
+from itertools import product
+from xml.etree.ElementTree import Element, iterparse
+from zipfile import ZipFile
 
 from python_calamine import CalamineWorkbook, PasswordError, SheetTypeEnum, SheetVisibleEnum
 
+_Look = tuple[str, str]
+"""A cell's number format, and the text that it shows for want of a value; one of them is empty."""
+_Looks = Iterator[tuple[int, int, _Look]]
+"""Row, column and look of the cells of a sheet that have one, counted from 0."""
 
-def _plain(cell: object) -> object:
+_UNCOMPUTED = "=…"
+_ERRORS = {
+    0x00: "#NULL!", 0x07: "#DIV/0!", 0x0F: "#VALUE!", 0x17: "#REF!", 0x1D: "#NAME?", 0x24: "#NUM!",
+}  # fmt: skip
+_ERROR = re.compile(r"#[A-Z][A-Z0-9/_]*[!?]|#N/A|Err:\d+")
+_OTHER_ERROR = "#N/A"
+_BUILT_IN = {9: "0%", 10: "0.00%", **dict.fromkeys((2, 4, 7, 8, 39, 40, 43, 44), "0.00")}
+"""Number formats that no workbook needs to declare, by id."""
+_LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^\]<>=]*\]')
+_LEAST_PLACES = 2
+"""Points have two decimals, so a format with fewer would hide a part of them."""
+_NOISE = Decimal("1e-9")
+_ZIP, _LARGEST = b"PK\x03\x04", 50 * 2**20
+
+
+# Numbers
+
+
+@cache
+def _format(code: str, *, negative: bool = False) -> tuple[bool, int]:
+    r"""Return whether a format shows hundredths, and its decimals if it surely rounds to them.
+
+    >>> _format("0.00%"), _format('0.0"%"'), _format(r"#,##0.00\%"), _format("0.00E+00")
+    ((True, 2), (False, 0), (False, 2), (False, 0))
+    """
+    sections = _LITERAL.sub("", code).split(";")
+    section = sections[1] if negative and len(sections) > 1 else sections[0]
+    decimals = re.fullmatch(r"[^\[.]*\.([0#?]+)[^0#?,eE]*", section)
+    places = len(decimals[1]) if decimals else 0
+    return "%" in section, places if places >= _LEAST_PLACES else 0
+
+
+def _rounded(number: Decimal, places: int) -> Decimal:
+    if -int(number.as_tuple().exponent) <= places:
+        return number
+    return number.quantize(Decimal(1).scaleb(-places), ROUND_HALF_UP) + 0
+
+
+def _seen(cell: object, look: _Look | None) -> object:
+    """Return a cell as it is written out."""
+    code, text = look or ("", "")
+    if text:
+        return text
     if isinstance(cell, date | time):
         return [cell.isoformat()]
-    return str(cell) if isinstance(cell, timedelta) else cell
+    if not code or isinstance(cell, bool) or not isinstance(cell, int | float):
+        return str(cell) if isinstance(cell, timedelta) else cell
+    percent, places = _format(code, negative=cell < 0)
+    stored = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
+    shown = _rounded(stored, places) if places else stored
+    read = _as_percentage(shown) if percent else cell if shown == stored else float(shown)
+    sign = "%" if percent else ""
+    return [read, f"{stored:f}{sign}", f"{shown:f}{sign}"] if abs(shown - stored) > _NOISE else read
 
 
-_BUILT_IN = {b"9", b"10"}
-"""The ids of the number formats 0% and 0.00%, which no workbook declares."""
-_LARGEST = 50 * 2**20
-_CELL = re.compile(rb"<c ([^>]*)>")
+def _as_percentage(number: Decimal) -> str:
+    """Return a percentage as text; three decimals could be taken for thousands."""
+    text = f"{number:f}"
+    return f"{text}0%" if re.search(r"\.\d{3}$", text) else f"{text}%"
 
 
-def _attribute(name: bytes, element: bytes) -> bytes:
-    found = re.search(rb"\b" + name + rb'="([^"]*)"', element)
-    return found[1] if found else b""
-
-
-def _percentages(raw: bytes) -> dict[int, set[bytes]]:
-    """Return the cells that a workbook shows as percentages, by the number of their sheet."""
-    if not is_zipfile(io.BytesIO(raw)):
-        with suppress(struct.error, LookupError):  # a part is missing, so no cell is known
-            return _in_xls(raw)
-        return {}
-    with ZipFile(io.BytesIO(raw)) as package:
-        return _in_ods(package) if "content.xml" in package.namelist() else _in_xlsx(package)
-
-
-def _in_xlsx(package: ZipFile) -> dict[int, set[bytes]]:
-    if "xl/styles.xml" not in package.namelist():
-        return {}
-    styles = package.read("xl/styles.xml")
-    declared = re.findall(rb"<numFmt ([^>]*)>", styles)
-    formats = _BUILT_IN | {
-        _attribute(b"numFmtId", one) for one in declared if b"%" in _attribute(b"formatCode", one)
-    }
-    used = re.search(rb"<cellXfs\b.*?</cellXfs>", styles, re.DOTALL)
-    looks = re.findall(rb"<xf ([^>]*)>", used[0]) if used else []
-    shown = {b"%d" % n for n, one in enumerate(looks) if _attribute(b"numFmtId", one) in formats}
-    if not shown:
-        return {}
-    links = re.findall(rb"<Relationship ([^>]*)>", package.read("xl/_rels/workbook.xml.rels"))
-    targets = {_attribute(b"Id", link): _attribute(b"Target", link).decode() for link in links}
-    found = {}
-    for nth, sheet in enumerate(re.findall(rb"<sheet ([^>]*)>", package.read("xl/workbook.xml"))):
-        target = targets.get(_attribute(b"r:id", sheet), "")
-        part = target.lstrip("/") if target.startswith("/") else f"xl/{target}"
-        if part in package.namelist() and package.getinfo(part).file_size <= _LARGEST:
-            cells = _CELL.findall(package.read(part))
-            found[nth] = {_attribute(b"r", c) for c in cells if _attribute(b"s", c) in shown}
-    return found
-
-
-_ODS_PART = re.compile(
-    rb"""<table:(table|table-row|(?:covered-)?table-cell)(?=[\s/>])((?:"[^"]*"|'[^']*'|[^>"'])*)>"""
-)
-
-
-def _in_ods(package: ZipFile) -> dict[int, set[bytes]]:
-    if package.getinfo("content.xml").file_size > _LARGEST:
-        return {}
-    found: dict[int, set[bytes]] = {}
-    row = rows = column = 0
-    for part in _ODS_PART.finditer(package.read("content.xml")):
-        name, attributes = part.groups()
-        if name == b"table":
-            found[len(found)] = set()
-            row = rows = 0
-        elif name == b"table-row":
-            row, column = row + rows, 0
-            rows = int(_attribute(b"table:number-rows-repeated", attributes) or 1)
-        else:
-            columns = int(_attribute(b"table:number-columns-repeated", attributes) or 1)
-            if found and _attribute(b"office:value-type", attributes) == b"percentage":
-                found[len(found) - 1] |= {
-                    _place(r, c)
-                    for r in range(row, row + rows)
-                    for c in range(column, column + columns)
-                }
-            column += columns
-    return found
-
-
-_SHEET, _FORMAT, _LOOK, _BEGIN, _END = 0x85, 0x41E, 0xE0, 0x809, 0x0A
-_CELLS, _ROW_OF_CELLS = {0x203, 0x27E, 0x06}, 0xBD
-"""The records of an .xls with a number or a formula, and with several numbers in a row."""
-
-
-def _in_xls(raw: bytes) -> dict[int, set[bytes]]:
-    book = _stream(raw)
-    records = list(_records(book, 0))
-    formats = {int(one) for one in _BUILT_IN} | {
-        struct.unpack_from("<H", data)[0]
-        for kind, data in records
-        if kind == _FORMAT and b"%" in data[2:]
-    }
-    looks = [struct.unpack_from("<H", data, 2)[0] for kind, data in records if kind == _LOOK]
-    shown = {n for n, one in enumerate(looks) if one in formats}
-    sheets = [struct.unpack_from("<I", data)[0] for kind, data in records if kind == _SHEET]
+def _telling(formats: Mapping[int, str], used: Iterable[int]) -> dict[int, _Look]:
+    """Return the looks that can change a number, by their place among all that are used."""
+    codes = (formats.get(one) or _BUILT_IN.get(one, "") for one in used)
     return {
-        nth: {
-            _place(row, column)
-            for kind, data in _records(book, begins)
-            for row, column, look in _looks(kind, data)
-            if look in shown
-        }
-        for nth, begins in enumerate(sheets if shown else ())
+        n: (code, "")
+        for n, code in enumerate(codes)
+        if any(_format(code)) or any(_format(code, negative=True))
     }
 
 
-def _looks(kind: int, data: bytes) -> Iterator[tuple[int, int, int]]:
-    """Yield the row, the column and the look of each cell in a record."""
-    if kind in _CELLS:
-        yield struct.unpack_from("<3H", data)
-    elif kind == _ROW_OF_CELLS:
-        row, first = struct.unpack_from("<2H", data)
-        for n, (look, _) in enumerate(struct.iter_unpack("<HI", data[4:-2])):
-            yield row, first + n, look
+def _error(code: int) -> _Look:
+    return "", _ERRORS.get(code, _OTHER_ERROR)
+
+
+# Packages of XML
+
+
+def _local(name: str) -> str:
+    """Return a name without its namespace, which differs in Strict OOXML."""
+    return name.rpartition("}")[2]
+
+
+def _attributes(element: Element) -> dict[str, str]:
+    return {_local(name): value for name, value in element.attrib.items()}
+
+
+def _part(package: ZipFile, name: str) -> str | None:
+    """Return what a package calls a part; programs differ in case and in the kind of slash."""
+    names = package.namelist()
+    return next((n for n in names if n.replace("\\", "/").lower() == name.lower()), None)
+
+
+def _elements(package: ZipFile, name: str, *tags: str) -> Iterator[tuple[str, Element]]:
+    """Yield some elements of a part, each when it is complete; it is emptied afterwards."""
+    if part := _part(package, name):
+        with package.open(part) as content:
+            for _, element in iterparse(content):  # noqa: S314 — memory and time are capped
+                if (tag := _local(element.tag)) in tags:
+                    yield tag, element
+                    element.clear()
+
+
+def _targets(package: ZipFile, book: str) -> dict[str, str]:
+    """Return the parts that a workbook refers to, by the id of the reference."""
+    return {
+        link.get("Id", ""): f"xl/{link.get('Target', '').lstrip('/').removeprefix('xl/')}"
+        for _, link in _elements(package, f"xl/_rels/{book}.rels", "Relationship")
+    }
+
+
+def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
+    formats: dict[int, str] = {}
+    used: list[int] = []
+    for tag, listed in _elements(package, "xl/styles.xml", "numFmts", "cellXfs"):
+        ids = [int(one.get("numFmtId") or 0) for one in listed]
+        if tag == "cellXfs":
+            used = ids
+        else:
+            formats = dict(zip(ids, (one.get("formatCode", "") for one in listed), strict=True))
+    looks, targets = _telling(formats, used), _targets(package, "workbook.xml")
+    sheets = (_attributes(sheet) for _, sheet in _elements(package, "xl/workbook.xml", "sheet"))
+    return {
+        s["name"]: _xlsx_sheet(package, targets.get(s.get("id", ""), ""), looks) for s in sheets
+    }
+
+
+_FORMULA_OR_ERROR = re.compile(rb"""[<:]f[\s/>]|t=["']e["']""")
+
+
+def _xlsx_sheet(package: ZipFile, name: str, looks: Mapping[int, _Look]) -> _Looks:
+    part = _part(package, name)
+    small = part and package.getinfo(part).file_size <= _LARGEST
+    if part and small and not looks and not _FORMULA_OR_ERROR.search(package.read(part)):
+        return
+    row = 0
+    for _, cells in _elements(package, name, "row"):
+        row, column = int(cells.get("r") or row + 1), 0
+        for cell in cells:
+            if place := cell.get("r"):
+                letters = place.rstrip("0123456789")
+                row, column = int(place[len(letters) :]), _column(letters)
+            within = {_local(child.tag): child.text for child in cell}
+            kind, value = cell.get("t"), within.get("v") or ""
+            is_text = "is" in within or (kind == "str" and "v" in within)
+            if kind == "e":
+                yield row - 1, column, ("", value if _ERROR.fullmatch(value) else _OTHER_ERROR)
+            elif "f" in within and not value and not is_text:
+                yield row - 1, column, ("", _UNCOMPUTED)
+            elif value and (look := looks.get(int(cell.get("s") or 0))):
+                yield row - 1, column, look
+            column += 1
+
+
+@cache
+def _column(letters: str) -> int:
+    """Return the number of a column, counted from 0.
+
+    >>> _column("A"), _column("AB")
+    (0, 27)
+    """
+    return sum((ord(c) - ord("A") + 1) * 26**n for n, c in enumerate(letters.upper()[::-1])) - 1
+
+
+def _in_ods(package: ZipFile) -> dict[str, _Looks]:
+    sheets: dict[str, _Looks] = {}
+    looks: list[tuple[int, int, _Look]] = []
+    row = 0
+    for tag, element in _elements(package, "content.xml", "table", "table-row"):
+        given = _attributes(element)
+        if tag == "table":
+            sheets[given.get("name", "")], looks, row = iter(looks), [], 0
+            continue
+        rows, column = range(row, row + int(given.get("number-rows-repeated", 1))), 0
+        for cell in element:
+            after = column + int(_attributes(cell).get("number-columns-repeated", 1))
+            if look := _ods_look(cell):
+                looks += ((r, c, look) for r, c in product(rows, range(column, after)))
+            column = after
+        row = rows.stop
+    return sheets
+
+
+def _ods_look(cell: Element) -> _Look | None:
+    """Return the look of a cell; the text that it shows is stored with it and tells its format."""
+    kinds = {value for name, value in cell.attrib.items() if _local(name) == "value-type"}
+    lines = ["".join(child.itertext()) for child in cell if _local(child.tag) == "p"]
+    given, text = _attributes(cell), "".join(lines).strip()
+    if "error" in kinds or ("formula" in given and _ERROR.fullmatch(text)):
+        return "", text if _ERROR.fullmatch(text) else _OTHER_ERROR
+    if "formula" in given and not lines and not any(name.endswith("value") for name in given):
+        return "", _UNCOMPUTED
+    if "value" not in given:
+        return None
+    sign = "%" if "percentage" in kinds else ""
+    if decimals := re.search(r"[.,](\d+)\D*$", text):
+        number = abs(Decimal(given["value"])) * (100 if sign else 1)
+        shown = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
+        if _rounded(Decimal(f"{number:.15g}"), len(decimals[1])) == shown:
+            return f"0.{'0' * len(decimals[1])}{sign}", ""
+    return ("0%", "") if sign else None
+
+
+# Records of .xlsb
+
+_B_ROW, _B_FORMAT, _B_LOOK, _B_SHEET, _B_CELL_LOOKS = 0, 44, 47, 156, 617
+_B_NUMBERS, _B_ERRORS = {2, 5, 9}, {3, 11}
+
+
+def _in_xlsb(package: ZipFile) -> dict[str, _Looks]:
+    formats: dict[int, str] = {}
+    used: list[int] = []
+    for kind, data in _xlsb_records(package, "xl/styles.bin"):
+        if kind == _B_FORMAT:
+            formats[struct.unpack_from("<H", data)[0]] = data[6:].decode("utf-16-le", "replace")
+        elif kind == _B_CELL_LOOKS:
+            used.clear()  # the looks before it are those of named styles
+        elif kind == _B_LOOK:
+            used.append(struct.unpack_from("<H", data, 2)[0])
+    looks, targets = _telling(formats, used), _targets(package, "workbook.bin")
+    sheets = {}
+    for kind, data in _xlsb_records(package, "xl/workbook.bin"):
+        if kind == _B_SHEET:
+            end = 12 + 2 * struct.unpack_from("<I", data, 8)[0]
+            link, name = (t.decode("utf-16-le") for t in (data[12:end], data[end + 4 :]))
+            sheets[name] = _xlsb_sheet(package, targets.get(link, ""), looks)
+    return sheets
+
+
+def _xlsb_sheet(package: ZipFile, name: str, looks: Mapping[int, _Look]) -> _Looks:
+    row = 0
+    for kind, data in _xlsb_records(package, name):
+        if kind == _B_ROW:
+            (row,) = struct.unpack_from("<I", data)
+        elif kind in _B_NUMBERS or kind in _B_ERRORS:
+            column, style, value = struct.unpack_from("<IH2xB", data)
+            if look := _error(value) if kind in _B_ERRORS else looks.get(style):
+                yield row, column, look
+
+
+def _xlsb_records(package: ZipFile, name: str) -> Iterator[tuple[int, bytes]]:
+    """Yield the records of a part; their kinds and sizes are written with seven bits a byte."""
+    part = _part(package, name)
+    content = package.read(part) if part else b""
+    head, at = re.compile(rb"([\x80-\xff]?[\x00-\x7f])([\x80-\xff]{0,3}[\x00-\x7f])"), 0
+    while found := head.match(content, at):
+        kind, size = (sum((b & 0x7F) << 7 * n for n, b in enumerate(g)) for g in found.groups())
+        at = found.end() + size
+        yield kind, content[found.end() : at]
+
+
+# Records of .xls
+
+_SHEET, _FORMAT, _LOOK, _BEGIN, _END, _LOCKED = 0x85, 0x41E, 0xE0, 0x809, 0x0A, 0x2F
+_FORMULA, _TRUTH_OR_ERROR, _ROW_OF_NUMBERS = 0x06, 0x205, 0xBD
+_NUMBERS = {0x203, 0x27E, _FORMULA}
+
+
+def _in_xls(book: bytes) -> list[_Looks]:
+    records = list(_records(book, 0))
+    unicode = book[4:6] == b"\x00\x06"  # Excel 97 and later
+    formats = {
+        struct.unpack_from("<H", data)[0]: data[5 if unicode else 3 :].decode(
+            "utf-16-le" if unicode and data[4] & 1 else "latin-1", "replace"
+        )
+        for kind, data in records
+        if kind == _FORMAT
+    }
+    used = (struct.unpack_from("<H", data, 2)[0] for kind, data in records if kind == _LOOK)
+    looks = _telling(formats, used)
+    sheets = (struct.unpack_from("<I", data)[0] for kind, data in records if kind == _SHEET)
+    return [_xls_sheet(book, begins, looks) for begins in sheets]
+
+
+def _xls_sheet(book: bytes, begins: int, looks: Mapping[int, _Look]) -> _Looks:
+    for kind, data in _records(book, begins):
+        if kind == _ROW_OF_NUMBERS:
+            row, first = struct.unpack_from("<2H", data)
+            styles = enumerate(struct.iter_unpack("<HI", data[4:-2]), start=first)
+            yield from ((row, n, looks[style]) for n, (style, _) in styles if style in looks)
+        elif kind in _NUMBERS or kind == _TRUTH_OR_ERROR:
+            row, column, style = struct.unpack_from("<3H", data)
+            if kind == _TRUTH_OR_ERROR and data[7]:
+                yield row, column, _error(data[6])
+            elif kind == _FORMULA and (data[6:7], data[12:14]) == (b"\x02", b"\xff\xff"):
+                yield row, column, _error(data[8])
+            elif style in looks:
+                yield row, column, looks[style]
 
 
 def _records(book: bytes, at: int) -> Iterator[tuple[int, bytes]]:
-    """Yield the records of one part of an .xls, with those of charts within it."""
+    """Yield the records of one part of an .xls, without those of charts within it."""
     depth = 0
-    while at < len(book):
+    while at + 4 <= len(book):
         kind, size = struct.unpack_from("<2H", book, at)
         depth += (kind == _BEGIN) - (kind == _END)
-        yield kind, book[at + 4 : at + 4 + size]
         if depth <= 0:
             return
+        if depth == 1:
+            yield kind, book[at + 4 : at + 4 + size]
         at += 4 + size
 
 
-def _stream(raw: bytes) -> bytes:
-    """Return the workbook within the file system that an .xls is."""
+def _stream(raw: bytes, *names: str) -> bytes | None:
+    """Return the first of some streams in the file system that an .xls is; None: it has none."""
     size, small = (1 << shift for shift in struct.unpack_from("<2H", raw, 30))
     least, first_small = struct.unpack_from("<2I", raw, 56)
 
@@ -171,17 +353,17 @@ def _stream(raw: bytes) -> bytes:
     after = _numbers(sectors(lists))
     (directory,) = struct.unpack_from("<I", raw, 48)
     entries = sectors(_chain(after, directory))
-    places = {
-        entries[at : at + length - 2].decode("utf-16-le"): struct.unpack_from(
-            "<2I", entries, at + 116
-        )
-        for at in range(0, len(entries), 128)
-        if (length := struct.unpack_from("<H", entries, at + 64)[0])
-    }
-    begins, length = places.get("Workbook") or places["Book"]
+    places: dict[str, tuple[int, ...]] = {}
+    for at in range(0, len(entries) - 127, 128):  # an embedded workbook comes after the file's own
+        name = entries[at : at + 64].decode("utf-16-le", "replace").partition("\0")[0]
+        places.setdefault(name.lower(), struct.unpack_from("<2I", entries, at + 116))
+    place = next((places[name.lower()] for name in names if name.lower() in places), None)
+    if place is None:
+        return None
+    begins, length = place
     if length >= least:
         return sectors(_chain(after, begins))[:length]
-    parts = sectors(_chain(after, places["Root Entry"][0]))
+    parts = sectors(_chain(after, struct.unpack_from("<I", entries, 116)[0]))
     chain = _chain(_numbers(sectors(_chain(after, first_small))), begins)
     return b"".join(parts[n * small : (n + 1) * small] for n in chain)[:length]
 
@@ -190,7 +372,7 @@ _NO_SECTOR = 0xFFFFFFFA
 
 
 def _numbers(data: bytes) -> Sequence[int]:
-    return struct.unpack(f"<{len(data) // 4}I", data)
+    return struct.unpack_from(f"<{len(data) // 4}I", data)
 
 
 def _chain(after: Sequence[int], at: int) -> Iterator[int]:
@@ -202,70 +384,71 @@ def _chain(after: Sequence[int], at: int) -> Iterator[int]:
         at = after[at]
 
 
-def _as_shown(cell: float) -> str:
-    """Return a percentage as text; three decimals could be taken for thousands."""
-    text = f"{cell * 100:.10g}"
-    return f"{text}0%" if re.search(r"\.\d{3}$", text) else f"{text}%"
+# The whole workbook
 
 
-def _place(row: int, column: int) -> bytes:
-    """Return the name of a cell, both numbers counted from 0.
+def _refusal(raw: bytes) -> str | None:
+    """Return why a file in the container of an .xls has no sheets to read; None if it has."""
+    if _stream(raw, "EncryptedPackage") is not None:
+        return "password"
+    if (book := _stream(raw, "Workbook", "Book")) is None:
+        return "other" if _stream(raw, "WordDocument") is None else "word"
+    return "password" if any(kind == _LOCKED for kind, _ in _records(book, 0)) else None
 
-    >>> _place(4, 27)
-    b'AB5'
-    """
-    name, rest = b"", column + 1
-    while rest:
-        rest, letter = divmod(rest - 1, 26)
-        name = b"%c" % (ord("A") + letter) + name
-    return name + b"%d" % (row + 1)
+
+def _looks(raw: bytes, names: Sequence[str]) -> Mapping[str, _Looks]:
+    """Return the looks of each sheet by its name. The first bytes say what kind of file it is."""
+    if not raw.startswith(_ZIP):
+        return dict(zip(names, _in_xls(_stream(raw, "Workbook", "Book") or b""), strict=False))
+    package = ZipFile(io.BytesIO(raw))
+    if _part(package, "content.xml"):
+        return _in_ods(package)
+    return _in_xlsb(package) if _part(package, "xl/workbook.bin") else _in_xlsx(package)
 
 
 def main(memory: int, seconds: int) -> None:
     """Read the workbook within these limits of memory in bytes and processor time."""
     resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
-    out = sys.stdout
+    raw = sys.stdin.buffer.read()
+    if refusal := None if raw.startswith(_ZIP) else _refusal(raw):
+        _say(refusal)
+        return
     try:
-        raw = sys.stdin.buffer.read()
         book = CalamineWorkbook.from_filelike(io.BytesIO(raw))
     except PasswordError:
-        out.write('"password"\n')
+        _say("password")
         return
-    listed = [
-        (n, s) for n, s in enumerate(book.sheets_metadata) if s.typ is SheetTypeEnum.WorkSheet
-    ]
-    sheets = [(s.name, s.visible is not SheetVisibleEnum.Visible) for _, s in listed]
-    out.write(json.dumps(sheets) + "\n")
-    percentages = _percentages(raw)
-    for nth, (place, known) in enumerate(listed):
+    listed = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
+    _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
+    looks = _looks(raw, book.sheet_names)
+    for nth, known in enumerate(listed):
         sheet = book.get_sheet_by_name(known.name)
-        if sheet.start is None:
-            continue
-        rows = sheet.to_python(skip_empty_area=True)
-        _write(nth, rows, *sheet.start, percentages.get(place, set()))
+        rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
+        _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
 
 
 def _write(
-    nth: int,
-    rows: Iterable[Sequence[object]],
-    first_row: int,
-    first_column: int,
-    percentages: set[bytes],
+    nth: int, rows: Sequence[Sequence[object]], first_row: int, first_column: int, looks: _Looks
 ) -> None:
-    before: list[object] = [""] * first_column
-    for number, row in enumerate(rows, start=first_row + 1):
-        cells = list(row)
-        for at, cell in enumerate(cells if percentages else ()):
-            if isinstance(cell, bool) or not isinstance(cell, int | float):
-                continue
-            if _place(number - 1, first_column + at) in percentages:
-                cells[at] = _as_shown(cell)
+    """Write a sheet; cells without a value may lie outside the rows that the library found."""
+    by_row: dict[int, dict[int, _Look]] = defaultdict(dict)
+    for row, column, look in looks:
+        by_row[row][column] = look
+    found = range(first_row, first_row + len(rows))
+    for row in sorted({*found, *by_row}):
+        cells = [*[""] * first_column, *rows[row - first_row]] if row in found else []
+        own = by_row.get(row, {})
+        cells += [""] * (max(own, default=0) + 1 - len(cells))
+        cells = [_seen(cell, own.get(n)) for n, cell in enumerate(cells)]
         while cells and (cells[-1] == "" or cells[-1] is None):
             cells.pop()
         if cells:
-            line = [nth, number, before + [_plain(cell) for cell in cells]]
-            sys.stdout.write(json.dumps(line, ensure_ascii=False) + "\n")
+            _say([nth, row + 1, cells])
+
+
+def _say(line: object) -> None:
+    sys.stdout.write(json.dumps(line, ensure_ascii=False) + "\n")
 
 
 if __name__ == "__main__":

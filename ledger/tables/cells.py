@@ -12,7 +12,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.refusals import Invalid
-from ledger.tables.damage import damage
+from ledger.tables.damage import damage, no_value
 from ledger.tables.questions import NOTHING_ANSWERED, Answers, Key
 from ledger.tables.sheets import Cell
 from ledger.values import SCALE, code, text
@@ -92,6 +92,7 @@ def words(cell: Cell) -> str:
 
 def a_code(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
     """Return an opaque code."""
+    _expect_value(cell)
     try:
         return code(unicodedata.normalize("NFC", words(cell)))
     except Invalid:
@@ -141,6 +142,7 @@ def a_choice(
     }
 
     def choice(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
+        _expect_value(cell)
         found = unicodedata.normalize("NFKC", " ".join(words(cell).split())).casefold().rstrip(".")
         if found not in by_folded:
             raise BadCell("không có trong các giá trị dùng được", ", ".join(values))
@@ -176,6 +178,7 @@ def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | PointsO
     """
     if isinstance(cell, str) and cell.strip() in {"-", "–", "—"}:
         return None
+    _expect_value(cell)
     if isinstance(cell, str) and (found := _OF.fullmatch(cell.strip())):
         return PointsOutOf(points(found[1], answers), points(found[2], answers))
     return points(cell, answers)
@@ -200,6 +203,11 @@ def entered(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
     return a_code(cell) if by_key else measured(cell, answers)
 
 
+def _expect_value(cell: Cell) -> None:
+    if isinstance(cell, str) and (found := no_value(cell.strip())):
+        raise BadCell(*found)
+
+
 def _exact(number: float) -> Decimal:
     """Return a workbook's number without the traces of binary arithmetic."""
     exact = Decimal(f"{number:.15g}").normalize()
@@ -211,6 +219,7 @@ def _number(cell: Cell, answers: Answers, accepts: str, places: int) -> Decimal:
     if isinstance(cell, int | float) and not isinstance(cell, bool):
         number = _exact(cell)
     elif isinstance(cell, str):
+        _expect_value(cell)
         number = _typed(cell, answers, accepts)
     else:
         raise BadCell("không phải là số", accepts)
@@ -257,6 +266,7 @@ def a_day(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> date:
     if not isinstance(cell, str):
         says = "là số, không phải là ngày; trong Excel hãy đặt kiểu ô là «Date»"
         raise BadCell(says, DAY)
+    _expect_value(cell)
     cell = unicodedata.normalize("NFC", cell)
     if found := _YEAR_FIRST.fullmatch(cell):
         return _date(int(found[1]), int(found[3]), int(found[4]))

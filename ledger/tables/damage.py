@@ -1,6 +1,7 @@
 """Recognise Vietnamese letters that were lost or changed on the way (chữ bị hỏng).
 
 Such text is never recorded: it is refused with the cause and the way to save the file correctly.
+So is a cell that shows an error in place of a value.
 """
 
 import re
@@ -11,6 +12,10 @@ from ledger.tables.syllables import is_syllable, marked_words
 SAVE_RIGHTLY = "lưu lại từ tệp gốc thành «CSV UTF-8» hoặc sổ tính .xlsx"
 CONVERT = "chuyển bảng mã sang Unicode (trong Unikey: Ctrl+Shift+F6) rồi lưu lại"
 
+UNCOMPUTED = "=…"
+"""Stands for a formula whose value is not stored in the workbook."""
+
+_ERROR = re.compile(r"#[A-Z][A-Z0-9/_]*[!?]|#N/A|Err:\d+|#{3,}")
 _OLD_PAGE = re.compile(r"[\x00-\xff\u0152-\u0178\u0192\u02c6\u02dc\u2013-\u203a\u20ac\u2122]*")
 """All that text in an old font can have: the font shows Vietnamese letters in their place."""
 _MICRO = re.compile(r"(?<=\d)\s*µ\w+")
@@ -36,6 +41,19 @@ _QUERY = re.compile(r"\?[\w.-]*=")
 _AT_END = re.compile(r"(?<![^\W\d_])([^\W\d_]{1,3})\?(?= +[^\W\d_])")
 
 
+def no_value(text: str) -> tuple[str, str] | None:
+    """Return why a cell has no value although it is not blank, and what to do; None if it has one.
+
+    >>> no_value("#REF!")[0], no_value("#1")
+    ('là ô báo lỗi, không có giá trị', None)
+    """
+    if text == UNCOMPUTED:
+        return "là công thức chưa có kết quả", "mở tệp bằng Excel hoặc LibreOffice rồi lưu lại"
+    if _ERROR.fullmatch(text):
+        return "là ô báo lỗi, không có giá trị", "sửa công thức, hoặc gõ thẳng giá trị vào ô"
+    return None
+
+
 def damage(text: str) -> tuple[str, str] | None:
     """Return what is wrong with the letters of a text, and how to correct it; None if nothing.
 
@@ -51,6 +69,10 @@ def damage(text: str) -> tuple[str, str] | None:
     >>> damage("Đã nộp chưa?Rồi") or damage("H?I Đ?NG")[0]
     'mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ'
     """
+    return no_value(text) or _letters(text)
+
+
+def _letters(text: str) -> tuple[str, str] | None:
     if text.isascii() and "?" not in text:
         return None
     if "\ufffd" in text or ("?" in text and "://" not in text and _lost(text)):
@@ -64,7 +86,7 @@ def damage_typed(text: str) -> str | None:
     >>> damage_typed("Gõ nh?m điểm")
     'mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ; hãy gõ lại cho đủ dấu'
     """
-    if not (found := damage(text)):
+    if not (found := _letters(text)):
         return None
     says, remedy = found
     return f"{says}; {'hãy gõ lại cho đủ dấu' if remedy == SAVE_RIGHTLY else remedy}"

@@ -152,7 +152,7 @@ def _forms(name: str) -> tuple[str, ...]:
 
 
 def _within(text: str, units: Mapping[str, str]) -> set[str]:
-    """Return the units whose whole names stand in a text; an empty code for one with other marks."""
+    """Return the units whose whole names stand in a text; an empty code if marks differ."""
     text = unicodedata.normalize("NFC", text)
     names = [(code, _forms(called)[2]) for code, called in _borne(units)]
     ends = [spelling(text[: end.start()]) for end in _AFTER_A_NAME.finditer(text)]

@@ -5,12 +5,15 @@ import re
 from ledger.tables.limits import check_size
 from ledger.tables.sheets import Sheets, UnreadableFile
 from ledger.tables.text_files import read_text
-from ledger.tables.workbooks import KINDS, read_workbook
+from ledger.tables.workbooks import KINDS, ZIP, read_workbook
 
-_WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+_WORKBOOKS = (ZIP, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 _OTHERS = {
     b"%PDF": "là tệp PDF, không phải bảng tính",
     b"PK\x05\x06": "là tệp nén trống",
+    b"Rar!\x1a": "là tệp nén, không phải bảng tính",
+    b"7z\xbc\xaf": "là tệp nén, không phải bảng tính",
+    b"\x1f\x8b": "là tệp nén, không phải bảng tính",
     b"\x89PNG": "là ảnh, không phải bảng tính",
     b"\xff\xd8\xff": "là ảnh, không phải bảng tính",
     b"{\\rtf": "là văn bản RTF, không phải bảng tính",

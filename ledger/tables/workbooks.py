@@ -9,24 +9,34 @@ import subprocess
 import sys
 import threading
 import zipfile
-from collections.abc import Iterator
+import zlib
 from datetime import date, datetime, time
 from pathlib import Path
 from typing import IO, Any
 
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets, check_unpacked
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
 
 KINDS = "sổ tính .xlsx, .xls, .ods, hoặc văn bản .csv, .txt"
 MEMORY, SECONDS = 1_500 * MEGABYTE, 60
 """The most address space and processor time for reading one workbook."""
 
+ZIP = b"PK\x03\x04"
+"""How a package begins. Its other signs are also found in an .xls with a theme or a drawing."""
+
+_NO_SHEETS = {
+    "password": ("có đặt mật khẩu", "bỏ mật khẩu rồi lưu lại"),
+    "word": ("là văn bản Word, không phải bảng tính", KINDS),
+    "other": ("không phải bảng tính", KINDS),
+}
+_NAMED = 10
+"""So many rounded cells of a sheet are named; the rest are counted."""
 _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
 
 def read_workbook(file: str, raw: bytes) -> Sheets:
     """Return the sheets of a workbook. UnreadableFile: it is damaged, locked or too large."""
-    if zipfile.is_zipfile(io.BytesIO(raw)):
+    if raw.startswith(ZIP):
         _check_package(raw)
     process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
         [sys.executable, "-I", str(_PROGRAM), str(MEMORY), str(SECONDS)],
@@ -39,7 +49,7 @@ def read_workbook(file: str, raw: bytes) -> Sheets:
         feeding = threading.Thread(target=_feed, args=(process.stdin, raw), daemon=True)
         feeding.start()
         try:
-            sheets = tuple(_sheets(process.stdout))
+            sheets = _sheets(file, process.stdout)
         except BaseException:
             process.kill()
             raise
@@ -47,7 +57,7 @@ def read_workbook(file: str, raw: bytes) -> Sheets:
             feeding.join()
     if process.returncode:
         raise _damaged()
-    return Sheets(file, sheets)
+    return sheets
 
 
 def _damaged() -> UnreadableFile:
@@ -68,25 +78,39 @@ def _check_package(raw: bytes) -> None:
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             parts = package.infolist()
-    except zipfile.BadZipFile:
+            kind, manifest = (_beginning(package, n) for n in ("mimetype", "META-INF/manifest.xml"))
+    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError):
         raise _damaged() from None
     names = {part.filename for part in parts}
+    if b"encryption-data" in manifest or any(part.flag_bits & 1 for part in parts):
+        raise UnreadableFile(*_NO_SHEETS["password"])
     if "word/document.xml" in names:
-        raise UnreadableFile("là văn bản Word, không phải bảng tính", KINDS)
+        raise UnreadableFile(*_NO_SHEETS["word"])
+    if "ppt/presentation.xml" in names or (kind and b"spreadsheet" not in kind):
+        raise UnreadableFile(*_NO_SHEETS["other"])
     if not any(name.startswith("xl/") or name == "content.xml" for name in names):
         raise UnreadableFile("là tệp nén, không phải bảng tính", KINDS)
     check_unpacked(sum(part.file_size for part in parts))
 
 
-def _sheets(lines: IO[bytes]) -> Iterator[Sheet]:
+def _beginning(package: zipfile.ZipFile, name: str) -> bytes:
+    """Return the beginning of a part; nothing if it is missing or has a password."""
+    if name not in package.namelist() or package.getinfo(name).flag_bits & 1:
+        return b""
+    with package.open(name) as part:
+        return part.read(MEGABYTE)
+
+
+def _sheets(file: str, lines: IO[bytes]) -> Sheets:
     first = lines.readline()
     if not first:
         raise _damaged()
     listed = json.loads(first)
-    if listed == "password":
-        raise UnreadableFile("có đặt mật khẩu", "bỏ mật khẩu rồi lưu lại")
+    if isinstance(listed, str):
+        raise UnreadableFile(*_NO_SHEETS[listed])
     check_sheets(len(listed))
     rows: list[list[SheetRow]] = [[] for _ in listed]
+    rounded: list[list[str]] = [[] for _ in listed]
     counting = Counting()
     for line in lines:
         try:
@@ -94,9 +118,25 @@ def _sheets(lines: IO[bytes]) -> Iterator[Sheet]:
         except ValueError:
             raise _damaged() from None  # the process ended in the middle of a line
         counting.add(len(cells), len(line))
+        for n, cell in enumerate(cells):
+            if isinstance(cell, list) and len(cell) > 1:
+                cells[n], stored, shown = cell
+                says = f"ô {letters(n)}{number} lưu {stored}, đọc là {shown}"
+                rounded[nth].append(says.replace(".", ","))
         rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
-    for (name, hidden), found in zip(listed, rows, strict=True):
-        yield Sheet(name, tuple(found), hidden)
+    sheets = tuple(
+        Sheet(name, tuple(found), hidden)
+        for (name, hidden), found in zip(listed, rows, strict=True)
+    )
+    remarks = (
+        _as_shown(s, of) for s, of in zip(sheets, rounded, strict=True) if of and not s.hidden
+    )
+    return Sheets(file, sheets, tuple(remarks))
+
+
+def _as_shown(sheet: Sheet, cells: list[str]) -> str:
+    more = f"; và {len(cells) - _NAMED} ô khác" if len(cells) > _NAMED else ""
+    return f"trang «{sheet.name}», số được đọc như ô hiển thị: {'; '.join(cells[:_NAMED])}{more}"
 
 
 def _cell(given: Any) -> Cell:  # noqa: ANN401 — what JSON can hold
