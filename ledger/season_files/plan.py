@@ -7,16 +7,21 @@ refused there if its stream has changed since.
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import UTC, date, datetime
 from itertools import groupby
 from typing import Any, NamedTuple, TypeVar
 
+from ledger.actors import Actor, Role
 from ledger.aggregates import KINDS
 from ledger.events import AnyRecorded, Chronicle, Event, State
 from ledger.journal.journal import Act, Decided
 from ledger.refusals import Conflict
 
 S = TypeVar("S", bound=State)
+
+_NOBODY = Actor(person="du-kien", body="du-kien", role=Role.STANDING_BODY)
+_NEVER = datetime(2000, 1, 1, tzinfo=UTC)
+"""A planned event has no author and no time of recording yet."""
 
 
 class Planned(NamedTuple):
@@ -62,8 +67,11 @@ class Plan:
         state = self.state(kind, stream)
         event = decision(state)
         imagined = event if isinstance(event, Event) else event(1)
-        facts: dict[str, Any] = {"stream": stream, "position": 0, "on": on, "facts": imagined}
-        self._states[stream] = state.after(AnyRecorded.model_construct(**facts))
+        recorded = AnyRecorded(
+            stream=stream, version=state.version + 1, position=0, topic=imagined.topic,
+            recorded_at=_NEVER, on=on, by=_NOBODY, facts=imagined,
+        )  # fmt: skip
+        self._states[stream] = state.after(recorded)
         self.planned.append(Planned(stream, event, on, behalf))
 
     def declare_error(self, kind: type[S], recorded: AnyRecorded, *, reason: str, on: date) -> None:

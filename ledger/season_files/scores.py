@@ -36,7 +36,6 @@ from ledger.tables.cells import MEASURED
 from ledger.tables.table import FileRow
 from ledger.values import DocumentRef, viet
 
-_PLAIN_LINE = {"criterion", "points"}
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
 
 
@@ -227,11 +226,6 @@ def _submit(
 
 def _scored(row: FileRow, leaf: Leaf) -> SelfScored:
     """Return a line as the unit gives it, without points that other cards may change."""
-    if row["measured"] is None and row["evidence"] is None and not leaf.compares:
-        # Most lines of a large file are so, and both values were validated as cells.
-        return SelfScored.model_construct(
-            _fields_set=_PLAIN_LINE, criterion=row["code"], points=row["points"]
-        )
     by_key = isinstance(leaf.rule, Lookup | PassFail)
     fields = {
         "criterion": row["code"],
