@@ -38,10 +38,11 @@ from ledger.desk.office_files import (
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now
 from ledger.refusals import Unknown
-from ledger.tables import Answers, Sheets, UnreadableFile, open_sheets
+from ledger.tables import Sheets, UnreadableFile, open_sheets
 from ledger.tables.headings import plain
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
+from ledger.tables.questions import answered, answers_in
 from ledger.tables.score_forms import DIFFERS
 from ledger.workbooks.sheet import XLSX
 
@@ -209,7 +210,7 @@ def go_on(
         if name.startswith("column.") and (n := name.removeprefix("column."))
         if means != typed.get(f"was.{n}")
     }
-    answers |= {key: typed[key].strip() for key in Answers._fields if typed.get(key, "").strip()}
+    answers |= answers_in(typed)
     changed = (meanings, answers) != (dict(file.meanings), dict(file.answers))
     explain(ledger, file, answers, meanings)
     if do != "fill" or changed:  # what was not seen yet is shown first
@@ -242,7 +243,7 @@ class _Understood:
         self.kind = _kind(file.act)
         self.action: Action = action_for(hat, file.act)
         sheets: Sheets = open_sheets(file.name, file.content)
-        answers = Answers(**{k: v for k, v in file.answers.items() if k in Answers._fields})
+        answers = answered(file.answers)
         self.table: OfficeTable = read_sheets(sheets, self.kind.columns, answers, file.meanings)
         self.before = _begun(ledger, hat, self.action, file.place)
         self.choices = Choices(ledger, hat.actor, self.action, file.place)

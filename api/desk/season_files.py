@@ -35,10 +35,11 @@ from ledger.questions.directory import names_now
 from ledger.refusals import Conflict, NotAllowed, Unknown
 from ledger.season_files import FaultyFiles, FileFault, Loaded, season_load
 from ledger.season_files.files import LAYOUTS, SEASON
-from ledger.tables import Answers, FileQuestion
+from ledger.tables import FileQuestion
+from ledger.tables.faults import questions_of
 from ledger.tables.limits import MEGABYTE, MOST_BYTES, check_unpacked
 from ledger.tables.noted import with_notes
-from ledger.tables.questions import QUESTIONS
+from ledger.tables.questions import answered, answers_in
 from ledger.workbooks.sheet import XLSX
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
@@ -79,7 +80,7 @@ class LoadPreview(NamedTuple):
     @property
     def questions(self) -> list[FileQuestion]:
         """Return what only a person can decide about the files."""
-        return [QUESTIONS[key] for key in dict.fromkeys(f.question for f in self.faults) if key]
+        return questions_of(self.faults)
 
 
 async def _sent(request: Request) -> SentFiles:
@@ -143,8 +144,9 @@ def marked(ledger: Asked, hat: Worn, id: Id, name: str) -> Response:  # noqa: A0
 def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
     """Record what the page showed; or read the files again with what their author says of them."""
     file, typed = _file(ledger, hat, id), dict(sent.typed)
-    given = (*Answers._fields, "correcting")
-    answers = {key: value for key in given if (value := typed.get(key, "").strip())}
+    answers = answers_in(typed)
+    if correcting := typed.get("correcting", "").strip():
+        answers["correcting"] = correcting
     if sent.own.get("_do") != "record":
         explain(ledger, file, dict(file.answers) | answers, {})
         return RedirectResponse(hat.link(f"{_PATH}/{file.id}"), 303)
@@ -171,13 +173,12 @@ def _tried(ledger: Ledger, file: OfficeFile) -> LoadPreview:
 
 
 def _load(ledger: Ledger, file: OfficeFile) -> Loaded:
-    answers = Answers(**{k: v for k, v in file.answers.items() if k in Answers._fields})
     with _unpacked(file.content) as directory:
         return season_load(
             ledger,
             directory,
             by=file.by,
-            answers=answers,
+            answers=answered(file.answers),
             correcting=file.answers.get("correcting"),
         )
 

@@ -53,6 +53,14 @@ Year = Annotated[
 OfUnit = Annotated[
     str | None, typer.Option("--unit", help="Mã đơn vị của bảng tự chấm không ghi tên đơn vị.")
 ]
+Choose = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--choose",
+        metavar="CÂU_HỎI=TRẢ_LỜI",
+        help="Chọn một cách đọc khi bảng có hai cách; chép từ lời báo lỗi. Dùng được nhiều lần.",
+    ),
+]
 
 season = typer.Typer(help="Năm thi đua từ tệp của cơ quan.", no_args_is_help=True)
 role = typer.Typer(help="Vai trò của người dùng.", no_args_is_help=True)
@@ -170,12 +178,14 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
         ),
     ] = None,
     json: Json = False,
+    choose: Choose = None,
 ) -> None:
     """Nạp một năm thi đua từ tệp của cơ quan; có một lỗi thì không ghi gì."""
+    chosen = tuple(sorted(one.partition("=")[::2] for one in choose or ()))
     with recording() as ledger:
         summary = season_load(
             ledger, directory, by=actor(who), on=day(on),
-            answers=Answers(decimal, dates, str(year) if year else None, unit),
+            answers=Answers(decimal, dates, str(year) if year else None, unit, chosen),
             correcting=correct,
         )  # fmt: skip
     report = {

@@ -5,9 +5,11 @@ text files, counted from 1 as in editors; a row's line is the one where it begin
 are sheets and cells.
 """
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from ledger.refusals import Invalid
+from ledger.tables.questions import QUESTIONS, FileQuestion
 
 _SHOWN = 60
 
@@ -18,7 +20,8 @@ class FileFault(NamedTuple):
     `cell` is its place as a spreadsheet program shows the file.
 
     `heading` is what the file calls the column, if that is not the column's name. `question` is the
-    key of the question whose answer removes the error.
+    key of the question whose answer removes the error; `asked` is that question, if its candidates
+    come from the file.
     """
 
     file: str
@@ -31,6 +34,7 @@ class FileFault(NamedTuple):
     cell: str = ""
     heading: str = ""
     question: str = ""
+    asked: FileQuestion | None = None
 
     @property
     def place(self) -> str:
@@ -52,11 +56,15 @@ class FileFault(NamedTuple):
         return place
 
     @property
+    def finding(self) -> str:
+        """Return what was found, and what is wrong with it."""
+        return self.says if self.found is None else f"«{shown(self.found)}» {self.says}"
+
+    @property
     def message(self) -> str:
         """Return the error without its place."""
-        found = "" if self.found is None else f"«{shown(self.found)}» "
         accepts = f"; chấp nhận: {self.accepts}" if self.accepts else ""
-        return f"{found}{self.says}{accepts}"
+        return f"{self.finding}{accepts}"
 
     def __str__(self) -> str:
         """Return the error as text for people.
@@ -65,6 +73,11 @@ class FileFault(NamedTuple):
         criteria.csv, dòng 7, cột max: «bảy» không phải là số; chấp nhận: số như 12,5
         """
         return f"{self.place}: {self.message}"
+
+
+def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:
+    """Return what a person must decide, each question once, in the order of the errors."""
+    return [*dict.fromkeys(f.asked or QUESTIONS[f.question] for f in faults if f.question)]
 
 
 class FaultyFiles(Invalid):

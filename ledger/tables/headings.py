@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ledger.tables.cells import words
-from ledger.tables.sheets import Cell, SheetRow
+from ledger.tables.sheets import Cell, SheetRow, letters
 
 LOOKED_AT = 200
 """The header stands among the first rows that are not blank."""
@@ -17,6 +17,11 @@ _SIGNED = re.compile(
 )
 _NUMBERED = 4
 """The fewest cells by which a row of column numbers can be told from a row of data."""
+_FIGURE = re.compile(r"[-+−–]?\s*[0-9][0-9.,\s]*(?:/[0-9.,\s]+)?(?:điểm|đ|%)?", re.IGNORECASE)
+_TOTAL = re.compile(
+    r"(?!cong diem$)(?:tong|cong|total)(?: (?:cong|so|diem|chung|toan|bo|bang|tu|cham|danh|gia|don"
+    r"|vi|dat|duoc|chuan|toi|da|cua|cac|tieu|chi|thi|dua|muc|phan|[ivx]+|[a-e]|[0-9]+))*"
+)
 _IN_BRACKETS = re.compile(r"\([^()]*\)")
 
 
@@ -41,10 +46,31 @@ def is_foot(cells: Sequence[Cell]) -> bool:
     return _SIGNED.search(" ".join(map(plain, cells))) is not None
 
 
+def is_figure(cell: Cell) -> bool:
+    """Tell whether a cell has a number and no other words.
+
+    >>> is_figure(-5), is_figure("98/100"), is_figure("+ 10 điểm"), is_figure("ngày 5 tháng 12")
+    (True, True, True, False)
+    """
+    return _FIGURE.fullmatch(words(cell)) is not None
+
+
+def is_total(cell: Cell) -> bool:
+    """Tell whether a cell says «total» and nothing else.
+
+    >>> is_total("Tổng điểm (I+II)"), is_total("Công tác thi đua"), is_total("Tổng hợp báo cáo")
+    (True, False, False)
+    """
+    text = plain(cell)
+    return _TOTAL.fullmatch(text) is not None and not text.endswith("diem cong")
+
+
 class Header(NamedTuple):
     """A found header: where each known column stands, and what the file calls every column.
 
     `first` and `last` are its rows among those that are not blank; it may have two.
+    `blocks` has the merged heading above each column of a second row. `rivals` has all places of
+    each column that several headings fit; `places` then has only the likeliest.
     """
 
     first: int
@@ -52,6 +78,32 @@ class Header(NamedTuple):
     places: Mapping[str, int]
     headings: Sequence[str]
     twice: tuple[str, ...] = ()
+    rivals: Mapping[str, tuple[int, ...]] = {}
+    blocks: Mapping[int, str] = {}
+
+    def heading(self, at: int) -> str:
+        """Return the heading of a column; nothing if it has none."""
+        return self.headings[at] if at < len(self.headings) else ""
+
+    def named(self, at: int) -> str:
+        """Return the heading of a column in quotes, with the one above it if it is not unique."""
+        heading = self.headings[at]
+        if self.blocks.get(at) and self.headings.count(heading) > 1:
+            heading = f"{self.blocks[at]}: {heading}"
+        return f"«{' '.join(heading.split())}»"
+
+    def label(self, at: int) -> str:
+        """Return a column as a question names it: its letter and its heading."""
+        return f"cột {letters(at)} {self.named(at) if self.heading(at) else 'không có tiêu đề'}"
+
+    def with_place(self, column: str, at: int) -> "Header":
+        """Return the header once it is decided where a column stands."""
+        return self._replace(
+            places={name: n for name, n in self.places.items() if n != at} | {column: at},
+            headings=[*self.headings, *[""] * (at + 1 - len(self.headings))],
+            twice=tuple(name for name in self.twice if name != column),
+            rivals={name: places for name, places in self.rivals.items() if name != column},
+        )
 
     def unknown(self) -> list[str]:
         """Return the headings of columns that nobody asked for."""
@@ -95,19 +147,22 @@ def find_header(
 def _header(
     at: int, headings: Sequence[str], accepted: Mapping[str, tuple[int, str]], last: int = 0
 ) -> Header:
-    """Return the known columns of a row; the better heading wins where two mean one column."""
+    """Return the known columns of a row, with all places of those that stand more than once."""
     places: dict[str, int] = {}
     ranks: dict[str, int] = {}
     twice: list[str] = []
+    fitting: dict[str, list[int]] = {}
     for n, heading in enumerate(headings):
         rank, column = accepted.get(plain(heading), (0, ""))
         if not heading or not column:
             continue
+        fitting.setdefault(column, []).append(n)
         if column in places and rank == ranks[column]:
             twice.append(column)
         elif column not in places or rank < ranks[column]:
             places[column], ranks[column] = n, rank
-    return Header(at, max(at, last), places, headings, tuple(twice))
+    rivals = {column: tuple(found) for column, found in fitting.items() if len(found) > 1}
+    return Header(at, max(at, last), places, headings, tuple(twice), rivals)
 
 
 def _with_numbers(header: Header, rows: Sequence[SheetRow]) -> Header:
@@ -137,4 +192,5 @@ def _with_second_row(
     if not parts or merged != parts or not any(plain(under[n]) in accepted for n in parts):
         return header
     both = [under[n] if n in parts else heading for n, heading in enumerate(above)]
-    return _header(header.first, both, accepted, header.first + 1)
+    blocks = {n: next(filter(None, above[n::-1]), "") for n in parts}
+    return _header(header.first, both, accepted, header.first + 1)._replace(blocks=blocks)

@@ -4,9 +4,12 @@ Nobody guesses. A page asks with these words and reads the file again with the a
 refuses the file and names the option that decides.
 """
 
+from collections.abc import Mapping
 from typing import Literal, NamedTuple
 
 Key = Literal["decimal", "dates", "year", "unit"]
+CHOICE = "chon-"
+"""Begins the key of each question whose candidates come from the file (`candidates.py`)."""
 
 
 class Answers(NamedTuple):
@@ -20,9 +23,26 @@ class Answers(NamedTuple):
     """The year of days written without one."""
     unit: str | None = None
     """The code of the unit whose self-score the file is."""
+    chosen: tuple[tuple[str, str], ...] = ()
+    """The key of each question between candidates, with the chosen one."""
 
 
 NOTHING_ANSWERED = Answers()
+
+
+def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
+    """Return the fields of a page that answer a question."""
+    given = {key: value.strip() for key, value in fields.items() if value.strip()}
+    return {k: v for k, v in given.items() if k in QUESTIONS or k.startswith(CHOICE)}
+
+
+def answered(fields: Mapping[str, str]) -> Answers:
+    """Return the answers that stand in some fields, by the keys of their questions."""
+    given = answers_in(fields)
+    chosen = tuple(sorted((key, value) for key, value in given.items() if key not in QUESTIONS))
+    return Answers(
+        given.get("decimal"), given.get("dates"), given.get("year"), given.get("unit"), chosen
+    )
 
 
 class FileQuestion(NamedTuple):
@@ -31,7 +51,7 @@ class FileQuestion(NamedTuple):
     Without choices the answer is typed, as a year or a unit's code.
     """
 
-    key: Key
+    key: str
     asks: str
     choices: tuple[tuple[str, str], ...]
     option: str

@@ -20,7 +20,7 @@ from ledger.tables.cells import (
     written_day_first,
 )
 from ledger.tables.damage import damage
-from ledger.tables.faults import FileFault
+from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.headings import Header, find_header, is_foot, plain
 from ledger.tables.opening import open_sheets
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
@@ -32,13 +32,18 @@ _NONE: frozenset[str] = frozenset()
 
 
 class Column(NamedTuple):
-    """A column: its reader, whether it or a cell in it may be missing, and its usual headings."""
+    """A column: its reader, whether it or a cell in it may be missing, and its usual headings.
+
+    `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
+    heading is taken, and the other column is named as left out.
+    """
 
     name: str
     reader: Reader
     optional: bool = False
     blank: bool = False
     headings: tuple[str, ...] = ()
+    asked: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,8 +120,7 @@ class FileTable:
     @property
     def questions(self) -> tuple[FileQuestion, ...]:
         """Return what a person must decide before the table can be read in full."""
-        asked = dict.fromkeys(fault.question for fault in self.faults if fault.question)
-        return tuple(QUESTIONS[key] for key in asked)
+        return tuple(questions_of(self.faults))
 
     @property
     def columns(self) -> Mapping[str, str]:

@@ -11,8 +11,8 @@ from typing import Any, NamedTuple
 from ledger.tables import Answers, Column, FileFault, FileQuestion, Sheet, Sheets
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
+from ledger.tables.faults import questions_of
 from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
-from ledger.tables.questions import QUESTIONS
 from ledger.tables.sheets import Cell, SheetRow, letters
 
 IGNORED = "-"
@@ -74,8 +74,7 @@ class OfficeTable:
     @property
     def questions(self) -> list[FileQuestion]:
         """Return what a person must decide, in the order in which it was met."""
-        keys = dict.fromkeys(fault.question for fault in self.faults if fault.question)
-        return [QUESTIONS[key] for key in keys]
+        return questions_of(self.faults)
 
     def rows(self, part: SheetLayout) -> Iterator["OfficeRow"]:
         """Yield the rows below a header; lines with broken quotation marks are errors."""
