@@ -220,7 +220,8 @@ def _suggested(
     if not step.chooses_level:
         return filled
     done = {award.level for award in one.awards if step.is_done(award) or award.authority}
-    typed = [(f"{name}level", one.allowed)] if one.allowed and one.allowed not in done else []
+    level = one.allowed and one.awaited
+    typed = [(f"{name}level", level)] if level and level not in done else []
     if "items" in _line(step.act).model_fields:
         typed += [(f"{name}items", item.code) for item in choices.guidance.items]
     return Filled(typed)
