@@ -21,7 +21,7 @@ from api.desk.rows import DROP, list_of, with_rows
 from api.desk.sent import Sent, SentForm
 from api.desk.sheets import OPEN, SHEETS, new_form
 from api.desk.slips import action_of, slip
-from api.desk.trying import MovedFigure, body_from, go_on, tried, without
+from api.desk.trying import MovedFigure, body_from, go_on, place_for, tried, without
 from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
 from ledger.desk import forms, shared, uploads
@@ -157,7 +157,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         names=names,
         form=form,
         action=action_of(form.act),
-        place=_place_of(ledger, hat, form, names),
+        place=_place_of(ledger, hat, form, names, events),
         found=found,
         files=files,
         events=_described(ledger, events, names),
@@ -190,11 +190,12 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         return _to(hat, form, "?unsure")
     files = uploads.listed(ledger, form)
     try:
+        body = body_from(form, form.typed, files)
         receipt = record_as_seen(
             ledger.expecting(file.sha256 for file in files),
             form.act,
-            form.place,
-            body_from(form, form.typed, files),
+            place_for(ledger, form, body),
+            body,
             by=form.by,
             command=form.command,
             marks=form.marks,
@@ -232,7 +233,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         names=names,
         form=form,
         action=action_of(form.act),
-        place=_place_of(ledger, hat, form, names),
+        place=_place_of(ledger, hat, form, names, events),
         events=_described(ledger, events, names),
         following=_next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
@@ -240,11 +241,13 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
 
 
 def _place_of(
-    ledger: Ledger, hat: Hat, form: Form, names: Mapping[str, str]
+    ledger: Ledger, hat: Hat, form: Form, names: Mapping[str, str], events: Sequence[AnyRecorded]
 ) -> list[tuple[str, str]]:
-    """Return what a form concerns, as (label, name)."""
-    action = action_of(form.act)
-    return concerned(action, form.place, names, Choices(ledger, hat.actor, action, form.place))
+    """Return what a form concerns, as (label, name); a batch is the one that its events are in."""
+    action, place = action_of(form.act), dict(form.place)
+    if "batch" in place and events:
+        place["batch"] = events[0].stream.rpartition("/")[2]
+    return concerned(action, place, names, Choices(ledger, hat.actor, action, place))
 
 
 def _described(

@@ -14,6 +14,8 @@ from api.desk.filled import body_of, name_of, names_of_faults
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
+from ledger.aggregates.reprimand import batch_named
+from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed
 from ledger.desk.uploads import Upload
 from ledger.json_input import in_vietnamese
@@ -86,6 +88,18 @@ def body_from(form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
     return body
 
 
+def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
+    """Return where a form is recorded: a batch is that of the month which the form names.
+
+    The form was opened for some month's batch before anybody said which month it is about.
+    """
+    month, batch = getattr(body, "month", None), form.place.get("batch", "")
+    if not month or batch.startswith(month) or batch_named(batch) == batch:
+        return form.place
+    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
+    return {**form.place, "batch": choices.free_batch(month)}
+
+
 def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:
     """Return what was typed with the files of a form, as the fields that name them."""
     return [*typed, *((f"{u.field.removesuffix('upload')}file", u.sha256) for u in uploads)]
@@ -146,7 +160,8 @@ def _attempt(
             faults += besides.errors if besides else ()
         return _Attempt(None, faults=faults)
     try:
-        seen = rehearse(ledger, form.act, form.place, body, by=form.by, until=until)
+        place = place_for(ledger, form, body)
+        seen = rehearse(ledger, form.act, place, body, by=form.by, until=until)
         return _Attempt(body, seen)
     except NotRehearsed:
         return _Attempt(body)

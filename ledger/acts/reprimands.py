@@ -3,12 +3,20 @@
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import registered_units
+from ledger.acts.lookups import registered_units, rules
 from ledger.acts.needed import Paper, Reason
 from ledger.acts.rights import FOR_OFFICE, OFFICE
-from ledger.aggregates.reprimand import Month, NoPapers, PaperCode, PapersForwarded, ReprimandBatch
+from ledger.aggregates.reprimand import (
+    Month,
+    NoPapers,
+    PaperCode,
+    PapersForwarded,
+    ReprimandBatch,
+    batch_named,
+)
 from ledger.fields import NEW_CODE, CodeOf
 from ledger.journal.journal import Receipt
+from ledger.rulebook.deadlines import in_batch_of
 from ledger.terms import SeasonCode, SentOn
 from ledger.values import Code
 
@@ -34,14 +42,24 @@ def forward(
     nil: NoPapers = False,
     documents: PapersForwarded = (),
 ) -> Receipt:
-    """Forward a month's documents, or state that there are none."""
+    """Forward a month's documents, or state that there are none.
+
+    A document of another month is taken, with a notice.
+    """
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
-    return desk.decide(
+    receipt = desk.decide(
         ReprimandBatch,
         BATCH.format(season=season, batch=batch),
         lambda b: b.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil),
     )
+    elsewhere = (
+        f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
+        f"{batch_named(month)}; hãy xem lại ô «Tháng»"
+        for paper in documents
+        if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
+    )
+    return receipt._replace(notices=(*receipt.notices, *elsewhere))
 
 
 @act(

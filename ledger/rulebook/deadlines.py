@@ -120,6 +120,16 @@ def reprimand_window(month: date, regulation: Regulation) -> Due:
     return Due(window.clause, last, last, month.replace(day=window.first_day))
 
 
+def in_batch_of(month: str, issued: date, regulation: Regulation) -> bool:
+    """Tell whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
+
+    It is of that month, or too late for the batch before: issued once that could be sent.
+    """
+    first = date.fromisoformat(f"{month}-01")
+    earliest = reprimand_window(_shifted(first, -1), regulation).opens or first
+    return earliest <= issued < _shifted(first, 1)
+
+
 def reprimand_months(first: date, last: date) -> tuple[date, ...]:
     """Return the first day of each month that has a batch due between two days (C.3-2, R-28).
 
