@@ -9,7 +9,13 @@ from ledger.acts.award_flags import on_card, record_with_reviews
 from ledger.acts.faults import at_places, of_part
 from ledger.acts.lookups import held_meeting, with_cards_here
 from ledger.acts.needed import Paper, Reason, Seen
-from ledger.acts.reprimand_papers import PaperFound, Withdrawn, paper_for, withdrawal_of
+from ledger.acts.reprimand_papers import (
+    PaperFound,
+    Withdrawn,
+    paper_for,
+    with_citations,
+    withdrawal_of,
+)
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scorecards import CARD, OF_UNIT
 from ledger.aggregates.meeting import MeetingKind
@@ -188,7 +194,7 @@ def determine(
         season,
         unit,
         at_places(
-            lambda card: card.determine(
+            lambda card: with_citations(card, answered).determine(
                 {line.criterion: line.points for line in lines},
                 seen={line.criterion: line.seen for line in lines},
                 document=document,

@@ -13,10 +13,12 @@ from ledger.aggregates.reprimand import (
     ReprimandDocumentWithdrawn,
     places_of,
 )
-from ledger.aggregates.scorecard import Withdrawal
+from ledger.aggregates.scorecard import Scorecard, Withdrawal
+from ledger.aggregates.scorecard.reprimand_references import Applied
 from ledger.aggregates.season import Season
 from ledger.events import viet_stream
 from ledger.questions.reprimand_costs import batch_known
+from ledger.questions.reprimand_deductions import deductions
 from ledger.refusals import Refused
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
@@ -93,6 +95,19 @@ def withdrawal_of(desk: Desk, position: int, field: str | None = None) -> Withdr
         under=REPRIMANDS,
         field=field,
     )
+
+
+def with_citations(card: Scorecard, withdrawn: Sequence[Withdrawn]) -> Scorecard:
+    """Return a card on which withdrawn documents count as applied where a deduction cites them.
+
+    The card knows only what was applied by its place in a batch; those points go back as well.
+    """
+    cited = {
+        one.withdrawal.places[0]: Applied(costs[0].position, tuple(costs[0].lowered))
+        for one in withdrawn
+        if not card.applied(one.withdrawal.places) and (costs := deductions(card, one.document, ()))
+    }
+    return card.but(reprimands={**card.reprimands, **cited})
 
 
 def _withdrawals(desk: Desk, places: Sequence[tuple[str, str]]) -> list[int]:

@@ -18,7 +18,7 @@ from ledger.acts.lookups import (
 )
 from ledger.acts.needed import NeededWhen, Reason, Seen
 from ledger.acts.recomputing import others_measured
-from ledger.acts.reprimand_papers import paper_for, withdrawal_of
+from ledger.acts.reprimand_papers import paper_for, with_citations, withdrawal_of
 from ledger.acts.rights import (
     DEPUTY,
     DISTRICT,
@@ -391,7 +391,7 @@ def reverse_reprimand(
         desk,
         season,
         unit,
-        lambda card: card.reverse_reprimand(
+        lambda card: with_citations(card, [paper]).reverse_reprimand(
             points,
             seen=seen,
             withdrawal=paper.withdrawal,

@@ -8,6 +8,7 @@ import typer
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened, say, say_json
 from ledger.questions.award_words import AWARDS
 from ledger.questions.double_effect import double_effect
+from ledger.questions.reprimand_deductions import DEDUCTED_BY
 from ledger.questions.reprimand_states import STATES, TURNS, ReprimandView
 from ledger.questions.reprimands import reprimands
 from ledger.values import viet, viet_day
@@ -64,8 +65,11 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
     if applied := paper.application:
         for line in applied.lines:
             moved = f"{viet(line.before)} → {viet(line.after)}"
-            by = TURNS[applied.by]
+            by = DEDUCTED_BY[applied.by]
             say(f"             {line.criterion}: {moved} (số {applied.position}, {by})")
+    for again in paper.repeated:
+        back = f", đã trả lại tại số {again.given_back}" if again.given_back else ""
+        say(f"             trừ điểm thêm lần nữa tại số {again.position}{back}")
     if paper.withdrawal:
         answered = f", trả lời tại số {paper.answer}" if paper.answer else ""
         say(f"             thu hồi tại số {paper.withdrawal}{answered}")

@@ -3,13 +3,15 @@
 The whole season is read from the first such event on, because any stream may depend on it.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
-from ledger.questions.consequences import ExclusionCause, Paper, consequences
+from ledger.questions.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
+from ledger.questions.reprimand_deductions import deductions
 from ledger.questions.resting import resting
 from ledger.questions.scenario import Scenario, WithdrawReprimand
 from ledger.refusals import Refused, Unknown
@@ -61,22 +63,24 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
         says = f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra"
         raise Refused(says, field="without")
     papers = _papers(journal, scenario, cut)
-    begins = [*there, *papers.values()]
+    citing = {*_citing(journal, scenario.season, papers, cut)} - there
+    begins = [*there, *papers.values(), *citing]
     if not begins:
         return LeftOut()
     kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
     clusters = journal.streams("cluster/", cut)
     streams = dict.fromkeys([*kinds, *clusters, *(r.stream for r in named)])
     events = journal.later(list(streams), min(begins) - _ACT, Cut(cut.position))
-    outcome = consequences(events, there, papers)
-    gone = there.union(outcome.left)
+    outcome = consequences(events, there | citing, papers)
+    left = {**dict.fromkeys(citing, ExclusionCause(None, WITHDRAWN)), **outcome.left}
+    gone = there.union(left)
     touched = {r.stream for r in events if r.position in gone}
     found = resting(journal.histories(sorted(touched), cut), gone, events)
     counted = {r.position: r for r in events if cut.keeps(r)}
     return LeftOut(
         gone=frozenset(gone),
         events=tuple(r for r in events if r.position in gone),
-        consequences=_affected_events(counted, outcome.left),
+        consequences=_affected_events(counted, left),
         resting=_affected_events(counted, {**outcome.leaning, **found}),
     )
 
@@ -93,6 +97,24 @@ def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
             raise Unknown(f"không có văn bản {decision.document} trong đợt {decision.batch}")
         found[stream, decision.document] = brought[0].position
     return found
+
+
+def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut) -> Iterator[int]:
+    """Yield the changes of points whose only ground is that they cite one of these documents."""
+    for (_, code), position in papers.items():
+        (paper,) = [one for one in journal.at(position).facts.documents if one.code == code]
+        cards = journal.histories([f"scorecard/{season}/{unit}" for unit in paper.units], cut)
+        for stream, history in cards.items():
+            facts = {recorded.position: recorded.facts for recorded in history}
+            for cost in deductions(Scorecard.folded(stream, history), paper.document, ()):
+                match facts[cost.position]:
+                    case CriterionAdjusted(documents=[_]):
+                        yield cost.position
+                    case CouncilScoreDetermined(reprimands=(), dispute=None) as e:
+                        if len(e.lines) == len(cost.lines):
+                            yield cost.position
+                    case _:
+                        pass
 
 
 def _brings(recorded: AnyRecorded, code: str) -> bool:

@@ -3,8 +3,16 @@
 from collections.abc import Iterable, Sequence
 
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded, places_of
-from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, Scorecard
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    Paper,
+    ReprimandApplied,
+    Scorecard,
+)
 from ledger.events import AnyRecorded
+from ledger.questions.reprimand_deductions import cites, deductions
 from ledger.values import DocumentRef
 
 
@@ -29,13 +37,17 @@ def already_cost(
     `grounds` are the events the finding names, `document` its own document. Points given back
     after the document was withdrawn are not a cost.
     """
-    unit, named = card.code(2), list(places_of(batches, document) if document else ())
+    unit = card.code(2)
+    named = [*places_of(batches, document), *_cited(batches, unit, [document])] if document else []
     for recorded in grounds:
         match recorded.facts:
             case ReprimandApplied() as e if recorded.stream == card.stream:
                 named.append((e.reprimand, e.reprimand_code))
             case CouncilScoreDetermined() as e if recorded.stream == card.stream:
                 named += [(cited.batch, cited.code) for cited in e.reprimands]
+                named += _cited(batches, unit, [e.document])
+            case CriterionAdjusted() | CriterionScored() if recorded.stream == card.stream:
+                named += _cited(batches, unit, recorded.facts.documents)
             case ReprimandBatchForwarded() as e:
                 named += [(recorded.stream, d.code) for d in e.documents if unit in d.units]
     by_stream = {batch.stream: batch for batch in batches}
@@ -43,8 +55,20 @@ def already_cost(
     for stream, code in named:
         paper = by_stream[stream].documents.get(code) if stream in by_stream else None
         places = {(stream, code), *(places_of(batches, paper.document) if paper else ())}
-        applied = card.applied(places)
+        costs = deductions(card, paper.document if paper else None, places)
         back = [by_stream[s].withdrawn.get(c) in card.answered for s, c in places if s in by_stream]
-        if applied and not any(back):
-            found.add(applied.position)
+        if not any(back):
+            found.update(cost.position for cost in costs)
     return tuple(sorted(found))
+
+
+def _cited(
+    batches: Sequence[ReprimandBatch], unit: str, documents: Sequence[DocumentRef]
+) -> list[Paper]:
+    """Return the places of the reprimands of a unit that some references cite."""
+    return [
+        (batch.stream, code)
+        for batch in batches
+        for code, paper in batch.documents.items()
+        if unit in paper.units and any(cites(cited, paper.document) for cited in documents)
+    ]

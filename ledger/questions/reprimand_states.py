@@ -4,7 +4,7 @@ It is computed from the events of batches and scorecards only. The query on a se
 and the findings both use it.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -18,17 +18,15 @@ from ledger.aggregates.reprimand import (
 from ledger.aggregates.scorecard import (
     LOCKED,
     CardStage,
-    CouncilScoreDetermined,
     Paper,
-    ReprimandApplied,
     ResultNotified,
     Scorecard,
 )
-from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded
 from ledger.questions.reprimand_costs import batch_known
+from ledger.questions.reprimand_deductions import DeductedBy, Deduction, deductions, given_back
 from ledger.values import DocumentRef, Points
 
 PaperState = Literal[
@@ -82,7 +80,7 @@ class ReprimandApplication:
     """The event by which a document moved points, and whose act it was."""
 
     position: int
-    by: Turn
+    by: DeductedBy
     lines: tuple[LineMoved, ...]
 
     @property
@@ -92,12 +90,26 @@ class ReprimandApplication:
 
 
 @dataclass(frozen=True, kw_only=True)
+class RepeatedDeduction:
+    """A deduction for a document that had cost points already, at `earlier`; all are positions.
+
+    `given_back` is the event that took back one of the two.
+    """
+
+    position: int
+    earlier: int
+    given_back: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class ReprimandView(PaperPlace):
     """A document with regard to one unit it names, where one batch brought it.
 
     `season` is the batch's, `belongs_to` that of the document's own date, None while there is none.
     `notified`: the unit's result was made known before the document was applied. `withdrawal` and
     `answer` are positions, the answer that of what gave points back or decided to leave them.
+    `application` is the first event that applied or cited the document; `repeated` are deductions
+    for it while an earlier one stood.
     """
 
     unit: str
@@ -114,6 +126,7 @@ class ReprimandView(PaperPlace):
     application: ReprimandApplication | None = None
     withdrawal: int | None = None
     answer: int | None = None
+    repeated: tuple[RepeatedDeduction, ...] = ()
 
 
 class _Standing(NamedTuple):
@@ -232,12 +245,14 @@ def _reprimand_view(
 ) -> ReprimandView:
     """Return the state of one document for one unit."""
     (at, ever), (unit, belongs), (cards, states) = paper, whose, of_cards
-    stream = f"scorecard/{belongs}/{unit}"
+    stream = own = f"scorecard/{belongs}/{unit}"
     for other in states:
         if other.endswith(f"/{unit}") and states[other].applied(at):
             stream = other
     card = states.get(stream)
-    applied = card.applied(at) if card else None
+    cited = standing.paper.document if stream == own else None  # numbers begin anew every year
+    costs = deductions(card, cited, at) if card else []
+    applied = costs[0] if costs else None
     answers = [card.answered[p] for p in ever if p in card.answered] if card else []
     first = next(p for p in [*_of_district(group, unit), standing])
     withdrawn = standing.batch.withdrawn.get(standing.paper.code) or min(
@@ -266,9 +281,10 @@ def _reprimand_view(
         turn=_turn(card) if state in _TO_DO and belongs is not None else None,
         notified=_notified(cards.get(stream, ()), applied.position if applied else None),
         duplicate_of=first.view() if first is not standing else None,
-        application=_application(cards[stream], applied.position) if applied else None,
+        application=_application(applied) if applied else None,
         withdrawal=withdrawn,
         answer=min(answers, default=None),
+        repeated=tuple(_repeated(card, costs)) if card and len(costs) > 1 else (),
     )
 
 
@@ -309,16 +325,25 @@ def _notified(history: Sequence[AnyRecorded], before: int | None) -> bool:
     return any(before is None or position < before for position in notices)
 
 
-def _application(history: Sequence[AnyRecorded], position: int) -> ReprimandApplication | None:
-    """Return the points deducted at a position; None if no document was applied there."""
-    facts = next((r.facts for r in history if r.position == position), None)
-    if not isinstance(facts, ReprimandApplied | CouncilScoreDetermined):
-        return None
+def _repeated(card: Scorecard, costs: Sequence[Deduction]) -> Iterator[RepeatedDeduction]:
+    """Yield each deduction that was made while an earlier one was not given back."""
+    made = [(one.position, given_back(card, one)) for one in costs if one.lowered]
+    for n, (position, back) in enumerate(made):
+        for earlier, its_back in made[:n]:
+            if its_back is None or its_back.position > position:
+                ends = [r.position for r in (back, its_back) if r]
+                yield RepeatedDeduction(
+                    position=position, earlier=earlier, given_back=min(ends, default=None)
+                )
+                break
+
+
+def _application(deduction: Deduction) -> ReprimandApplication:
     return ReprimandApplication(
-        position=position,
-        by="HEAD" if isinstance(facts, ReprimandApplied) else "COUNCIL",
+        position=deduction.position,
+        by=deduction.by,
         lines=tuple(
             LineMoved(criterion=move.criterion, before=move.before, after=move.after)
-            for move in lines_set(facts)
+            for move in deduction.lines
         ),
     )

@@ -1,4 +1,4 @@
-"""Findings about reprimands: documents that moved no points, and withdrawals that gave none back.
+"""Findings about reprimands: documents that cost nothing or twice, withdrawals without answer.
 
 They follow C.3-2 (R-28). There is no finding if a document was dealt with before the unit was
 notified of its result. A finding belongs to the season of the document's date, whatever batch
@@ -13,6 +13,7 @@ from ledger.questions.dossier import Dossier
 from ledger.questions.findings.finding import Finding, cured
 from ledger.questions.reprimand_states import TURNS, ReprimandView, reprimand_states
 from ledger.topics import clause_about
+from ledger.values import viet_day
 
 _UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
 _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
@@ -24,6 +25,7 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
     batches = {s: h for s, h in of.streams.items() if s.startswith("reprimand/")}
     cards = {s: h for s, h in of.streams.items() if s.startswith("scorecard/")}
     known = {r.position: r for h in (*batches.values(), *cards.values()) for r in h}
+    twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
     for paper in reprimand_states(batches, cards, of.seasons):
         if paper.unit not in members or (paper.belongs_to or paper.season) != of.code:
             continue
@@ -31,6 +33,22 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
             yield from _unapplied(paper, known)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
             yield from _unanswered(paper, known)
+        for finding in _twice(paper, known):
+            twice.setdefault(finding.positions, finding)
+    yield from twice.values()
+
+
+def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    for again in paper.repeated:
+        earlier = viet_day(_day(known, again.earlier))
+        yield Finding(
+            code="REPRIMAND_TWICE", clause=clause_about("reprimand.batch"), rule="R-28",
+            says=f"{paper.unit} bị trừ điểm thêm lần nữa theo {paper.document.printed}; văn bản "
+            f"này đã trừ điểm ngày {earlier}",
+            unit=paper.unit, positions=(again.earlier, again.position),
+            arose_on=_day(known, again.position),
+            **cured([known[again.given_back]] if again.given_back else []),
+        )  # fmt: skip
 
 
 def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
