@@ -4,6 +4,8 @@ from datetime import date
 
 from ledger.questions.award_register import award_register
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, HEAD_UNIT, OFFICE, PAPER, UNITS, A
+from tests.acts.test_reprimands import forward, paper
+from tests.acts.test_reprimands_cited import by_the_council
 from tests.desk.test_recording import confirm
 
 AT_COUNCIL, AT_HEAD = "/desk/HD:COUNCIL/acts", f"/desk/{HEAD_UNIT}:HEAD/acts"
@@ -95,3 +97,17 @@ def test_a_change_that_the_head_makes_alone_is_shown_as_the_finding_it_becomes(o
     (alone,) = caused(head.send(act, **typed))
     assert "không ghi có cụm, khối phó cùng rà soát" in alone
     assert caused(head.send(act, with_deputy="1", **typed)) == []
+
+
+def test_a_second_deduction_for_one_reprimand_is_warned_of_and_recorded(office, at_desk):
+    by_the_council(office)
+    forward(office, "2024-11", paper())
+    council = at_desk(COUNCIL.person)
+    typed = {
+        "o.unit": A, "lines.0.criterion": "P.1", "lines.0.points": "-10", "reason": "bị phê bình",
+        "document.printed": "Văn bản số 12/UBND-VP",
+    }  # fmt: skip
+    check = council.send(f"{AT_COUNCIL}/scorecard.determine", **SEASON, **typed)
+    (twice,) = caused(check)
+    assert "bị trừ điểm thêm lần nữa" in twice
+    assert "Đã ghi vào sổ" in confirm(council, check, _sure="1").main.text
