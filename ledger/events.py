@@ -261,17 +261,8 @@ class State:
         return state.but(version=history[-1].version if history else 0, past=past)
 
     def but(self, **changes: Any) -> Self:  # noqa: ANN401 — each as its field is
-        """Return a copy of the state with these fields changed.
-
-        This is `dataclasses.replace`, but seven times faster; a fold creates a state for every
-        event.
-        """
-        fields = self.__dict__ | changes
-        if len(fields) != len(self.__dict__):
-            raise TypeError(f"{type(self).__name__} has not all of these fields: {[*changes]}")
-        other = object.__new__(type(self))
-        object.__setattr__(other, "__dict__", fields)
-        return other
+        """Return a copy of the state with these fields changed."""
+        return type(self)(**vars(self) | changes)
 
     def code(self, index: int) -> str:
         """Return a part of the stream's id.

@@ -123,7 +123,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
         for n, one in enumerate(decided, 1):
             event = one if isinstance(one, Event) else one(head + 1)
             made.append(
-                AnyRecorded.model_construct(
+                AnyRecorded(
                     stream=act.stream,
                     version=len(histories[act.stream]) + n,
                     position=head + len(made) + 1,

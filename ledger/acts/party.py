@@ -95,8 +95,8 @@ class RatedOrganisation(Value):
     def of(
         cls, organisation: str, level: PartyLevel, covers: tuple[str, ...], seen: PartyLevel | None
     ) -> "RatedOrganisation":
-        """Return one without checking its fields again."""
-        return cls.model_construct(organisation=organisation, level=level, covers=covers, seen=seen)
+        """Return one from its fields in order."""
+        return cls(organisation=organisation, level=level, covers=covers, seen=seen)
 
 
 class RatingPaper(NamedTuple):

@@ -71,7 +71,7 @@ def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noq
     if row is None:
         return None
     id_, person, body, role, act, place, name, content, answers, meanings, sent = row
-    sender = Actor.model_construct(person=person, body=body, role=Role(role))
+    sender = Actor(person=person, body=body, role=Role(role))
     if sender != by:
         return None
     return OfficeFile(

@@ -85,7 +85,7 @@ class IssuedPaper(Value):
         given["typed"] = Particulars.model_validate_json(given["typed"])
         given["document"] = DocumentRef.model_validate_json(given["document"])
         given["kind"] = PaperKind(given["kind"])
-        return cls.model_construct(**given)
+        return cls(**given)
 
 
 def drawing(

@@ -73,6 +73,7 @@ class Sealer:
         self.mandate, self._recorded_at = mandate, recorded_at
         by = mandate.by
         given = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
+        self._fields: dict[str, Any]
         self._fields = {**given, "by": by, "on": mandate.on, "recorded_at": recorded_at}
         self._written = {
             **given,
@@ -85,10 +86,10 @@ class Sealer:
         self, event: Event, stream: str, version: int, position: int
     ) -> tuple[AnyRecorded, Stored]:
         """Return an event in its envelope, and its stored bytes."""
-        blank, dumped, topic, erasable, names_cause = _kind(type(event))
+        envelope, dumped, topic, erasable, names_cause = _kind(type(event))
         facts = dumped(event, mode="json", exclude_none=True)
         private = {name: value for name in erasable if (value := facts.pop(name, None))}
-        own: dict[str, object]
+        own: dict[str, Any]
         own = {"position": position, "stream": stream, "topic": topic, "version": version}
         if clause := event.happens_under():
             own["clause"] = clause
@@ -108,21 +109,7 @@ class Sealer:
             salts[:_SALT], body, salt,
         )  # fmt: skip
         own["facts"] = event
-        return _filled(blank, self._fields | own), stored
-
-
-def _filled(blank: AnyRecorded, fields: dict[str, Any]) -> AnyRecorded:
-    """Return `blank.model_copy(update=fields)` in half the time, the way that pickle does."""
-    recorded = object.__new__(type(blank))
-    recorded.__setstate__(
-        {
-            "__dict__": blank.__dict__ | fields,
-            "__pydantic_fields_set__": {*fields},
-            "__pydantic_extra__": None,
-            "__pydantic_private__": None,
-        }
-    )
-    return recorded
+        return envelope(**self._fields, **own), stored
 
 
 _SALT = 32
@@ -145,8 +132,7 @@ def _envelope(kind: type[Event]) -> type[AnyRecorded]:
 class _Kind(NamedTuple):
     """What sealing needs to know of a class of events."""
 
-    blank: AnyRecorded
-    """An empty envelope; copying and filling it is faster than creating a new one."""
+    envelope: type[AnyRecorded]
     dumped: Callable[..., dict[str, Any]]
     """The serializer of pydantic; calling it directly is faster than `model_dump`."""
     topic: str
@@ -157,13 +143,9 @@ class _Kind(NamedTuple):
 
 @cache
 def _kind(kind: type[Event]) -> _Kind:
-    envelope = _envelope(kind)
-    required: dict[str, Any] = {
-        n: None for n, f in envelope.model_fields.items() if f.is_required()
-    }
     names_cause = "because_of" in kind.model_fields or hasattr(kind, "because_of")
-    blank, dumped = envelope.model_construct(**required), kind.__pydantic_serializer__.to_python
-    return _Kind(blank, dumped, kind.topic, kind.erasable, names_cause)
+    dumped = kind.__pydantic_serializer__.to_python
+    return _Kind(_envelope(kind), dumped, kind.topic, kind.erasable, names_cause)
 
 
 @cache

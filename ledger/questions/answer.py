@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cache, lru_cache
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple, get_args
 
 from ledger.actors import Role
 from ledger.aggregates.season import SeasonOpened
@@ -70,30 +70,6 @@ class EventView:
     voided_by: int | None = None
 
 
-R = TypeVar("R")
-
-
-def made(kind: type[R], *of: object, **more: object) -> R:
-    """Return a frozen dataclass with the fields of other records, and more.
-
-    Together they must be all its fields. This is faster than its constructor, and an explanation
-    makes hundreds of them.
-    """
-    for other in reversed(of):
-        more = other.__dict__ | more
-    return holding(kind, more)
-
-
-def holding(kind: type[R], fields: dict[str, Any]) -> R:
-    """Return a frozen dataclass that takes a dictionary as its fields, without copying it."""
-    record = _new(kind)
-    _set(record, "__dict__", fields)
-    return record
-
-
-_new, _set = object.__new__, object.__setattr__
-
-
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     """Return the error that a season does not exist, or did not at the point in time.
 
@@ -120,7 +96,7 @@ def cut_view(cut: AsOf) -> CutView:
 
 def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
     """Return the view of an event for answers."""
-    return holding(EventView, view_fields(recorded, voided_by))
+    return EventView(**view_fields(recorded, voided_by))
 
 
 def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
@@ -154,11 +130,19 @@ class _Shape(NamedTuple):
 
 @cache
 def _shape(kind: type[Event]) -> _Shape:
+    papers = [name for name, field in kind.model_fields.items() if _cites(field.annotation)]
     return _Shape(
         next(iter(fields_with(kind, STATED)), None),
-        fields_with(kind, BASIS),
+        tuple(dict.fromkeys([*fields_with(kind, BASIS), *papers])),
         "conflict" in kind.model_fields,
     )
+
+
+def _cites(hint: Any) -> bool:  # noqa: ANN401 — any annotation
+    """Tell whether a field holds documents, or entries that each stand for a document."""
+    if isinstance(hint, type) and issubclass(hint, Value):
+        return issubclass(hint, DocumentRef) or "document" in hint.model_fields
+    return any(map(_cites, get_args(hint)))
 
 
 def reason_of(facts: Event) -> str | None:
@@ -168,7 +152,10 @@ def reason_of(facts: Event) -> str | None:
 
 
 def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
-    """Return the documents that an event cites."""
+    """Return the documents that an event cites, first those that it rests on.
+
+    The evidence for single lines of a self-score is shown with those lines, not here.
+    """
     return _documents_in(facts.__dict__, _shape(type(facts)).papers)
 
 

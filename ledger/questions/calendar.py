@@ -13,7 +13,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.dossier import AtOnce, ByClass, Dossier, Upto, dossier
 from ledger.questions.duties import VIET_STATE, Duty, duties
 from ledger.questions.findings import Finding, findings
@@ -177,7 +177,7 @@ class _Noting:
 def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
     found = duties(of)
     at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
-    return Calendar.model_construct(
+    return Calendar(
         as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
         name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
         regulation_status=status_in(of.season, of.on),
@@ -320,7 +320,7 @@ def _answer(
     unit: str | None = None,
 ) -> FindingsView:
     rules = rules_on(season, on)
-    return FindingsView.model_construct(
+    return FindingsView(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
         on=on, regulation=rules.id, regulation_status=status_in(season, on), findings=found,
     )  # fmt: skip
@@ -331,8 +331,7 @@ def _finding_views(of: Dossier) -> tuple[FindingView, ...]:
 
 
 def _finding_view(finding: Finding, cluster: str) -> FindingView:
-    return made(
-        FindingView,
+    return FindingView(
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
@@ -346,8 +345,7 @@ def _owed_by(role: Role, code: str | None) -> OwedBy:
 
 def _duty_view(duty: Duty) -> DutyView:
     due = duty.due
-    return made(
-        DutyView,
+    return DutyView(
         duty=duty.key, name=duty.name, clause=duty.clause,
         owed_by=_owed_by(duty.owed.role, duty.owed.code),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,

@@ -59,6 +59,6 @@ def changed_awards(
         )
         since = tuple(event for event in changed.events if event.position > act.position)
         found.append(ChangedAward(award=award, act=event_view(act), changes=since))
-    return ChangedAwards.model_construct(
+    return ChangedAwards(
         as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)
     )

@@ -106,7 +106,7 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
     planned = next((m for m, _ in reversed(ours.values()) if m.held_on is None), None)
     yearend = kind is MeetingKind.YEAREND
     duties = duties_of_cluster(ledger, season, cluster)
-    return ClusterMeeting.model_construct(
+    return ClusterMeeting(
         as_of=cut_view(at),
         season=season,
         cluster=cluster,

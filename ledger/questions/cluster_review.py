@@ -141,7 +141,7 @@ def cluster_review(
     chosen = table.get(criterion or "")
     if criterion and (chosen is None or chosen.type is None):
         raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
-    return ClusterReview.model_construct(
+    return ClusterReview(
         as_of=cut_view(at),
         season=season,
         cluster=cluster,

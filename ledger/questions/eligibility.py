@@ -18,7 +18,7 @@ from ledger.projections.eligibility import (
     verdicts,
 )
 from ledger.questions import award_words
-from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.party_basis import PartyBases
 from ledger.questions.reprimands import double_effects
 from ledger.refusals import Unknown
@@ -208,7 +208,7 @@ def _judged(
     of = case(known, cut.valid_on)
     found = tuple(verdicts(of))
     cost = _cost(ledger, season, unit, found, cut)
-    return Eligibility.model_construct(
+    return Eligibility(
         as_of=cut_view(at),
         valid_on=cut.valid_on,
         season=season,
@@ -254,8 +254,7 @@ def verdict_view(
     requested: str, verdict: CaseVerdict, cost: Mapping[int, tuple[int, ...]] | None = None
 ) -> VerdictView:
     """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown."""
-    return made(
-        VerdictView,
+    return VerdictView(
         requested=requested,
         headline=verdict.headline,
         award=verdict.award,
@@ -264,8 +263,7 @@ def verdict_view(
         provisional=verdict.provisional,
         findings=tuple(
             [
-                made(
-                    EligibilityFindingView,
+                EligibilityFindingView(
                     rule=f.rule,
                     clause=f.clause,
                     ground=f.ground,

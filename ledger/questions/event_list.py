@@ -24,9 +24,8 @@ from ledger.questions.answer import (
     EventView,
     Moment,
     cut_view,
-    event_view,
-    made,
     unknown_season,
+    view_fields,
     voiders,
 )
 from ledger.refusals import Invalid
@@ -183,7 +182,7 @@ def event_list(
         if page > pages:
             page = pages
             _, positions = _found(connection, season, wanted, sorting, cut, (page - 1) * size, size)
-    return EventList.model_construct(
+    return EventList(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
@@ -316,9 +315,8 @@ def _view(
 ) -> ListedEvent:
     moved = [m for m in lines_set(recorded.facts) if m.layer != "SELF" and m.before != m.after]
     day = recorded.recorded_at.astimezone(VIETNAM).date()
-    return made(
-        ListedEvent,
-        event_view(recorded, voided_by),
+    return ListedEvent(
+        **view_fields(recorded, voided_by),
         units=units_of(recorded),
         changes=tuple(
             FigureChange(

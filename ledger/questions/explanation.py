@@ -34,8 +34,6 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
-    holding,
-    made,
     view_fields,
     voiders,
 )
@@ -172,22 +170,21 @@ def explained(
         position = recorded.position
         shown = view_fields(recorded, by.get(position))
         if not moves:
-            other.append(holding(EventView, shown))
+            other.append(EventView(**shown))
             continue
         if position not in by:
             counted.append((shown, moves))
-        shown |= _OF_A_STEP
-        shown["causes"] = causes.get(position, ())
+        caused = causes.get(position, ())
         for layer, code, before, after, how in moves:
             if criterion is None or code == criterion:
-                step = shown.copy() if len(moves) > 1 else shown
-                step["layer"], step["criterion"], step["computed"] = layer, code, how
-                step["before"], step["after"] = before, after
-                steps[code].append(holding(FigureStep, step))
+                step = FigureStep(
+                    layer=layer, criterion=code, before=before, after=after, computed=how,
+                    causes=caused, **shown,
+                )  # fmt: skip
+                steps[code].append(step)
     lines = tuple(
-        made(
-            LineExplained,
-            line,
+        LineExplained(
+            **vars(line),
             steps=tuple(steps.get(line.criterion, ())),
             papers=papers.get(line.criterion, ()),
             note=notes.get(line.criterion),
@@ -198,7 +195,7 @@ def explained(
     )
     if criterion is not None and not lines:
         raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
-    return Explanation.model_construct(
+    return Explanation(
         as_of=cut_view(of.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
@@ -209,8 +206,6 @@ def explained(
     )
 
 
-_OF_A_STEP = dict.fromkeys(("layer", "criterion", "before", "after", "computed"))
-"""A step's own fields. Added before a view is copied for each line, so no copy has to grow."""
 _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale",
@@ -255,11 +250,10 @@ def _way(counted: Iterable[_Counted], rescaling: Rescaling | None) -> Iterator[T
 def _step(
     of: Mapping[str, Any], criterion: str | None, layer: str, was: Decimal, now: Decimal
 ) -> TotalStep:
-    fields = {
-        "position": of["position"], "criterion": criterion, "layer": layer, "says": of["says"],
-        "delta": now - was, "total": now,
-    }  # fmt: skip
-    return holding(TotalStep, fields)
+    return TotalStep(
+        position=of["position"], criterion=criterion, layer=layer, says=of["says"],
+        delta=now - was, total=now,
+    )  # fmt: skip
 
 
 def _evidence(history: Sequence[AnyRecorded]) -> dict[str, list[EventView]]:

@@ -13,8 +13,8 @@ from ledger.questions.answer import (
     cut_view,
     documents_of,
     event_view,
-    made,
     unknown_season,
+    view_fields,
     voiders,
 )
 from ledger.questions.papers import PaperFate, fates, noted
@@ -99,9 +99,8 @@ def history(
     for recorded in events:
         criterion, before, after = figures[recorded.position]
         entries.append(
-            made(
-                HistoryEntry,
-                event_view(recorded, by.get(recorded.position)),
+            HistoryEntry(
+                **view_fields(recorded, by.get(recorded.position)),
                 criterion=criterion,
                 before=before,
                 after=after,

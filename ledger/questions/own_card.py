@@ -89,7 +89,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     cluster = next(iter(clusters_of(ledger, season, unit)), None)
     lines = _lines(card, about, _names(ledger, season, cluster))
     total, lacking = card.sum(Layer.COUNCIL)
-    return OwnCard.model_construct(
+    return OwnCard(
         as_of=cut_view(at),
         season=season,
         unit=unit,

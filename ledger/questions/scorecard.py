@@ -21,7 +21,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
-from ledger.questions.answer import Answer, Moment, cut_view, made
+from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.in_force import rules_on
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
@@ -209,13 +209,12 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
         if kind is None:  # the card no longer has it
             continue
         name, parent = names.get(code, ("", None))
-        lines[code] = made(
-            LineView,
+        lines[code] = LineView(
             criterion=code, type=kind, max=most, scored_by=scored_by, own=own, review=review,
             agreed=agreed, council=council, position=position, name=name, parent=parent,
             heading=False, due=due.get(code),
         )  # fmt: skip
-    return ScorecardView.model_construct(
+    return ScorecardView(
         season=season,
         unit=unit,
         cluster=of.criteria.split("/")[2] if of.criteria.count("/") > 1 else None,

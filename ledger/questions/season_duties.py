@@ -12,7 +12,7 @@ from typing import Literal
 from ledger.code_names import name_codes
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.calendar import DutyView, OwedBy, duties_by_cluster
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
@@ -90,7 +90,7 @@ def season_duties(
     rows = [_together(same) for same in found.values()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
     rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
-    return SeasonDuties.model_construct(
+    return SeasonDuties(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=until,
         regulation=regulation, duties=tuple(rows),
     )  # fmt: skip
@@ -100,8 +100,7 @@ def _together(same: list[tuple[str, DutyView]]) -> DutyOfMany:
     """Return equal duties as one."""
     cluster, first = same[0]
     owed = {duty.owed_by for _, duty in same}
-    return made(
-        DutyOfMany,
+    return DutyOfMany(
         lateness=_OF_STATE[first.state], name=first.name, clause=first.clause,
         cluster=cluster if len({c for c, _ in same}) == 1 else None,
         units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),

@@ -66,7 +66,7 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
     own = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
     others = [d for d in duties if d is not own]
     evidence = f"evidence/{season}/{unit}"
-    return SelfScoring.model_construct(
+    return SelfScoring(
         as_of=cut_view(at),
         season=season,
         unit=unit,

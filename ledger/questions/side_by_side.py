@@ -63,7 +63,7 @@ def side_by_side(
     one = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
     other = explanation(ledger, *second, as_of=one.as_of.position, valid_on=valid_on)
     mine, theirs = _figures(one), _figures(other)
-    return SideBySide.model_construct(
+    return SideBySide(
         as_of=one.as_of,
         valid_on=valid_on,
         first=first,

@@ -304,7 +304,7 @@ def _event(
 
 def _imagined(stream: str, event: Event, position: int) -> AnyRecorded:
     nobody = Actor(person="gia-dinh", body="gia-dinh", role=Role.COUNCIL)
-    return AnyRecorded.model_construct(
+    return AnyRecorded(
         stream=stream,
         version=0,
         position=position,

@@ -29,8 +29,8 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
-    made,
     unknown_season,
+    view_fields,
     voiders,
 )
 from ledger.questions.standings import places
@@ -184,8 +184,8 @@ def _lists(
         if (name := LISTS.get(recorded.topic)) is None:
             continue
         paper = worked.papers.get(recorded.position)
-        shown = event_view(recorded, by.get(recorded.position))
-        entry = made(YearEntry, shown, replaced_by=paper.replaced_by if paper else None)
+        shown = view_fields(recorded, by.get(recorded.position))
+        entry = YearEntry(**shown, replaced_by=paper.replaced_by if paper else None)
         found.setdefault(name, []).append(entry)
     return {name: tuple(entries) for name, entries in found.items()}
 

@@ -6,7 +6,6 @@ steps. What the card then holds is folded in `figures`.
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from decimal import Decimal
-from functools import partial
 from typing import Any, NamedTuple
 
 from ledger.aggregates.scorecard.events import (
@@ -43,21 +42,16 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
-_movement: Callable[[tuple[str, str, Decimal | None, Decimal, Computed | None]], LineMovement]
-_movement = partial(tuple.__new__, LineMovement)
-"""Makes a movement from all its fields, in half the time that the constructor takes."""
-
-
 def _changed(e: CriterionAdjusted | LineRecomputed, _: Container[str]) -> Sequence[LineMovement]:
-    return (_movement((e.layer, e.criterion, e.before, e.after, e.computed)),)
+    return (LineMovement(e.layer, e.criterion, e.before, e.after, e.computed),)
 
 
 def _scored(e: CriterionScored, _: Container[str]) -> Sequence[LineMovement]:
-    return (_movement(("REVIEW", e.criterion, e.self_scored, e.after, e.computed)),)
+    return (LineMovement("REVIEW", e.criterion, e.self_scored, e.after, e.computed),)
 
 
 def _sent(e: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
-    return [_movement(("SELF", n.criterion, None, n.points, n.computed)) for n in e.lines]
+    return [LineMovement("SELF", n.criterion, None, n.points, n.computed) for n in e.lines]
 
 
 def _reprimanded(

@@ -1,14 +1,12 @@
 """Duty (nghĩa vụ): what the guidance requires by a due date, and whether it was done."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import MISSING, dataclass, fields
+from dataclasses import dataclass
 from datetime import date
-from types import SimpleNamespace
 from typing import Any, Literal
 
 from ledger.actors import Role
 from ledger.events import AnyRecorded
-from ledger.questions.answer import made
 from ledger.questions.dossier import Dossier
 from ledger.rulebook.deadlines import Due, timeliness
 
@@ -87,12 +85,6 @@ class Duty:
         return self.due.last if self.due else date.max
 
 
-_REST = SimpleNamespace(
-    **{f.name: f.default for f in fields(Duty) if f.default is not MISSING}
-)  # fmt: skip
-"""What is true of a duty unless more is said of it; a season has hundreds, made for every page."""
-
-
 @dataclass(frozen=True)
 class Fulfilment:
     """How a duty was met: on which day, by which events."""
@@ -115,8 +107,7 @@ def duty(
 ) -> Duty:
     """Return a duty with its state on the dossier's day; `more` are further fields of it."""
     state, days = _state(of.on, when, done, cutoff=cutoff)
-    return made(
-        Duty, _REST,
+    return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
         done_on=done.on if done else None, done_by=done.by if done else (), **more,
     )  # fmt: skip
