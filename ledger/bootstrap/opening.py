@@ -1,13 +1,13 @@
 """Open a ledger: prepare its database, check its log and key, and set its clock."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import date, datetime
 
 from ledger.bootstrap.database import owned, prepare
 from ledger.bootstrap.keys import keyring, make_keys, settle_key
-from ledger.bootstrap.log import settle_log, warn
+from ledger.bootstrap.log import log_view, promises, refuse_behind, settle_log, warn
 from ledger.database_checks import refuse_another
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
@@ -98,6 +98,31 @@ def open_ledger(
         ),
     )
     return Ledger(recorder, today, log)
+
+
+@contextmanager
+def configured(
+    settings: Settings, *, write: bool = False, as_owner: bool = False, recovers: bool = False
+) -> Iterator[Ledger]:
+    """Yield the ledger that the settings name, over the service's address or the owner's.
+
+    Only the owner creates a ledger that does not exist. `recovers`: a key that the ledger does not
+    know may be announced. LedgerBehind: a ledger to write to lacks signed or witnessed events.
+    """
+    with addresses(settings, there=not as_owner) as where:
+        keys = keyring(settings) if write else None
+        if keys is not None:
+            refuse_behind(settings, where.service, keys)
+        ledger = open_ledger(
+            where.owner if as_owner else where.service,
+            keys,
+            pool=3,
+            log=log_view(settings),
+            promises=promises(settings) if write else None,
+            recovers=recovers,
+        )
+        with closing(ledger):
+            yield ledger
 
 
 def _for_reading() -> AppKey:

@@ -3,7 +3,7 @@
 import os
 import sys
 from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from datetime import date, datetime
 from pathlib import Path
 from typing import Annotated, TypeVar
@@ -12,14 +12,7 @@ import typer
 from pydantic import BaseModel, ValidationError
 
 from ledger.actors import Actor, Role
-from ledger.bootstrap import (
-    addresses,
-    keyring,
-    log_view,
-    open_ledger,
-    promises,
-    refuse_behind,
-)
+from ledger.bootstrap.opening import configured
 from ledger.json_input import WHOLE, FaultyInput, InputFault, judged, shown
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.alarm import CannotRun
@@ -59,11 +52,7 @@ EMPTY = "sổ còn trống: chưa ghi sự kiện nào"
 @contextmanager
 def opened() -> Iterator[Ledger]:
     """Yield the configured ledger for reading."""
-    settings = Settings()
-    with (
-        addresses(settings, there=True) as where,
-        closing(open_ledger(where.service, None, pool=3, log=log_view(settings))) as ledger,
-    ):
+    with configured(Settings()) as ledger:
         if not ledger.journal.head()[0]:
             typer.echo(EMPTY, err=True)
         yield ledger
@@ -76,24 +65,12 @@ def recording(*, as_owner: bool = False, recovers: bool = False) -> Iterator[Led
     `recovers`: a key that the ledger does not know may be announced. LedgerBehind: the ledger lacks
     signed or witnessed events; this is checked first.
     """
-    settings = Settings()
-    with addresses(settings, there=not as_owner) as where:
-        keys = keyring(settings)
-        refuse_behind(settings, where.service, keys)
-        ledger = open_ledger(
-            where.owner if as_owner else where.service,
-            keys,
-            pool=3,
-            log=log_view(settings),
-            promises=promises(settings),
-            recovers=recovers,
-        )
-        with closing(ledger):
-            try:
-                yield ledger
-            except (OSError, *DATABASE_AWAY) as error:
-                error.add_note(UNKNOWN)
-                raise
+    with configured(Settings(), write=True, as_owner=as_owner, recovers=recovers) as ledger:
+        try:
+            yield ledger
+        except (OSError, *DATABASE_AWAY) as error:
+            error.add_note(UNKNOWN)
+            raise
 
 
 def moment(given: str | None) -> int | datetime | None:

@@ -2,24 +2,20 @@
 
 import sys
 import time
-from collections.abc import Callable
 from pathlib import Path
-from typing import Annotated, ParamSpec, TypeVar
+from typing import Annotated
 
 import psycopg
 import typer
 
-from ledger.bootstrap import addresses, keyring, log_view, promise_file
+from ledger.bootstrap import addresses, keyring
+from ledger.bootstrap.verification_request import verification_request
 from ledger.cli.evidence import Bundle, Consistency, MaxAge, Pin, Policy, Tsa, verify_bundle
 from ledger.cli.opening import Json, complain, expect_writable, say
 from ledger.durable import replace
-from ledger.evidence.checkpoint_checks import trust_of
 from ledger.evidence.findings import ERASED, SOUND, VERDICTS
 from ledger.journal.embedded import ServerUnavailable
-from ledger.merkle.note import Note
-from ledger.merkle.reading import MerkleError
 from ledger.settings import Settings
-from ledger.signing.signatures import verify
 from ledger.system_errors import in_words
 from ledger.verification import Request, VerificationResult, verify_ledger
 
@@ -36,8 +32,6 @@ NoSignatures = Annotated[
 ]
 Quick = Annotated[bool, typer.Option("--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối.")]
 EVERY_SECONDS = 0.5
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 def register(app: typer.Typer) -> None:
@@ -75,7 +69,9 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 request = Request(conninfo=where.owner, apps=apps, quick=True, every_form=True)
                 found = verify_ledger(request)
             else:
-                request = _request(settings, where.owner, policy, pin, since, not no_signatures)
+                request = verification_request(
+                    settings, where.owner, policy, pin, since, signatures=not no_signatures
+                )
                 found = verify_ledger(request, _Progress(quiet=json))
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
@@ -85,40 +81,6 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     if save and found.newest and found.code in {SOUND, ERASED}:
         replace(save, found.newest.bytes())
     raise typer.Exit(found.code)
-
-
-def _request(
-    settings: Settings,
-    owner: str,
-    policy: Path | None,
-    pin: Path | None,
-    since: Path | None,
-    signatures: bool,
-) -> Request:
-    """Return what to verify. The given policy says whom to trust, or else the log's own does."""
-    view, apps = log_view(settings), keyring(settings).known_apps()
-    text = policy.read_bytes() if policy else view.policy_text()
-    trust = None if text is None else _read(policy, trust_of, text, verify)
-    if policy and trust:
-        apps = trust.apps
-    return Request(
-        conninfo=owner,
-        apps=apps,
-        view=view,
-        promises=promise_file(settings),
-        policy=trust.policy if trust else None,
-        pins=[pin] if pin else [],
-        since=_read(since, Note.parse, since.read_bytes()) if since else None,
-        signatures=signatures,
-    )
-
-
-def _read(file: Path | None, read: Callable[P, T], *asked: P.args, **named: P.kwargs) -> T:
-    """Parse a file; an error names the file."""
-    try:
-        return read(*asked, **named)
-    except MerkleError as error:
-        raise MerkleError(f"{file or 'chính sách của nhật ký'}: {error}") from None
 
 
 def _say(found: VerificationResult, *, json: bool) -> None:

@@ -1,0 +1,140 @@
+"""The Python API: open a ledger, put an act, ask a question, verify. See `docs/python.md`.
+
+These names and their signatures stay in every later release.
+"""
+
+import json
+from collections.abc import Mapping
+from contextlib import AbstractContextManager
+from datetime import date
+from decimal import Decimal
+from pathlib import Path
+
+from ledger.actors import Actor, Role
+from ledger.acts import act as acts
+from ledger.bootstrap.opening import addresses, configured
+from ledger.bootstrap.verification_request import verification_request
+from ledger.desk.papers import with_outdated
+from ledger.evidence.findings import BundleFindings
+from ledger.evidence.verifier import VerifierInput, check_bundle
+from ledger.journal.journal import Receipt
+from ledger.json_input import judged
+from ledger.ledger import Ledger
+from ledger.log.alarm import CannotRun
+from ledger.questions.award_register import award_register
+from ledger.questions.calendar import (
+    calendar,
+    findings_of_cluster,
+    findings_of_season,
+    findings_of_unit,
+)
+from ledger.questions.dispute import dispute
+from ledger.questions.dispute_list import disputes
+from ledger.questions.eligibility import eligibility
+from ledger.questions.explanation import explanation
+from ledger.questions.feeds import feed
+from ledger.questions.history import event, events, history
+from ledger.questions.reprimands import reprimands
+from ledger.questions.scenario import Scenario
+from ledger.questions.scorecard import scorecard
+from ledger.questions.search import search
+from ledger.questions.standings import standings
+from ledger.questions.what_if import what_if
+from ledger.refusals import Conflict, Invalid, LedgerError, NotAllowed, Refused, Stale, Unknown
+from ledger.settings import Settings
+from ledger.verification import VerificationResult, verify_ledger
+
+__all__ = [
+    "Actor",
+    "BundleFindings",
+    "CannotRun",
+    "Conflict",
+    "Invalid",
+    "Ledger",
+    "LedgerError",
+    "NotAllowed",
+    "Receipt",
+    "Refused",
+    "Role",
+    "Scenario",
+    "Settings",
+    "Stale",
+    "Unknown",
+    "VerificationResult",
+    "VerifierInput",
+    "award_register",
+    "calendar",
+    "check_bundle",
+    "dispute",
+    "disputes",
+    "eligibility",
+    "event",
+    "events",
+    "explanation",
+    "feed",
+    "findings_of_cluster",
+    "findings_of_season",
+    "findings_of_unit",
+    "history",
+    "open_ledger",
+    "put",
+    "reprimands",
+    "scorecard",
+    "search",
+    "standings",
+    "verify",
+    "what_if",
+]
+
+
+def open_ledger(
+    settings: Settings | None = None, *, write: bool = False
+) -> AbstractContextManager[Ledger]:
+    """Open the ledger that the settings name; without settings, the one that `thidua` opens.
+
+    Only `write` needs the application's key. CannotRun: there is no such ledger.
+    """
+    return configured(settings or Settings(), write=write)
+
+
+def put(
+    ledger: Ledger,
+    act: str,
+    path: Mapping[str, str | int],
+    body: Mapping[str, object],
+    *,
+    by: Actor,
+    key: str | None = None,
+    version: int | None = None,
+) -> Receipt:
+    """Record an act such as `scorecard.adjust`, with the checks and rights of the HTTP API.
+
+    `path` has the parameters of the act's address, `body` the fields of its request; points may be
+    `Decimal` and days `date`. An act that is repeated with the same `key` is recorded once.
+    `version` is that of the stream which the author saw. After a LedgerError nothing was recorded.
+    """
+    if act not in acts.ACTIONS:
+        raise Unknown(f"không có việc {act}; có: {', '.join(sorted(acts.ACTIONS))}")
+    action = acts.ACTIONS[act]
+    if {*path} != {*action.parameters}:
+        wanted = ", ".join(action.parameters) or "không có"
+        raise Invalid(f"tham số đường dẫn của việc {act}: {wanted}; đã nhận: {', '.join(path)}")
+    fields = judged(action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False))
+    receipt = acts.put(ledger, act, path, fields, by=by, command=key, version=version)
+    return with_outdated(ledger, fields, receipt)
+
+
+def _as_text(value: object) -> str:
+    if isinstance(value, Decimal | date):
+        return str(value)
+    raise Invalid(f"không ghi được giá trị kiểu {type(value).__name__}")
+
+
+def verify(settings: Settings | None = None, *, policy: Path | None = None) -> VerificationResult:
+    """Verify the whole ledger against its log and witnesses, as `thidua verify` does.
+
+    `policy` is a file that says whose signatures to trust; without it the log's own policy counts.
+    """
+    settings = settings or Settings()
+    with addresses(settings, there=True) as where:
+        return verify_ledger(verification_request(settings, where.owner, policy))

@@ -1,0 +1,113 @@
+"""The Python API: its signatures stay, and the example of its page works."""
+
+import inspect
+import re
+from datetime import date
+from pathlib import Path
+
+import pytest
+
+from ledger import public
+from tests.opening import KEY
+
+PAGE = (Path(__file__).parents[2] / "docs/python.md").read_text("utf-8")
+CARD = {"season": "2024", "unit": "PX03"}
+HEAD = public.Actor(person="p-truong", body="PX01", role=public.Role.HEAD)
+UNIT = public.Actor(person="p-donvi", body="PX03", role=public.Role.MEMBER)
+AT = "*, as_of=None, valid_on=None"
+SIGNATURES = {
+    "open_ledger": "settings=None, *, write=False",
+    "put": "ledger, act, path, body, *, by, key=None, version=None",
+    "verify": "settings=None, *, policy=None",
+    "check_bundle": "data, asked",
+    "scorecard": f"ledger, season, unit, {AT}",
+    "explanation": f"ledger, season, unit, criterion=None, {AT}",
+    "history": f"ledger, season, unit, {AT}",
+    "standings": f"ledger, season, cluster, {AT}",
+    "eligibility": f"ledger, season, unit, {AT}",
+    "award_register": f"ledger, season, {AT}",
+    "calendar": f"ledger, season, cluster, {AT}",
+    "findings_of_season": f"ledger, season, {AT}",
+    "findings_of_cluster": f"ledger, season, cluster, {AT}",
+    "findings_of_unit": f"ledger, season, unit, {AT}",
+    "disputes": "ledger, season, *, state=None, turn=None, cluster=None, code=None, as_of=None, valid_on=None",
+    "dispute": f"ledger, season, code, {AT}",
+    "reprimands": "ledger, season, *, cluster=None, unit=None, as_of=None, valid_on=None",
+    "events": "ledger, *, after=0, limit=100, as_of=None, valid_on=None",
+    "event": f"ledger, position, {AT}",
+    "feed": "ledger, name, *, after=0, limit=1000, cursor=None, as_of=None",
+    "search": "ledger, asked, *, as_of=None",
+    "what_if": "ledger, scenario",
+}
+CLASSES = {
+    "Actor", "BundleFindings", "CannotRun", "Conflict", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
+    "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
+}  # fmt: skip
+
+
+def test_the_api_has_these_names_and_its_page_names_each():
+    assert {*public.__all__} == {*SIGNATURES, *CLASSES}
+    assert all(inspect.isclass(getattr(public, name)) for name in CLASSES)
+    assert [name for name in public.__all__ if not re.search(rf"\b{name}\b", PAGE)] == []
+
+
+@pytest.mark.parametrize("name", SIGNATURES)
+def test_a_function_has_its_signature(name):
+    signature = inspect.signature(getattr(public, name))
+    bare = [p.replace(annotation=p.empty) for p in signature.parameters.values() if p.name != "to"]
+    assert str(inspect.Signature(bare)) == f"({SIGNATURES[name]})"
+
+
+@pytest.fixture
+def configured(review, monkeypatch, tmp_path):
+    monkeypatch.setenv("THIDUA_DATA", str(tmp_path / "data"))
+    monkeypatch.setenv("DATABASE_URL", review.stand.owner)
+    monkeypatch.setenv("THIDUA_APP_URL", review.stand.service)
+    monkeypatch.setenv("THIDUA_APP_KEY", KEY.text())
+    return review
+
+
+def test_the_example_of_the_page_works_and_records_once_when_run_twice(configured, capsys):
+    example = re.search(r"```python\n(.*?)```", PAGE, re.DOTALL)[1]
+    for _ in range(2):
+        exec(example, {})  # noqa: S102 — our own page
+        assert capsys.readouterr().out.splitlines() == ["p-truong 390.00 370.00", "928.50", "0"]
+    assert configured.ledger.journal.head()[0] == configured.head + 1
+
+
+CHANGE = {
+    "criterion": "I.1",
+    "points": "370",
+    "seen": "390",
+    "on": date(2024, 12, 20),
+    "reason": "Thiếu số liệu.",
+}
+
+
+@pytest.mark.parametrize(
+    ("error", "says", "act", "path", "body", "by"),
+    [
+        (public.Unknown, "không có việc", "scorecard.adjst", CARD, CHANGE, HEAD),
+        (public.Invalid, "season, unit", "scorecard.adjust", {"season": "2024"}, CHANGE, HEAD),
+        (public.Invalid, "poinst", "scorecard.adjust", CARD, CHANGE | {"poinst": "1"}, HEAD),
+        (public.Invalid, "points", "scorecard.adjust", CARD, CHANGE | {"points": 370.5}, HEAD),
+        (public.Invalid, "set", "scorecard.adjust", CARD, CHANGE | {"points": {1}}, HEAD),
+        (public.NotAllowed, "", "scorecard.adjust", CARD, CHANGE, UNIT),
+        (public.Refused, "", "scorecard.adjust", CARD, CHANGE | {"points": "999"}, HEAD),
+    ],
+)
+def test_a_wrong_act_is_a_ledger_error_and_records_nothing(
+    configured, error, says, act, path, body, by
+):
+    with public.open_ledger(write=True) as ledger, pytest.raises(error) as answer:
+        public.put(ledger, act, path, body, by=by)
+    assert says in str(answer.value)
+    assert configured.ledger.journal.head()[0] == configured.head
+
+
+def test_a_ledger_that_does_not_exist_is_not_created(tmp_path, monkeypatch):
+    monkeypatch.delenv("DATABASE_URL", raising=False)
+    settings = public.Settings(data=tmp_path / "none", _env_file=None)
+    with pytest.raises(public.CannotRun), public.open_ledger(settings, write=True):
+        pass
+    assert not (tmp_path / "none").exists()
