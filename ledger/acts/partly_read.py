@@ -19,7 +19,7 @@ from ledger.acts.judging import Sound, judging
 from ledger.acts.needed import Needed
 from ledger.json_input import SLIPS, way_in
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, LedgerError, Moved, Path, Refused, Stale
+from ledger.refusals import Conflict, Fault, LedgerError, Moved, Path, Refused, Stale
 
 
 def refused_besides(
@@ -33,14 +33,15 @@ def refused_besides(
 ) -> Refused | Conflict | None:
     """Return the errors in an act of whose body the parts `unread` cannot be read.
 
-    None: there are none, too little is left to check, or the author may not submit the act.
+    If too little is left to check the rules, these are the required fields that were omitted.
+    None: there are none, or the author may not submit the act.
     """
     if len(unread) > SLIPS:
         return None
     model = ACTIONS[name].body
     body, left_out = _readable(model, sent, {_leaving_out(sent, way) for way in unread})
     if body is None or not bases(model).isdisjoint(way[0] for way in left_out):
-        return None
+        return _omitted(model, sent)
     try:
         put(judging(ledger), name, path, body, by=by)
     except (Refused, Conflict) as answer:
@@ -52,6 +53,21 @@ def refused_besides(
     except (Sound, LedgerError, ValidationError):
         return None
     raise AssertionError("judging records nothing")
+
+
+def _omitted(model: type[BaseModel], sent: object) -> Refused | None:
+    """Return a refusal that names each omitted field without which the act is always refused."""
+    faults = [
+        Fault(mark.says, path=(name,))
+        for name, field in model.model_fields.items()
+        for mark in field.metadata
+        if isinstance(mark, Needed) and isinstance(sent, dict) and sent.get(name) is None
+    ]
+    if not faults:
+        return None
+    refused = Refused(faults[0].says)
+    refused.tell(faults)
+    return refused
 
 
 @cache

@@ -13,11 +13,16 @@ from typing import Any, NamedTuple
 
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
+from ledger.acts.erasures import APPROVES
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
+from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award.events import LADDER
+from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.year.terms import VIET_DUTY
@@ -25,14 +30,17 @@ from ledger.code_names import names_of
 from ledger.desk.known_documents import known_documents
 from ledger.desk.known_place import STREAMS, KnownPlace, Names
 from ledger.desk.meetings import kinds_for
+from ledger.desk.open_matters import takes
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import reason_of
 from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
+from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
 from ledger.rulebook.leadership import leaders_called
-from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
+from ledger.terms import CouncilOrDistrict
 from ledger.values import viet, viet_day
 
 LATEST = 200
@@ -106,18 +114,16 @@ class Choices(KnownPlace):
         """
         if not self._action.stages or not self.season:
             return tuple(groups)
-        left = [
-            ChoiceGroup(
-                group.heading,
-                {
-                    unit: name
-                    for unit, name in group.names.items()
-                    if unit in given or self._stages.get(unit, "EMPTY") in self._action.stages
-                },
-            )
-            for group in groups
-        ]
-        return tuple(group for group in left if group.names) or tuple(groups)
+        return _narrowed(groups, lambda unit: unit in given or self.takes(unit))
+
+    def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+        """Return the choices for a part of the act's place without those that its stage refuses."""
+        if name == "unit":
+            return self.possible(groups)
+        if name not in STREAMS and name not in WITHIN_UNIT:
+            return tuple(groups)
+        ledger, act = self._ledger, self._action.name
+        return _narrowed(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
 
     @cached_property
     def documents(self) -> Names:
@@ -141,8 +147,23 @@ class Choices(KnownPlace):
     def codes(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
         """Return the names of the codes that a field takes, as far as the role can use them."""
         names = names_of(hint)
+        accepted = self._accepted(names)
+        return {code: name for code, name in names.items() if code in accepted} or names
+
+    def _accepted(self, names: Names) -> Container[str]:
+        """Return the codes of a list that the act takes from this role, at this place."""
+        act, role = self._action.name, self._by.role
         if names == names_of(MeetingKind):
-            return {code: name for code, name in names.items() if code in kinds_for(self._by.role)}
+            return kinds_for(role)
+        if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
+            return {role.value}
+        if names == names_of(Role) and act == "erasure.order":
+            return {right.role.value for right in APPROVES if right.role}
+        if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
+            return names.keys() - {role.value}
+        award = self._awards.get(self._place.get("unit", "")) if act in _ON_LEVEL else None
+        if award and names.keys() <= AWARDS.keys():
+            return {level for level in LADDER if _ON_LEVEL[act](award, level)}
         return names
 
     def events(self, *topics: str) -> Names:
@@ -267,6 +288,9 @@ class Choices(KnownPlace):
             if self._place.get("unit") in units
             else self._place.get("cluster")
         )
+        if here in allowed and self._is_on_members:
+            members = {u: one.name for u, one in units.items() if here in one.clusters}
+            return [ChoiceGroup(clusters[here][0], members)]
         order = sorted(allowed, key=lambda c: c != here)
         groups = [
             ChoiceGroup(
@@ -276,6 +300,11 @@ class Choices(KnownPlace):
         ]
         loose = {u: one.name for u, one in units.items() if not one.clusters}
         return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", loose)]
+
+    @property
+    def _is_on_members(self) -> bool:
+        """Tell whether the act is on a cluster, and refuses units that are not its members."""
+        return "cluster" in self._action.parameters and self._action.name not in _ON_OUTSIDERS
 
     @cached_property
     def behalf(self) -> Behalf | None:
@@ -332,7 +361,7 @@ class Choices(KnownPlace):
         prefix = STREAMS[kind].format(season=self.season)
         found = self._first(prefix, self._said)
         if kind == "meeting":
-            found = {code: found[code] for code in self._meetings if code in found}
+            found = {code: found[code] for code in self._meetings_since if code in found}
         if kind == "meeting" and self._by.role is Role.STANDING_BODY and self._is_heads:
             council = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
             return {code: found[code] for code, of in council.items() if of == "COUNCIL"}
@@ -344,6 +373,17 @@ class Choices(KnownPlace):
             for code, said in found.items()
             if resolve(self._ledger, {**of_season, kind: code}, today, strict=False).cluster in mine
         }
+
+    @property
+    def _meetings_since(self) -> Iterable[str]:
+        """Return the meetings that the act can name: no session before the matter it hears."""
+        if self._action.name not in _HEARD or "dispute" not in self._place:
+            return self._meetings
+        stream = f"dispute/{self.season}/{self._place['dispute']}"
+        arose = arose_on(self._ledger, Dispute.folded(stream, self._ledger.journal.history(stream)))
+        return [
+            code for code, one in self._meetings.items() if one.held_on and one.held_on >= arose
+        ]
 
     def _addresses(self) -> Names:
         """Return the secret addresses of the cluster's calendar, by the hash of each."""
@@ -435,6 +475,33 @@ class Choices(KnownPlace):
         return {item.code: item.name for item in self.guidance.items}
 
 
+def _narrowed(
+    groups: Sequence[ChoiceGroup], keep: Callable[[str], bool]
+) -> tuple[ChoiceGroup, ...]:
+    """Return groups with only some codes; if none is left, all are: the act then says why not."""
+    left = (ChoiceGroup(g.heading, {c: n for c, n in g.names.items() if keep(c)}) for g in groups)
+    return tuple(group for group in left if group.names) or tuple(groups)
+
+
+def _has_file(award: Award, level: Level) -> bool:
+    file = award.procedure.of(level).file
+    return file is not None and file.state != "RETURNED"
+
+
+_ON_LEVEL: Mapping[str, Callable[[Award, Level], object]] = {
+    "award.nominate": lambda award, level: not award.granted(level),
+    "award.propose": lambda award, level: not award.granted(level),
+    "award.return-proposal": lambda award, level: any(level == of for _, of in award.proposals),
+    "award.decide": lambda award, level: not award.granted(level),
+    "award.cancel": Award.granted,
+    "award.flag-review": Award.granted,
+    "award.find-file-incomplete": _has_file,
+    "award.return-file": _has_file,
+}
+"""For which levels of a unit's award an act is possible."""
+_HEARD = frozenset({"dispute.record-ballot", "dispute.decide"})
+_ON_OUTSIDERS = frozenset({"cluster.admit", "cluster.hold-preparatory", "cluster.hold-conference"})
+"""Acts on a cluster that name other units too: a new member, or guests."""
 _NEW: Mapping[str, tuple[str, str]] = {
     "conduct.open-inspection": ("TT", "inspection"),
     "conduct.record-discipline": ("KL", "discipline"),

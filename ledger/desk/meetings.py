@@ -14,6 +14,8 @@ _AT: Mapping[str, MeetingKind] = {
     "cluster.agree-scores": MeetingKind.PREPARATORY,
     "cluster.introduce-leadership": MeetingKind.YEAREND,
     "cluster.record-ballot": MeetingKind.YEAREND,
+    "conduct.find-shortcoming": MeetingKind.COUNCIL,
+    "conduct.replace-condition": MeetingKind.COUNCIL,
     "dispute.decide": MeetingKind.COUNCIL,
     "dispute.record-ballot": MeetingKind.COUNCIL,
     "guidance.decide-tie": MeetingKind.COUNCIL,
@@ -21,6 +23,13 @@ _AT: Mapping[str, MeetingKind] = {
     "year.report-agreed-scores": MeetingKind.PREPARATORY,
 }
 """Acts that were done at a meeting of one kind, which was held."""
+_AT_ANY = frozenset(
+    {
+        "dispute.raise", "dispute.reserve", "dispute.settle", "year.adopt-document",
+        "year.introduce-model",
+    }
+)  # fmt: skip
+"""Acts that were done at any meeting of the cluster, which was held."""
 
 
 def offered(act: str, meeting: Meeting) -> bool:
@@ -34,6 +43,8 @@ def offered(act: str, meeting: Meeting) -> bool:
         return meeting.held_on is None
     if kind := _AT.get(act):
         return meeting.held_on is not None and meeting.kind is kind
+    if act in _AT_ANY:
+        return meeting.held_on is not None and meeting.kind is not MeetingKind.COUNCIL
     return True
 
 

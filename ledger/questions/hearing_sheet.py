@@ -186,8 +186,7 @@ def hearing_sheet(
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
         session=sessions[-1] if sessions else None,
         sessions=sessions,
-        votable=state.stage is DisputeStage.ESCALATED
-        or (state.decision is not None and state.ballot is None),
+        votable=state.votable,
         decidable=state.stage is DisputeStage.ESCALATED,
     )
 

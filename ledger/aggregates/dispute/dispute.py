@@ -239,6 +239,13 @@ class Dispute(State, kind="dispute", called="ý kiến khác nhau {1}, năm {0}"
         )
 
     @property
+    def votable(self) -> bool:
+        """Tell whether a ballot can be recorded: before the decision, or as the first after it."""
+        return self.stage is DisputeStage.ESCALATED or (
+            self.decision is not None and self.ballot is None
+        )
+
+    @property
     def arose(self) -> AnyRecorded | None:
         """Return the event that began the current round; None if nothing was raised."""
         begins = (DisagreementRaised, DisagreementReopened)

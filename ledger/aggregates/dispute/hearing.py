@@ -286,7 +286,12 @@ class Motion(Value):
 
 
 CouncilMotion = Annotated[
-    Motion, Called("Phương án biểu quyết", "Điều mà các thành viên đồng ý hay không đồng ý.")
+    Motion,
+    Called(
+        "Phương án biểu quyết",
+        "Điều mà các thành viên đồng ý hay không đồng ý.",
+        {"points": "73.00"},
+    ),
 ]
 
 
