@@ -14,7 +14,6 @@ from ledger.actors import Role
 from ledger.questions.directory import names_in_season, standing_bodies
 from ledger.questions.dispute_list import disputes
 from ledger.questions.hearing_sheet import hearing_sheet, last_session
-from ledger.questions.present_roles import at_work
 from ledger.refusals import NotAllowed
 from ledger.values import Code
 
@@ -22,10 +21,9 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 
 
 @router.get("/session")
-def latest(ledger: Asked, hat: Worn) -> Response:
-    """Lead to the session page of the latest season."""
-    season = at_work(ledger, hat.actor.person, ledger.today()).season
-    return RedirectResponse(hat.link(f"/seasons/{season}/session" if season else ""), 303)
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the session page of the running season."""
+    return RedirectResponse(hat.in_season("/session"), 303)
 
 
 @router.get("/seasons/{season}/session")

@@ -14,7 +14,7 @@ from pydantic.fields import FieldInfo
 from api.bodies import strict_json
 from api.desk.fields import Filled, plain, variants
 from ledger.code_names import names_of
-from ledger.fields import NUMBER, marks_of
+from ledger.fields import NUMBER, marks_of, words_of
 from ledger.json_input import in_vietnamese
 from ledger.refusals import Path
 from ledger.values import DayMark, viet_day, with_point
@@ -142,6 +142,17 @@ def _as_typed(value: object) -> str:
     if isinstance(value, date):
         return viet_day(value)
     return str(value).replace(".", ",") if isinstance(value, Decimal) else str(value)
+
+
+def left_empty(model: type[BaseModel], path: Path) -> str:
+    """Return the error for a required field; a list of rows is named, as a sheet has no label."""
+    field = model.model_fields.get(str(path[0])) if len(path) == 1 else None
+    words = words_of(field) if field else None
+    if field and words and get_origin(bare := plain(field.annotation)) is tuple:
+        item = plain(get_args(bare)[0])
+        if isinstance(item, type) and issubclass(item, BaseModel):
+            return f"chưa điền dòng nào trong bảng «{words.label}»"
+    return "còn để trống"
 
 
 def names_of_faults(faults: Iterable[tuple[Path, str]], filled: Filled) -> dict[str, list[str]]:
