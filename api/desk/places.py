@@ -103,6 +103,7 @@ def chosen(
             place.asked.extend(part.new_field(given.get(f"{NEW}{name}", "")))
         if proposed:
             place.codes[name] = proposed
+        if proposed and not part.is_batch:  # the form's month decides which batch it becomes
             place.named.append((part.label, names.get(proposed) or batch_named(proposed)))
     return place
 

@@ -78,7 +78,9 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         form = begun._replace(by=hat.actor)
         return slip(request, ledger, hat, form, Filled(form.typed, files=listed(ledger, form)))
     choices = Choices(ledger, hat.actor, action, place.codes)
-    typed = proposed(action, choices, {**asked, **place.codes})
+    # A batch that the address does not name is only today's: it says nothing about the month.
+    known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
+    typed = proposed(action, choices, {**asked, **known})
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
     return slip(request, ledger, hat, form, Filled(typed))

@@ -26,6 +26,7 @@ from ledger.desk.meetings import offered
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_in
+from ledger.questions.award_candidates import awaited_awards
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
@@ -295,16 +296,17 @@ class KnownPlace:
 
     @property
     def nominated(self) -> str:
-        """Return the award for which the unit of the place was nominated; empty if for none."""
-        award = self._awards.get(self._place.get("unit", ""))
-        return (award.nominated if award else None) or ""
+        """Return the award that the nominated unit of the place may get; empty if none."""
+        return awaited_awards(self._ledger, self.season).get(self._place.get("unit", ""), "")
 
     def without_ballot(self, level: str) -> list[str]:
         """Return the units nominated for an award on which the council has not voted yet."""
+        awaited = awaited_awards(self._ledger, self.season)
         return [
             unit
             for unit, award in self._awards.items()
             if award.nominated == level
+            and unit in awaited
             and "COUNCIL" not in award.procedure.of(award.nominated).ballots
         ]
 

@@ -25,6 +25,7 @@ from ledger.aggregates.scorecard import (
 from ledger.events import Event, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import awaited_scores, cards_in
+from ledger.questions.award_candidates import awaited_awards
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.calendar import clusters_of
 from ledger.questions.cluster_review import cluster_review
@@ -230,6 +231,8 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
                 yield Turn(says=says, units=units, act="award.decide-all")
     elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
         nominated = _undecided(award_register(ledger, season).awards)
+        awaited = awaited_awards(ledger, season) if nominated else {}
+        nominated = [award for award in nominated if award.unit in awaited]
         if by.role is Role.STANDING_BODY:
             yield from _on_the_way(nominated)
         if nominated:
