@@ -1,19 +1,22 @@
 """Compare a cluster's summary (bảng tổng hợp) with the ledger; nothing is recorded."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.ledger import Ledger
 from ledger.questions.scorecard import LineView, ScorecardView, scorecard
+from ledger.questions.season_names import season_names
 from ledger.questions.standings import Standing, standings
 from ledger.refusals import Invalid, Unknown
 from ledger.tables.headings import plain
+from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
-from ledger.tables.proposals import unit_named
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
-from ledger.tables.summaries import LAYERS, SummaryFigure, read_summary
+from ledger.tables.summaries import LAYERS, SummaryFigure, SummaryRank, cluster_summary
 from ledger.values import viet
+
+_RANK = "thứ hạng"
 
 
 class FigureDifference(NamedTuple):
@@ -26,29 +29,47 @@ class FigureDifference(NamedTuple):
 
     def __str__(self) -> str:
         """Return it as text for people."""
-        held = viet(self.ledger)
-        return f"{self.place}: {self.what}: tệp ghi {viet(self.file)}, sổ cái có {held}"
+        given, held = map(str if self.what.endswith(_RANK) else viet, (self.file, self.ledger))
+        return f"{self.place}: {self.what}: tệp ghi {given}, sổ cái có {held}"
 
 
 class ComparedFigures(NamedTuple):
     """How many figures are equal, which differ, and how many the ledger lacks so far.
 
-    `strangers` are rows that name no unit of the cluster.
+    `strangers` are rows that name no unit of the cluster. `uncompared` has the places of the cells
+    that were not compared, by the reason.
     """
 
     equal: int
     missing: int
     differences: tuple[FigureDifference, ...]
     strangers: tuple[str, ...]
+    uncompared: Mapping[str, Sequence[str]] = {}
+    remarks: tuple[str, ...] = ()
 
     def words(self) -> str:
         """Return the result as the command line prints it."""
-        differing = f"{len(self.differences)} số lệch với sổ cái"
-        lines = [f"{self.equal} số khớp, {differing}, {self.missing} số sổ cái chưa có."]
-        lines += map(str, self.differences)
-        if self.strangers:
-            lines.append(f"Không rõ là đơn vị nào của cụm, khối: {', '.join(self.strangers)}.")
+        left = sum(map(len, self.uncompared.values()))
+        if self.differences or (self.equal and not left and not self.missing):
+            first = f"{self.equal} số khớp, {len(self.differences)} số lệch với sổ cái"
+        elif self.equal:
+            first = f"Mới đối chiếu được một phần: {self.equal} số khớp"
+        else:
+            first = "Chưa đối chiếu được số nào"
+        more = f", {left} chỗ chưa đối chiếu" if left else ""
+        lines = [f"{first}, {self.missing} số sổ cái chưa có{more}.", *map(str, self.differences)]
+        lines += (f"Chưa đối chiếu {_places(at)}: {why}." for why, at in self.uncompared.items())
+        lines += (f"{says[:1].upper()}{says[1:]}." for says in self.remarks)
         return "\n".join(lines)
+
+
+def _places(places: Sequence[str]) -> str:
+    """Return places with each sheet named once."""
+    of_sheet: dict[str, dict[str, None]] = {}
+    for place in places:
+        sheet, cell, name = place.rpartition(", ô ")
+        of_sheet.setdefault(sheet + cell, {})[name] = None
+    return "; ".join(sheet + ", ".join(names) for sheet, names in of_sheet.items())
 
 
 def compare_summary(
@@ -59,34 +80,47 @@ def compare_summary(
     raw: bytes,
     answers: Answers = NOTHING_ANSWERED,
 ) -> ComparedFigures:
-    """Compare the sums in a summary with those of the cluster's scorecards.
+    """Compare the sums and ranks in a summary with those of the cluster's scorecards.
 
     Invalid: the file is no summary. Unknown: there is no such season or cluster.
     """
-    figures = read_summary(open_sheets(file, raw), answers)
-    if figures is None:
+    summary = cluster_summary(open_sheets(file, raw), answers)
+    if summary is None:
         raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
     places = {row.unit: row for row in standings(ledger, season, cluster).rows}
-    names = {unit: row.name for unit, row in places.items()}
+    names = season_names(ledger, season, places)
     cards = {unit: _card(ledger, season, unit) for unit in places}
+    given: list[SummaryFigure | SummaryRank] = [*summary.figures, *summary.ranks]
+    units = {cell.unit: unit_named(cell.unit, names) for cell in given}
     equal = missing = 0
     differences: list[FigureDifference] = []
-    strangers: dict[str, None] = {}
-    for figure in figures:
-        unit = unit_named(figure.unit, names)
-        if unit is None:
-            strangers[figure.unit] = None
+    for cell in given:
+        if (unit := units[cell.unit]) is None:
+            alike = f"; hãy ghi {one}" if (one := suggestion(cell.unit, names)) else ""
+            summary.leave(cell.place, f"không rõ «{cell.unit}» là đơn vị nào của cụm, khối{alike}")
             continue
-        held = _held(figure, places[unit], cards[unit])
+        card, rank = cards[unit], places[unit].rank
+        if isinstance(cell, SummaryRank):
+            what, figure, held = _RANK, Decimal(cell.rank), Decimal(rank) if rank else None
+        elif cell.group and card and _group(cell.group, card) is None:
+            summary.leave(cell.place, f"không rõ «{cell.group}» là nhóm tiêu chí nào")
+            continue
+        else:
+            layer = LAYERS[cell.layer][1] if cell.layer else "tổng điểm"
+            what = f"{cell.group}, {layer}" if cell.group else layer
+            figure, held = cell.points, _held(cell, places[unit], card)
         if held is None:
             missing += 1
-        elif held == figure.points:
+        elif held == figure:
             equal += 1
         else:
-            layer = LAYERS[figure.layer][1] if figure.layer else "tổng điểm"
-            what = ", ".join(filter(None, (figure.unit, figure.group, layer)))
-            differences.append(FigureDifference(figure.place, what, figure.points, held))
-    return ComparedFigures(equal, missing, tuple(differences), tuple(strangers))
+            differences.append(FigureDifference(cell.place, f"{cell.unit}, {what}", figure, held))
+    if absent := [name for unit, name in names.items() if unit not in units.values()]:
+        summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
+    strangers = tuple(name for name, unit in units.items() if unit is None)
+    return ComparedFigures(
+        equal, missing, tuple(differences), strangers, summary.unread, tuple(summary.remarks)
+    )
 
 
 def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:

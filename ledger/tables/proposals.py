@@ -1,6 +1,7 @@
 """Read the list that goes with a proposal (danh sách đề nghị khen thưởng): who, which award, votes.
 
 Collectives are read by name. Persons are outside this ledger; they are listed as left out.
+Every other row is a heading, an error, or named as passed over.
 """
 
 import re
@@ -10,10 +11,12 @@ from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS, AwardCode
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault
+from ledger.tables.damage import no_value
+from ledger.tables.faults import FileFault, shown
 from ledger.tables.headings import Header, find_header, plain
+from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
-from ledger.tables.sheets import Cell, Sheet, Sheets
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import TablePart, fault_at
 
 HEADINGS: Mapping[str, Sequence[str]] = {
@@ -26,6 +29,7 @@ HEADINGS: Mapping[str, Sequence[str]] = {
         "Danh hiệu, hình thức khen thưởng", "Đề nghị khen thưởng", "Hình thức, danh hiệu",
     ),
     "position": ("Chức vụ, đơn vị công tác", "Chức vụ", "Phân loại cán bộ", "Đơn vị công tác"),
+    "kind": ("Phân loại khen thưởng", "Đối tượng", "Loại đối tượng", "Phân loại đối tượng"),
     "votes": ("Số phiếu đồng ý", "Số phiếu", "Phiếu đồng ý", "Kết quả bỏ phiếu"),
 }  # fmt: skip
 
@@ -34,6 +38,12 @@ _KIND = re.compile(
     r"^(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan) (?=\w))+"
 )
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
+_NEEDED = frozenset(("name", "award"))
+_NAME_HEADINGS = frozenset(map(plain, HEADINGS["name"]))
+_SECTION = re.compile(
+    r"(?:\w{1,3} )?(?:(?:doi voi|khen thuong|danh sach|ve|cac) )*(tap the|ca nhan)\b"
+)
+_AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|huan chuong)\b")
 _SMALL = frozenset({"cua", "ubnd", "chu", "tich", "tang", "uy", "ban", "nhan", "dan"})
 
 
@@ -49,66 +59,130 @@ class Proposal(NamedTuple):
 
 @dataclass(slots=True)
 class ProposalList:
-    """The proposals of a list, the persons left out, and all errors."""
+    """The proposals of a list, the persons left out, all errors, and what else was not read."""
 
     proposals: list[Proposal] = field(default_factory=list)
     left_out: list[str] = field(default_factory=list)
     faults: list[FileFault] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
 
 
 def read_proposals(sheets: Sheets, units: Mapping[str, str]) -> ProposalList | None:
     """Return the proposals in a list; None if the file is none. `units` has their names by code."""
-    needed = frozenset(("name", "award"))
-    found = [(sheet, find_header(sheet.rows, HEADINGS, needed)) for sheet in sheets.visible]
-    lists = [(sheet, h) for sheet, h in found if h and needed <= h.places.keys()]
+    found = [(sheet, find_header(sheet.rows, HEADINGS, _NEEDED)) for sheet in sheets.visible]
+    lists = [(sheet, h) for sheet, h in found if h and h.places.keys() >= _NEEDED]
     if not lists:
         return None
     result = ProposalList()
     for sheet, header in lists:
-        _read(sheets.file, sheet, header, units, result)
+        reading = _List(sheets.file, sheet, units, result, header)
+        for row in sheet.rows[header.last + 1 :]:
+            reading.read(row)
     return result
 
 
-def _read(
-    file: str, sheet: Sheet, header: Header, units: Mapping[str, str], result: ProposalList
-) -> None:
-    """Read the rows of one sheet; headings between them name the award, or begin the persons."""
-    places = header.places
-    part = TablePart(sheet.name, places, {name: header.headings[at] for name, at in places.items()})
-    persons, award_above = plain(header.headings[places["name"]]).startswith("ho"), ""
-    for row in sheet.rows[header.last + 1 :]:
-        cells = row.cells or ()
-        name, award = _cell(cells, places, "name"), _cell(cells, places, "award")
-        if not name:
-            continue
-        if not award and (persons or unit_named(name, units) is None):
-            heading = plain(name)
-            persons = heading.startswith("ca nhan") or (persons and heading != "tap the")
-            award_above = name
-            continue
-        if persons or _cell(cells, places, "position"):
-            result.left_out.append(name)
-            continue
-        unit = unit_named(name, units)
-        level = award_named(award or award_above, award_above)
-        if unit is None:
-            says = "không rõ là đơn vị nào trong sổ cái"
-            result.faults.append(fault_at(file, part, row.number, "name", says, name))
+@dataclass(slots=True)
+class _List:
+    """One sheet with a list; headings between its rows name the award, or begin the persons."""
+
+    file: str
+    sheet: Sheet
+    units: Mapping[str, str]
+    result: ProposalList
+    header: Header
+    section: str = ""
+    """«tap the» or «ca nhan», if a heading has said so."""
+    award_above: str = ""
+
+    def read(self, row: SheetRow) -> None:
+        """Read a row as a heading, a person or a collective, or say that it is none of these."""
+        texts = [text for cell in row.cells or () if (text := words(cell))]
+        name, award = self._text(row, "name"), self._text(row, "award")
+        if row.cells is None:
+            self._fault(row, "", row.fault)
+        elif _NAME_HEADINGS.intersection(map(plain, texts)) and (header := self._header(row)):
+            self.header, self.section, self.award_above = header, "", ""
+        elif errors := [
+            (c, why) for c in ("name", "award") if (why := no_value(self._text(row, c)))
+        ]:
+            for column, why in errors:
+                self._fault(row, column, *why)
+        elif not name and award_named(award, self.award_above):
+            self._fault(row, "name", "để trống")
+        elif name and (award or self._is_listed(row, name)):
+            self._listed(row, name, award)
+        else:
+            self._heading(row, name or " ".join(texts))
+
+    def _header(self, row: SheetRow) -> Header | None:
+        """Return the header of a further table, such as that of the persons."""
+        header = find_header([row], HEADINGS, _NEEDED)
+        return header if header and header.places.keys() >= _NEEDED else None
+
+    def _is_listed(self, row: SheetRow, name: str) -> bool:
+        """Tell whether a row without an award is somebody's, and no heading."""
+        if unit_named(name, self.units):
+            return True
+        if _SECTION.match(plain(name)) or _AN_AWARD.search(plain(name)):
+            return False
+        first = words((row.cells or [""])[0])
+        return bool(first.isdigit() or is_collective(name) or self._text(row, "position"))
+
+    def _heading(self, row: SheetRow, text: str) -> None:
+        section, is_award = _SECTION.match(plain(text)), _AN_AWARD.search(plain(text))
+        self.award_above = text
+        if section:
+            self.section = section[1]
+        elif not is_award:
+            self.result.remarks.append(f"bỏ qua {self._line(row)}: «{shown(text)}»")
+
+    def _listed(self, row: SheetRow, name: str, award: str) -> None:
+        """Read the row of a person or of a collective; a collective may have a workplace too."""
+        unit, stated = unit_named(name, self.units), plain(self._text(row, "kind"))
+        by_header = plain(self.header.headings[self.header.places["name"]]).startswith("ho")
+        kind = next((kind for kind in ("ca nhan", "tap the") if kind in stated), None)
+        if kind is None and (is_collective(name) or name == self.units.get(unit or "")):
+            kind = "tap the"
+        kind = kind or self.section or ("ca nhan" if by_header else None)
+        in_doubt = kind is None and self._text(row, "position")
+        if kind == "ca nhan" or (in_doubt and unit is None):
+            self.result.left_out.append(name)
+            return
+        level = award_named(award or self.award_above, self.award_above)
+        if unit is None or in_doubt:  # wards and schools are named after persons
+            says = "tập thể hay cá nhân" if unit else "đơn vị nào trong sổ cái"
+            self._fault(row, "name", f"không rõ là {says}", suggestion(name, self.units))
         if level is None:
-            says, accepts = "không rõ là hình thức khen thưởng nào", ", ".join(AWARDS.values())
-            result.faults.append(fault_at(file, part, row.number, "award", says, award, accepts))
-        votes = _VOTES.fullmatch(_cell(cells, places, "votes"))
-        if unit and level:
-            in_favour, voters = votes.groups() if votes else (None, None)
-            result.proposals.append(
-                Proposal(
-                    unit,
-                    level,
-                    int(in_favour) if in_favour else None,
-                    int(voters) if voters else None,
-                    row.number,
-                )
+            says = "không rõ là hình thức khen thưởng nào"
+            self._fault(row, "award", says, ", ".join(AWARDS.values()))
+        if unit and level and not in_doubt:
+            self.result.proposals.append(Proposal(unit, level, *self._votes(row), row.number))
+
+    def _votes(self, row: SheetRow) -> tuple[int | None, int | None]:
+        text = self._text(row, "votes")
+        if votes := _VOTES.fullmatch(text):
+            return int(votes[1]), int(votes[2]) if votes[2] else None
+        if text:
+            self.result.remarks.append(
+                f"{self._line(row)}: không đọc được số phiếu «{shown(text)}»"
             )
+        return None, None
+
+    def _text(self, row: SheetRow, column: str) -> str:
+        return _cell(row.cells or (), self.header.places, column)
+
+    def _line(self, row: SheetRow) -> str:
+        return f"dòng {row.number}" + (f" của trang «{self.sheet.name}»" if self.sheet.name else "")
+
+    def _fault(self, row: SheetRow, column: str, says: str, accepts: str | None = None) -> None:
+        places = self.header.places
+        part = TablePart(
+            self.sheet.name, places, {c: self.header.headings[n] for c, n in places.items()}
+        )
+        found = self._text(row, column) or None
+        self.result.faults.append(
+            fault_at(self.file, part, row.number, column, says, found, accepts)
+        )
 
 
 def _cell(cells: Sequence[Cell], places: Mapping[str, int], column: str) -> str:

@@ -20,19 +20,25 @@ COLUMNS = tuple(
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
     table.name_ignored()
-    names, proposed = choices.names("unit"), choices.proposed_levels
+    names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
     read = read_proposals(table.sheets, names)
     if read is None:
         return form
     table.faults += read.faults
-    new = [one for one in read.proposals if one.level not in proposed.get(one.unit, ())]
+    table.remarks += read.remarks
+    listed = list({(one.unit, one.level): one for one in read.proposals}.values())
+    if twice := [str(one.line) for one in read.proposals if one not in listed]:
+        table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")
+    if any(one.in_favour is not None for one in listed):
+        table.remarks.append("số phiếu trong tệp không đưa vào phiếu này")
+    new = [one for one in listed if one.level not in proposed.get(one.unit, ())]
     reasons, present = [], Filled(typed)
     rows = {present.value(f"lines.{n}.unit"): n for n in present.rows("lines")}
     free = max(rows.values()) + 1
     fields: dict[str, str] = {}
     for n, one in enumerate(new):
-        row = f"lines.{rows.get(one.unit, free + n)}."
+        row = f"lines.{rows.pop(one.unit, free + n)}."
         given = {GIVEN: "unit about", "unit": one.unit, "about": "", "level": one.level}
         fields |= {f"{row}{part}": value for part, value in given.items()}
         if before := proposed.get(one.unit):
@@ -41,8 +47,8 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
             reasons.append(f"{row}reason")
     form.typed = [*((name, value) for name, value in typed if name not in fields), *fields.items()]
     form.reason_in = reasons
-    form.read.append(f"{len(read.proposals)} đơn vị được đề nghị khen thưởng")
-    if same := len(read.proposals) - len(new):
+    form.read.append(f"{len({one.unit for one in listed})} đơn vị được đề nghị khen thưởng")
+    if same := len(listed) - len(new):
         form.read.append(f"{same} đơn vị sổ đã có đúng đề nghị này, không ghi lại")
     if read.left_out:
         form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(read.left_out)}")

@@ -1,7 +1,7 @@
 """Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from api.desk.fields import GIVEN
@@ -10,9 +10,11 @@ from api.desk.filling.reading import OfficeRow, OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
-from ledger.tables.cells import a_day, a_text
-from ledger.tables.headings import plain
-from ledger.tables.proposals import unit_named
+from ledger.tables.cells import a_day, a_text, words
+from ledger.tables.damage import damage
+from ledger.tables.faults import shown
+from ledger.tables.headings import is_foot, plain
+from ledger.tables.names import suggestion, unit_named
 from ledger.values import viet_day
 
 ACT = "reprimand.forward"
@@ -38,6 +40,8 @@ COLUMNS = (
     Column("subject", a_text, optional=True, headings=("Trích yếu", "Nội dung", "Về việc")),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
 )  # fmt: skip
+_NUMBER = re.compile(r"[0-9]\s*[/-]\s*[^\W\d]|^[0-9]+$")
+"""The number of a document, as in 45/UBND-VP."""
 
 
 @dataclass
@@ -51,37 +55,98 @@ class _Paper:
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
     table.name_ignored()
-    names = choices.names("unit")
-    known = {plain(printed) for printed in choices.forwarded}
-    papers: dict[str, _Paper] = {}
-    form, again = FilledForm(typed), 0
-    for part in table.parts:
-        printed = ""
-        for row in table.rows(part):
-            printed = row.text("printed") or (printed if row.text("units") else "")
-            if not printed or not row.text("units"):
-                continue  # a heading, a total or a signature
-            if plain(printed) in known:
-                again += bool(row.text("printed"))
-                continue
-            paper = papers.setdefault(printed, _Paper(row))
-            for name, code in _units(row.text("units"), names):
-                if code:
-                    paper.units[code] = None
-                else:
-                    which = "" if name == row.text("units") else f"«{name}» "
-                    table.fault(row, "units", f"không rõ {which}là đơn vị nào")
+    names = choices.named_in_season(*choices.names("unit"))
+    known = {plain(printed): units for printed, units in choices.units_reprimanded.items()}
+    form, papers, again = FilledForm(typed), {}, []
+    for printed, paper in _papers(table, names).items():
+        if plain(printed) not in known:
+            papers[printed] = paper
+            continue
+        again.append(printed)
+        if more := [names[unit] for unit in paper.units if unit not in known[plain(printed)]]:
+            form.doubts.append(f"văn bản {printed} đã chuyển, nhưng không nêu {', '.join(more)}")
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
     for n, (printed, paper) in enumerate(papers.items()):
         code = choices.new_code("documents", nth=n)
         filled += _fields(f"documents.{n}.", printed, paper, code)
     form.typed = filled
     form.read.append(f"{len(papers)} văn bản")
+    _of_their_month(form, papers.values(), choices)
     if again:
-        form.read.append(f"{again} văn bản đã chuyển từ trước, không ghi lại")
+        form.read.append(
+            f"{len(again)} văn bản đã chuyển từ trước, không ghi lại: {', '.join(again)}"
+        )
     form.is_empty = not papers
-    form.is_known = again > 0 and not papers and not table.faults
+    form.is_known = bool(again) and not (papers or table.faults or form.doubts)
     return form
+
+
+def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
+    """Return the documents of a file; any other row is an error, or is named as passed over."""
+    papers: dict[str, _Paper] = {}
+    for part in table.parts:
+        printed = ""
+        for row in table.rows(part):
+            own, units = row.text("printed"), list(_units(row.text("units"), names))
+            if not _is_a_paper(row, units):
+                text = shown(" ".join(filter(None, map(words, row.cells))))
+                sheet = f" của trang «{part.sheet.name}»" if part.sheet.name else ""
+                table.remarks.append(f"bỏ qua dòng {row.number}{sheet}: «{text}»")
+                printed = ""
+                continue
+            printed = own or printed
+            paper = papers.setdefault(printed, _Paper(row)) if printed else None
+            other = [
+                column
+                for column in ("date", "kind", *(() if own else ("subject",)))
+                if paper and plain(row.text(column)) not in {"", plain(paper.row.text(column))}
+            ]
+            if paper is None or (other and not own):
+                table.fault(row, "printed", "để trống, nên không rõ là văn bản nào")
+                printed = ""
+            elif other:
+                table.fault(row, other[0], f"khác với dòng {paper.row.number} của cùng văn bản")
+            else:
+                paper.units |= dict.fromkeys(code for _, code in units if code)
+            _check_units(row, units, names)
+    return papers
+
+
+def _is_a_paper(row: OfficeRow, units: Sequence[tuple[str, str | None]]) -> bool:
+    """Tell a document's row from a heading, a total or a signature."""
+    printed = row.text("printed")
+    if any(code for _, code in units) or _NUMBER.search(printed):
+        return True
+    if units:
+        return bool(printed and row.text("date")) or not (is_foot(row.cells) or _is_sum(row))
+    return bool(row.text("date") and (printed or row.text("subject"))) and not is_foot(row.cells)
+
+
+def _is_sum(row: OfficeRow) -> bool:
+    return any(plain(cell) in {"tong", "cong", "tong cong", "tong so"} for cell in row.cells)
+
+
+def _check_units(
+    row: OfficeRow, units: Sequence[tuple[str, str | None]], names: Mapping[str, str]
+) -> None:
+    if not units:
+        row.table.fault(row, "units", "để trống")
+    for name, code in units:
+        if code is None and not damage(name):  # the table has named that already
+            which = "" if name == row.text("units") else f"«{name}» "
+            row.table.fault(row, "units", f"không rõ {which}là đơn vị nào", suggestion(name, names))
+
+
+def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices) -> None:
+    """Make it the form of the month in which all documents were issued, if that has no batch yet.
+
+    Otherwise they came too late for it, and go with the batch that the form was opened for.
+    """
+    months = {f"{day:%Y-%m}" for paper in papers if (day := paper.row.value("date"))}
+    if len(months) == 1 and choices.free_batch(month := months.pop()) == month:
+        written = f"{month[5:]}/{month[:4]}"
+        form.typed = [*((n, v) for n, v in form.typed if n != "month"), ("month", written)]
+        form.read.append(f"ghi vào đợt tháng {written}, theo ngày ban hành")
 
 
 def _units(
@@ -114,14 +179,16 @@ def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tup
     for part in ("subject", "issuer"):
         if text := row.text(part):
             yield f"{begins}document.{part}", text
-    says = plain(f"{row.text('kind')} {row.text('subject')} {printed}")
-    kinds = [
-        kind for kind, word in (("PHE_BINH", "phe binh"), ("NHAC_NHO", "nhac nho")) if word in says
-    ]
+    kinds = _kinds(row.text("kind")) or _kinds(f"{row.text('subject')} {printed}")
     if len(kinds) == 1:
         yield f"{begins}kind", kinds[0]
     for unit in paper.units:
         yield f"{begins}units", unit
+
+
+def _kinds(text: str) -> list[str]:
+    named = (("PHE_BINH", "phe binh"), ("NHAC_NHO", "nhac nho"))
+    return [kind for kind, word in named if word in plain(text)]
 
 
 KINDS[ACT] = FileKind(ACT, "văn bản phê bình, nhắc nhở", COLUMNS, fill)

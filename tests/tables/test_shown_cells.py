@@ -1,0 +1,255 @@
+"""What a cell shows counts, in every kind of workbook and in the copy with notes."""
+
+import io
+import struct
+import zipfile
+from decimal import Decimal
+
+import openpyxl
+import pytest
+import xlsxwriter
+
+from ledger.tables import Column, Layout, UnreadableFile, open_sheets, read_table
+from ledger.tables.cells import a_code, a_text, scored
+from ledger.tables.noted import with_notes
+
+pytestmark = pytest.mark.filterwarnings("ignore:Workbook contains no default style")
+
+LAYOUT = Layout(
+    "diem.csv",
+    (
+        Column("code", a_code),
+        Column("points", scored, blank=True),
+        Column("note", a_text, optional=True, blank=True),
+    ),
+)
+NUMBERS = [
+    (240.5037, "#,##0.00_)", 240.5),
+    (2.675, "0.00", 2.68),
+    (899.6, "0", 899.6),
+    (899.65, "0.0", 899.65),
+    (97.25, '0.00"%"', 97.25),
+    (97.25, "0.00\\%", 97.25),
+    (0.972549, "0.00%", "97.25%"),
+    (0.9725, "0%", "97.25%"),
+    (-5.004, "0.00;[Red]-0.00", -5),
+]
+"""What is stored, its format, and what is read."""
+
+
+def packed(parts):
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w") as package:
+        for name, content in parts.items():
+            package.writestr(name, content)
+    return out.getvalue()
+
+
+def xlsx(*formulas):
+    """A table with a formula in each row, given with the value stored beside it."""
+    out = io.BytesIO()
+    with xlsxwriter.Workbook(out) as book:
+        sheet = book.add_worksheet("Điểm")
+        sheet.write_row(0, 0, ["code", "points"])
+        for n, (value, look) in enumerate(formulas, start=1):
+            sheet.write(n, 0, f"I.{n}")
+            sheet.write_formula(n, 1, "=C1", book.add_format({"num_format": look}), value)
+    return out.getvalue()
+
+
+def changed(raw, *pairs):
+    with zipfile.ZipFile(io.BytesIO(raw)) as package:
+        parts = {name: package.read(name) for name in package.namelist()}
+    for old, new in pairs:
+        parts = {name: part.replace(old, new) for name, part in parts.items()}
+    return packed(parts)
+
+
+def strict(raw):
+    old, new = b"http://schemas.openxmlformats.org/", b"http://purl.oclc.org/ooxml/"
+    kinds = (b"spreadsheetml/2006/main", b"officeDocument/2006/relationships")
+    return changed(raw, *((old + kind, new + kind.replace(b"2006/", b"")) for kind in kinds))
+
+
+def container(name, stream):
+    """The file system of an .xls with one stream."""
+    stream = stream.ljust(4096, b"\0")
+    free, end = 0xFFFFFFFF, 0xFFFFFFFE
+    head = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(16)
+    head += struct.pack("<5H6x9I", 0x3E, 3, 0xFFFE, 9, 6, 0, 1, 1, 0, 4096, end, 0, end, 0)
+    head += struct.pack("<109I", 0, *[free] * 108)
+    chain = struct.pack("<128I", 0xFFFFFFFD, end, *range(3, 10), end, *[free] * 118)
+    entries = b"".join(
+        struct.pack(
+            "<64sH2B3I36xIQ", n.encode("utf-16-le"), 2 * len(n) + 2, kind, 1, free, free, *at
+        )
+        for n, kind, *at in (("Root Entry", 5, 1, end, 0), (name, 2, free, 2, 4096))
+    )
+    return head + chain + entries.ljust(512, b"\0") + stream
+
+
+def xls(first=(), last=b""):
+    """A column with the numbers, an error that was typed, and one that was computed."""
+
+    def part(kind, records):
+        records = [(0x809, struct.pack("<2H12x", 0x600, kind)), *records, (0x0A, b"")]
+        return b"".join(struct.pack("<2H", one, len(data)) + data for one, data in records)
+
+    looks, cells = [*first], []
+    for n, (value, look, _) in enumerate(NUMBERS):
+        looks.append((0x41E, struct.pack("<2HB", 164 + n, len(look), 1) + look.encode("utf-16-le")))
+        looks.append((0xE0, struct.pack("<2H16x", 0, 164 + n)))
+        cells.append((0x203, struct.pack("<3Hd", n, 0, n, value)))
+    cells.append((0x205, struct.pack("<3H2B", 20, 0, 0, 0x17, 1)))
+    cells.append((0x06, struct.pack("<3HBxB3xH6xH2B", 21, 0, 0, 2, 0x0F, 0xFFFF, 2, 0x1C, 0x0F)))
+    begins = len(part(5, looks)) + 13
+    listed = (0x85, struct.pack("<I2x2B", begins, 1, 0) + b"S")
+    return container("Workbook", part(5, [*looks, listed]) + part(0x10, cells) + last)
+
+
+def xlsb():
+    """The same column."""
+
+    def part(*records):
+        return b"".join(
+            bytes([kind] if kind < 128 else [kind & 127 | 128, kind >> 7])
+            + bytes([len(data)])
+            + data
+            for kind, data in records
+        )
+
+    def text(words):
+        return struct.pack("<I", len(words)) + words.encode("utf-16-le")
+
+    count = struct.pack("<I", len(NUMBERS))
+    formats = [(44, struct.pack("<H", 164 + n) + text(one[1])) for n, one in enumerate(NUMBERS)]
+    looks = [(47, struct.pack("<2H12x", 0, 164 + n)) for n in range(len(NUMBERS))]
+    cells = [(5, struct.pack("<2Id", 0, n, one[0])) for n, one in enumerate(NUMBERS)]
+    cells += [(3, struct.pack("<8xB", 0x17)), (11, struct.pack("<8xB10x", 0x0F))]
+    rows = [r for n, cell in enumerate(cells) for r in ((0, struct.pack("<I13x", n)), cell)]
+    link = '<Relationship Id="r1" Type="x/worksheet" Target="worksheets/sheet1.bin"/>'
+    return packed(
+        {
+            "_rels/.rels": '<Relationships><Relationship Id="r1" Target="xl/workbook.bin" Type="http://'
+            'schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument"/></Relationships>',
+            "xl/_rels/workbook.bin.rels": f"<Relationships>{link}</Relationships>",
+            "xl/workbook.bin": part(
+                (156, bytes(8) + text("r1") + text("S")), (144, b""), (157, b"")
+            ),
+            "xl/styles.bin": part((615, count), *formats, (616, b""), (617, count), *looks),
+            "xl/worksheets/sheet1.bin": part((148, bytes(16)), (145, b""), *rows, (146, b"")),
+        }
+    )
+
+
+def ods(*cells, manifest=""):
+    spaces = " ".join(
+        f'xmlns:{name}="urn:{name}"' for name in ("office", "table", "text", "calcext")
+    )
+    rows = "".join(
+        f"<table:table-row><table:table-cell {given}>{text and f'<text:p>{text}</text:p>'}"
+        "</table:table-cell></table:table-row>"
+        for given, text in cells
+    )
+    return packed(
+        {
+            "mimetype": "application/vnd.oasis.opendocument.spreadsheet",
+            "META-INF/manifest.xml": f"<manifest:manifest>{manifest}</manifest:manifest>",
+            "content.xml": f"<office:document-content {spaces}><office:body><office:spreadsheet>"
+            f'<table:table table:name="S">{rows}</table:table>'
+            "</office:spreadsheet></office:body></office:document-content>",
+        }
+    )
+
+
+def column(raw):
+    return [row.cells[-1] for row in open_sheets("bang", raw).sheets[0].rows]
+
+
+@pytest.mark.parametrize("saved", [bytes, strict])
+def test_a_number_is_read_as_shown_unless_its_format_has_fewer_than_two_decimals(saved):
+    raw = saved(xlsx(*(one[:2] for one in NUMBERS)))
+    assert column(raw)[1:] == [read for *_, read in NUMBERS]
+    assert open_sheets("diem.xlsx", raw).remarks == (
+        "trang «Điểm», số được đọc như ô hiển thị: ô B2 lưu 240,5037, đọc là 240,50; "
+        "ô B3 lưu 2,675, đọc là 2,68; ô B8 lưu 97,2549%, đọc là 97,25%; ô B10 lưu -5,004, đọc là -5,00",
+    )
+
+
+@pytest.mark.parametrize("make", [xls, xlsb])
+def test_a_binary_workbook_is_read_as_shown_with_its_errors(make):
+    assert column(make()) == [*(read for *_, read in NUMBERS), "#REF!", "#VALUE!"]
+
+
+def test_a_workbook_of_libreoffice_is_read_as_shown_with_its_errors():
+    number, formula = 'office:value-type="float" office:value=', 'table:formula="of:=1" '
+    raw = ods(
+        (f'{number}"240.5037"', "240,50"),
+        (f'{number}"899.6"', "900"),
+        (f'{number}"1234.4"', "1.234"),
+        (f'{number}"97.25"', "97,25%"),
+        (f'{formula}{number}"0"', "#DIV/0!"),
+        (f'{formula}office:value-type="string" calcext:value-type="error"', "Err:502"),
+        (formula, ""),
+    )
+    assert column(raw) == [240.5, 899.6, 1234.4, 97.25, "#DIV/0!", "Err:502", "=…"]
+
+
+def test_errors_and_formulas_without_a_value_are_faults_and_no_blanks():
+    book = openpyxl.Workbook()
+    for row in (
+        ["code", "points", "note"],
+        ["V.1", "#VALUE!"],
+        ["P.1", "=-5*1"],
+        ["P.2", 0, "#REF!"],
+    ):
+        book.active.append(row)
+    book.save(out := io.BytesIO())
+    assert [(f.cell, f.found, f.says) for f in read_table(LAYOUT, out.getvalue()).faults] == [
+        ("B2", "#VALUE!", "là ô báo lỗi, không có giá trị"),
+        ("B3", "=…", "là công thức chưa có kết quả"),
+        ("C4", "#REF!", "là ô báo lỗi, không có giá trị"),
+    ]
+
+
+@pytest.mark.parametrize("saved", [bytes, strict])
+def test_the_copy_with_notes_is_read_like_the_original(saved):
+    raw = xlsx(
+        (-5, "0"), ("#REF!", "0"), ("a<b", "0"), (240.5037, "0.00"), ("EMPTY", "0"), ("", "0")
+    )
+    raw = saved(changed(raw, (b"EMPTY", b"")))
+    table = read_table(LAYOUT, raw)
+    assert [fault.cell for fault in table.faults] == ["B3", "B4", "B7"]
+    again = read_table(LAYOUT, with_notes("diem.xlsx", raw, table.faults)[1])
+    assert (again.rows, again.faults) == (table.rows, table.faults)
+    assert [row["points"] for row in again.rows[:4]] == [-5, None, None, Decimal("240.50")]
+
+
+def test_lines_of_text_that_could_not_be_told_apart_are_faults_in_the_copy_too():
+    raw = b'code,points,note\nI.1,240,5,\nI.2,"1"x,\nI.3,7,\n'
+    _, copy = with_notes("diem.csv", raw, read_table(LAYOUT, raw).faults)
+    again = read_table(LAYOUT, copy)
+    assert {fault.line for fault in again.faults} == {2, 3}
+    assert [row["points"] for row in again.rows] == [None, None, 7]
+
+
+def test_an_xls_with_a_package_inside_is_an_xls():
+    raw = xls(last=packed({"drs/shapexml.xml": "<a/>"}))
+    assert zipfile.is_zipfile(io.BytesIO(raw))
+    assert column(raw)[0] == 240.5
+    assert column(with_notes("bang.xls", raw, [])[1]) == column(raw)
+
+
+@pytest.mark.parametrize(
+    ("make", "says"),
+    [
+        (lambda: container("EncryptedPackage", b"x"), "có đặt mật khẩu"),
+        (lambda: xls(first=[(0x2F, bytes(6))]), "có đặt mật khẩu"),
+        (lambda: ods(manifest="<manifest:encryption-data/>"), "có đặt mật khẩu"),
+        (lambda: container("WordDocument", b"x"), "là văn bản Word"),
+        (lambda: b"Rar!\x1a\x07\x00", "là tệp nén"),
+    ],
+)
+def test_a_file_that_has_no_sheets_to_read_is_called_what_it_is(make, says):
+    with pytest.raises(UnreadableFile, match=says):
+        open_sheets("bang.xlsx", make())
