@@ -14,10 +14,12 @@ from email.utils import parseaddr
 from ipaddress import ip_address
 from pathlib import Path
 from typing import NamedTuple, Protocol, Self
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from ledger.desk import letters, local_accounts
 from ledger.desk.letters import QueuedLetter
+from ledger.desk.mail_addresses import is_mail_address
+from ledger.desk.mail_replies import Refusing, quoted, refusing
 from ledger.desk.reminders import queue_due
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.questions.directory import people
@@ -27,15 +29,21 @@ from ledger.values import VIETNAM
 
 EVERY_SECONDS = 60.0
 """How often it is looked whether letters are due."""
-ANSWER_SECONDS = 15.0
-"""How long the mail server may take for each answer."""
-STOP_SECONDS = 20.0
+ANSWER_SECONDS, LAST_ANSWER_SECONDS = 300.0, 600.0
+"""How long the mail server may take for a reply, and for the one that follows a letter's text
+(RFC 5321, 4.5.3.2)."""
+STOP_SECONDS = 5.0
+"""How long a service that is stopping waits for the letter that is being sent."""
 
 NO_SERVER = "chưa gửi được qua máy chủ thư của cơ quan"
 REFUSED = "máy chủ thư không nhận thư cho địa chỉ này"
 NO_ADDRESS = "địa chỉ thư không dùng được"
-_DONE, _FORWARDED, _FOR_GOOD = 250, 251, 500
-"""Answers of a mail server; from the last one on, trying again is of no use (RFC 5321, 4.2)."""
+NOT_WRITTEN = "chương trình gặp lỗi khi viết thư này"
+_DONE, _FORWARDED, _CLOSING, _REFUSALS = 250, 251, 421, range(400, 600)
+"""Replies of a mail server (RFC 5321, 4.2)."""
+_ON_THE_WIRE = SMTP.clone(refold_source="none")
+_IN_A_FILE = SMTPUTF8.clone(refold_source="none", linesep="\n")
+"""Folding would turn a long `List-Unsubscribe` into encoded words, which no mail program reads."""
 _PORTS = {"smtp": 587, "smtps": 465, "plain": 25}
 _BY_DEFAULT = "Sổ cái thi đua <thidua@thidua.invalid>"
 
@@ -93,8 +101,9 @@ class _SmtpLine:
 
     def begin(self, to: str) -> None:
         self._smtp.ehlo_or_helo_if_needed()
-        self._smtp.rset()
-        code, says = self._smtp.mail(self._sender)
+        code, says = self._smtp.rset()
+        if code != _CLOSING:
+            code, says = self._smtp.mail(self._sender)
         if code != _DONE:
             raise smtplib.SMTPSenderRefused(code, says, self._sender)
         code, says = self._smtp.rcpt(to)
@@ -102,9 +111,19 @@ class _SmtpLine:
             raise smtplib.SMTPResponseException(code, says)
 
     def hand_over(self, message: EmailMessage) -> None:
-        code, says = self._smtp.data(message.as_bytes(policy=SMTP))
-        if code != _DONE:
+        self._wait(LAST_ANSWER_SECONDS)
+        try:
+            code, says = self._smtp.data(message.as_bytes(policy=_ON_THE_WIRE))
+        finally:
+            self._wait(ANSWER_SECONDS)
+        if code in _REFUSALS:
             raise smtplib.SMTPDataError(code, says)
+        if code != _DONE:  # no refusal, so the letter may have been taken
+            raise smtplib.SMTPServerDisconnected("câu trả lời không đọc được")
+
+    def _wait(self, seconds: float) -> None:
+        if self._smtp.sock:
+            self._smtp.sock.settimeout(seconds)
 
 
 class MailFile(NamedTuple):
@@ -123,7 +142,7 @@ class MailFile(NamedTuple):
     def hand_over(self, message: EmailMessage) -> None:
         """Append the letter as people read it."""
         with self.path.open("ab") as file:
-            file.write(message.as_bytes(policy=SMTPUTF8.clone(linesep="\n")) + b"\n\n")
+            file.write(message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
             file.flush()
             os.fsync(file.fileno())
 
@@ -140,9 +159,9 @@ class Mail(NamedTuple):
     def by(cls, settings: Settings) -> Self | None:
         """Return what the settings say; None: no letters. MailUnusable: they are wrong."""
         sender, email = parseaddr(settings.mail_from or _BY_DEFAULT)
-        if "@" not in email[1:-1]:
+        if not is_mail_address(email) or len(sender.splitlines()) > 1:
             raise MailUnusable(
-                "THIDUA_MAIL_FROM cần có địa chỉ thư, như «Phòng Nội vụ <thidua@don-vi.vn>»"
+                "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Phòng Nội vụ <thidua@don-vi.vn>»"
             )
         of = sender or "Sổ cái thi đua", email, settings.address
         if settings.mail_file:
@@ -161,7 +180,7 @@ class Mail(NamedTuple):
         return known
 
     def message(self, letter: QueuedLetter, to: str) -> EmailMessage:
-        """Return a letter as it is sent. ValueError: the address cannot be written."""
+        """Return a letter as it is sent. ValueError, and others: the address cannot be written."""
         message = EmailMessage()
         message["From"] = Address(self.sender, addr_spec=self.email)
         message["To"] = Address(addr_spec=to)
@@ -170,6 +189,11 @@ class Mail(NamedTuple):
         domain = self.email.rpartition("@")[2]
         message["Message-ID"] = f"<{letter.id}.{letter.queued.timestamp():.6f}@{domain}>"
         message["Auto-Submitted"] = "auto-generated"  # so that no absence notice answers (RFC 3834)
+        if letter.secret:
+            stop = quote(f"{self.address}{letters.STOP_PATH}/{letter.secret}", safe=":/[]")
+            message.set_raw("List-Unsubscribe", f"<{stop}>")
+            if stop.startswith("https:"):  # RFC 8058, 3.1
+                message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
         to_file = isinstance(self.way, MailFile)
         message.set_content(letter.body, cte="8bit" if to_file else "quoted-printable")
         return message
@@ -179,6 +203,7 @@ def _server(settings: Settings, sender: str) -> MailServer:
     try:
         at = urlsplit(settings.smtp or "")
         host, port = at.hostname or "", at.port or _PORTS[at.scheme]
+        host.encode("idna")  # as connecting does, where its error would be no OSError
     except (KeyError, ValueError):
         host = ""
     if not host or at.username or at.path.strip("/") or at.query:
@@ -192,6 +217,8 @@ def _server(settings: Settings, sender: str) -> MailServer:
             "này, như plain://127.0.0.1:25"
         )
     user, password = settings.smtp_user, settings.smtp_password
+    if not f"{user}{password}".isascii():  # smtplib cannot send them
+        raise MailUnusable("THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD chỉ được có chữ không dấu")
     return MailServer(at.scheme, host, port, user, password, sender)
 
 
@@ -202,69 +229,95 @@ def _is_here(host: str) -> bool:
 
 
 def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda: False) -> None:
-    """Send the letters that are due.
+    """Send the letters that are due. What is wrong with one of them keeps no other waiting.
 
-    OSError: the mail server did not answer as it should; what it did not get is tried again later.
+    OSError: the mail server did not answer as it should, or takes nothing from this sender at
+    present; what it did not get is tried again later. Any other error is a fault of the program at
+    one letter, raised after the others were sent.
     """
     waiting = letters.due(ledger)
     if not waiting:
         return
     addresses = mail.addresses(ledger)
+    connected, served, broken = False, 0, None
     try:
         with mail.way.opened() as line:
-            while waiting and not is_leaving():
-                if to := addresses.get(waiting[0].person):
-                    _send(ledger, mail, line, waiting[0], to)
+            connected = True
+            for letter in waiting:
+                if is_leaving():
+                    break
+                if to := addresses.get(letter.person):
+                    broken = _send(ledger, mail, line, letter, to) or broken
                 else:
-                    letters.drop(ledger, waiting[0].person)
-                waiting.pop(0)
-    except OSError:
-        letters.put_off(ledger, [letter.id for letter in waiting], NO_SERVER)
+                    letters.drop(ledger, letter.person)
+                served += 1
+    except OSError as error:
+        ids, fault = [letter.id for letter in waiting[served:]], f"{NO_SERVER}; {cause(error)}"
+        # A server that stops after some letters limits their rate: the next round goes on there.
+        # One that stops at the first letter may stumble over it, so that one makes way for others.
+        if connected and not served:
+            letters.put_off(ledger, ids[:1], fault)
+        letters.hold(ledger, ids, fault, away=not connected)
         raise
+    if broken:
+        raise broken
 
 
-def _send(ledger: Ledger, mail: Mail, line: MailConnection, letter: QueuedLetter, to: str) -> None:
-    """Send one letter, or note why it was not taken. OSError: the connection is of no more use."""
+def _send(
+    ledger: Ledger, mail: Mail, line: MailConnection, letter: QueuedLetter, to: str
+) -> Exception | None:
+    """Send one letter, or note why it was not taken; return the program's fault, if it was one.
+
+    OSError: no further letter can be sent over this connection.
+    """
+    claimed = False
     try:
         message = mail.message(letter, to)
         line.begin(to)
-    except smtplib.SMTPSenderRefused:
-        raise  # that is no fault of this recipient
-    except smtplib.SMTPResponseException as refusal:
-        return _refused(ledger, letter, refusal)
-    except ValueError:
-        return letters.end(ledger, letter.id, NO_ADDRESS)
-    if not letters.claim(ledger, letter.id):
-        return None
-    # From here on the letter may arrive: whatever is interrupted, nobody sends it again.
-    try:
-        line.hand_over(message)
-    except smtplib.SMTPResponseException as refusal:
-        return _refused(ledger, letter, refusal)
-    except OSError:
-        letters.end(ledger, letter.id, letters.UNKNOWN)
+        if claimed := letters.claim(ledger, letter.id):
+            # From here on the letter may arrive: whatever is interrupted, nobody sends it again.
+            line.hand_over(message)
+            letters.end(ledger, letter.id)
+    except smtplib.SMTPResponseException as reply:
+        if refusing(reply) is not Refusing.SENDER:
+            _refused(ledger, letter, reply, claimed=claimed)
+            return None
+        if claimed:
+            letters.release(ledger, letter.id)
         raise
-    return letters.end(ledger, letter.id)
+    except OSError:
+        if claimed:
+            letters.end(ledger, letter.id, letters.UNKNOWN)
+        raise
+    except DATABASE_AWAY:
+        raise
+    except Exception as error:  # noqa: BLE001 — the mail library's errors have no common class
+        if not is_mail_address(to):  # stored before addresses were checked
+            letters.end(ledger, letter.id, NO_ADDRESS)
+            return None
+        letters.end(ledger, letter.id, NOT_WRITTEN)
+        return error
+    return None
 
 
-def _refused(ledger: Ledger, letter: QueuedLetter, refusal: smtplib.SMTPResponseException) -> None:
-    if refusal.smtp_code >= _FOR_GOOD:
-        letters.end(ledger, letter.id, REFUSED)
+def _refused(
+    ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, claimed: bool
+) -> None:
+    if refusing(reply) is Refusing.LETTER_FOR_GOOD:
+        letters.end(ledger, letter.id, f"{REFUSED}; {quoted(reply)}")
     else:
-        letters.put_off(ledger, [letter.id], REFUSED, refused=True)
+        letters.put_off(ledger, [letter.id], quoted(reply), refused=claimed)
 
 
 def cause(error: OSError) -> str:
     """Return for the administrator why letters could not be sent."""
     match error:
         case smtplib.SMTPAuthenticationError():
-            return "máy chủ thư không nhận THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD"
+            return f"THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD không được nhận; {quoted(error)}"
         case smtplib.SMTPNotSupportedError():
             return f"máy chủ thư không mã hóa được, hoặc không cho đăng nhập: {error}"
         case smtplib.SMTPResponseException():
-            says = error.smtp_error
-            text = says.decode(errors="replace") if isinstance(says, bytes) else says
-            return f"máy chủ thư trả lời {error.smtp_code}: {' '.join(text.split())}"
+            return quoted(error)
         case ssl.SSLCertVerificationError():
             return f"chứng thư của máy chủ thư không được tin: {error.verify_message}"
         case _ if error.filename is not None:
@@ -294,15 +347,16 @@ class Delivering(AbstractContextManager["Delivering"]):
 
     def _run(self) -> None:
         while not self._stop.is_set():
-            try:
-                self._round()
-            except DATABASE_AWAY:
-                pass  # the check of the database reports it
-            except Exception as error:  # noqa: BLE001 — later letters are sent all the same
-                self._failed(error)
+            for step in (self._queue, self._deliver):
+                try:
+                    step()
+                except DATABASE_AWAY:
+                    pass  # the check of the database reports it
+                except Exception as error:  # noqa: BLE001 — other letters are sent all the same
+                    self._failed(error)
             self._stop.wait(EVERY_SECONDS)
 
-    def _round(self) -> None:
+    def _queue(self) -> None:
         mail = self._mail
         queue_due(
             self._ledger,
@@ -312,4 +366,6 @@ class Delivering(AbstractContextManager["Delivering"]):
             sender=mail.sender,
             trial=isinstance(mail.way, MailFile),
         )
-        deliver(self._ledger, mail, self._stop.is_set)
+
+    def _deliver(self) -> None:
+        deliver(self._ledger, self._mail, self._stop.is_set)

@@ -8,11 +8,14 @@ again; whether it arrived is then unknown, and the board says so.
 from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
+from uuid import UUID
 
 from ledger.ledger import Ledger
 
 PAUSES_MINUTES = (5, 30, 120, 480, 1440)
 """How long it is waited after each try that failed; the one after the last pause is the last."""
+UNTRIED_DAYS = 4
+"""How long a letter waits for a mail server that cannot be reached (RFC 5321, 4.5.4.1)."""
 HANDING_MINUTES = 10
 """A letter that was handed over for so long without an answer was interrupted."""
 SHOWN_DAYS, KEPT_DAYS = 14, 60
@@ -20,6 +23,9 @@ SHOWN_DAYS, KEPT_DAYS = 14, 60
 """
 
 UNKNOWN = "việc gửi bị ngắt giữa chừng, không rõ thư đã đến chưa; thư không được gửi lại"
+WAITING = "đang chờ gửi lại"
+STOP_PATH = "/sign-in/letters"
+"""Below this path, a letter's secret leads to the page that stops letters."""
 
 _QUEUE = (
     "with round as (insert into desk.letter_rounds (kind, day, upto) values (%s, %s, %s)"
@@ -30,11 +36,11 @@ _QUEUE = (
 )
 _LATEST = "select day, upto from desk.letter_rounds where kind = %s order by day desc limit 1"
 _DUE = (
-    "select id, person, subject, body, queued from desk.letters"
+    "select id, person, subject, body, queued, secret::text from desk.letters"
     " where ended is null and handed is null and due <= clock_timestamp() order by id"
 )
 _CLAIM = (
-    "update desk.letters set handed = clock_timestamp()"
+    "update desk.letters set handed = clock_timestamp(), fault = null"
     " where id = %s and handed is null and ended is null"
     " and not exists (select from desk.without_letters w where w.person = letters.person)"
 )
@@ -44,16 +50,29 @@ _PUT_OFF = (
     " due = coalesce("
     "clock_timestamp() + make_interval(mins => (%(pauses)s::int[])[tries + 1]), due),"
     " ended = case when tries >= cardinality(%(pauses)s::int[]) then clock_timestamp() end,"
-    " fault = case when tries >= cardinality(%(pauses)s::int[]) then %(fault)s end,"
+    " fault = %(fault)s,"
     " body = case when tries >= cardinality(%(pauses)s::int[]) then '' else body end"
     " where id = any(%(ids)s) and ended is null and (handed is null or %(refused)s)"
 )
-_UNSENT = (
-    "select person, subject, queued, coalesce(fault, %s) from desk.letters"
-    " where (fault is not null"
-    " or ended is null and handed < clock_timestamp() - make_interval(mins => %s))"
-    " and queued > clock_timestamp() - make_interval(days => %s) order by person, id"
+_HOLD = (
+    "update desk.letters set fault = %(fault)s, due = case when %(away)s then clock_timestamp()"
+    " + least(greatest(clock_timestamp() - queued, '5 minutes'), '2 hours') else due end"
+    " where id = any(%(ids)s) and ended is null and handed is null"
 )
+_EXPIRE = (
+    "update desk.letters set ended = clock_timestamp(), body = ''"
+    " where id = any(%s) and ended is null and handed is null"
+    " and queued < clock_timestamp() - make_interval(days => %s)"
+)
+_RELEASE = "update desk.letters set handed = null where id = %s and ended is null"
+_UNSENT = (
+    "select person, subject, queued, case when fault is null then %(unknown)s"
+    " when ended is null then %(waits)s || '; ' || fault else fault end from desk.letters"
+    " where (fault is not null and (ended is not null or %(waiting)s)"
+    " or ended is null and handed < clock_timestamp() - make_interval(mins => %(minutes)s))"
+    " and queued > clock_timestamp() - make_interval(days => %(days)s) order by person, id"
+)
+_READER = "select person from desk.letters where secret = %s"
 _FORGET = "delete from desk.letters where queued < clock_timestamp() - make_interval(days => %s)"
 _STOP = "insert into desk.without_letters (person) values (%s) on conflict do nothing"
 _DROP = "delete from desk.letters where person = %s and handed is null and ended is null"
@@ -76,6 +95,7 @@ class QueuedLetter(NamedTuple):
     subject: str
     body: str
     queued: datetime
+    secret: str = ""
 
 
 class UnsentLetter(NamedTuple):
@@ -121,6 +141,12 @@ def claim(ledger: Ledger, letter: int) -> bool:
         return connection.execute(_CLAIM, (letter,)).rowcount == 1
 
 
+def release(ledger: Ledger, letter: int) -> None:
+    """Take back one's own claim, because the server answered that it did not take the letter."""
+    with ledger.glancing() as connection:
+        connection.execute(_RELEASE, (letter,))
+
+
 def end(ledger: Ledger, letter: int, fault: str | None = None) -> None:
     """Mark a letter as sent, or as given up with the reason."""
     with ledger.glancing() as connection:
@@ -137,11 +163,38 @@ def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, refused: bool = F
         connection.execute(_PUT_OFF, given)
 
 
-def unsent(ledger: Ledger) -> list[UnsentLetter]:
-    """Return the letters of late that were not sent, or of which nobody knows whether they were."""
+def hold(ledger: Ledger, ids: Sequence[int], fault: str, *, away: bool = False) -> None:
+    """Note why letters were not tried; they keep all their tries, and stay due.
+
+    `away`: the server cannot be reached or lets nobody in. Then they pause as long as they have
+    waited, from 5 minutes to 2 hours, and are given up after `UNTRIED_DAYS`.
+    """
     with ledger.glancing() as connection:
-        rows = connection.execute(_UNSENT, (UNKNOWN, HANDING_MINUTES, SHOWN_DAYS))
+        connection.execute(_HOLD, {"ids": ids, "fault": fault, "away": away})
+        if away:
+            connection.execute(_EXPIRE, (ids, UNTRIED_DAYS))
+
+
+def unsent(ledger: Ledger, *, waiting: bool = False) -> list[UnsentLetter]:
+    """Return the letters of late that were not sent, or of which nobody knows whether they were.
+
+    `waiting`: also those that will be tried again after a failure.
+    """
+    given = {"unknown": UNKNOWN, "waits": WAITING, "minutes": HANDING_MINUTES, "days": SHOWN_DAYS}
+    with ledger.glancing() as connection:
+        rows = connection.execute(_UNSENT, {**given, "waiting": waiting})
         return [UnsentLetter(*row) for row in rows]
+
+
+def reader(ledger: Ledger, secret: str) -> str | None:
+    """Return the person of the letter with this secret; None if no such letter is kept."""
+    try:
+        key = UUID(secret)
+    except ValueError:
+        return None
+    with ledger.glancing() as connection:
+        row = connection.execute(_READER, (key,)).fetchone()
+    return row[0] if row else None
 
 
 def without_letters(ledger: Ledger) -> frozenset[str]:

@@ -16,7 +16,7 @@ from psycopg.errors import UniqueViolation
 
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
-from ledger.desk import guesses, one_time_codes, passwords, sessions
+from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
 from ledger.refusals import Faults
@@ -25,7 +25,7 @@ LOCAL = "urn:thidua:local"
 """The issuer of local accounts in the table of all accounts."""
 INVITED_DAYS = 7
 NAME_LENGTHS = range(3, 65)
-EMAIL_LONGEST = 254
+EMAIL_LONGEST = mail_addresses.LONGEST
 
 _COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
 _INVITE = (
@@ -285,14 +285,9 @@ def known_as(name: str) -> str:
 
 def _check_email(faults: Faults, email: str) -> None:
     faults.check(
-        not email
-        or (
-            "@" in email[1:-1]
-            and " " not in email
-            and email.isprintable()
-            and len(email) <= EMAIL_LONGEST
-        ),
-        "chưa phải địa chỉ thư, như nguyen.van.an@don-vi.vn",
+        not email or (mail_addresses.is_mail_address(email) and "." in email.partition("@")[2]),
+        "cần một địa chỉ thư như nguyen.van.an@don-vi.vn: chữ không dấu, không có dấu cách, "
+        "không có dấu chấm ở cuối",
         field="email",
     )
 

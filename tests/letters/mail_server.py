@@ -18,7 +18,11 @@ HANG_UP = ""
 
 
 class MailServer(socketserver.ThreadingTCPServer):
-    """`answers` replace the usual ones by the first word of a command; TEXT is the letter's end."""
+    """`answers` replace the usual ones by the first word of a command; TEXT is the letter's end.
+
+    An answer may be a function of the command, which returns None for the usual one. After 421 the
+    server hangs up.
+    """
 
     daemon_threads = True
 
@@ -30,6 +34,10 @@ class MailServer(socketserver.ThreadingTCPServer):
     def port(self):
         return self.server_address[1]
 
+    def answer(self, word, command=""):
+        given = self.answers.get(word)
+        return given(command) if callable(given) else given
+
     @property
     def letters(self):
         """What was taken: recipient and letter."""
@@ -37,16 +45,18 @@ class MailServer(socketserver.ThreadingTCPServer):
 
 
 class _Conversation(socketserver.StreamRequestHandler):
-    def handle(self):
+    def handle(self):  # noqa: C901 — one case for each command
         self.say("220 thu.example")
         to = ""
         while line := self.rfile.readline():
             command = line.decode().strip()
             word = command.split(" ")[0].upper()
             self.server.said.append(command)
-            answer = self.server.answers.get(word)
+            answer = self.server.answer(word, command)
             if answer is not None:
                 self.say(answer)
+                if answer.startswith("421"):
+                    return
                 continue
             match word:
                 case "EHLO":
@@ -79,7 +89,8 @@ class _Conversation(socketserver.StreamRequestHandler):
     def take(self, to):
         """Take a letter's text; False: hang up in place of an answer."""
         text = b"".join(iter(self.rfile.readline, b".\r\n"))
-        answer = self.server.answers.get("TEXT", "250 taken")
+        answer = self.server.answer("TEXT")
+        answer = "250 taken" if answer is None else answer
         if answer == HANG_UP or answer.startswith("250"):
             self.server.taken.append((to, text.replace(b"\r\n..", b"\r\n.")))
         if answer != HANG_UP:

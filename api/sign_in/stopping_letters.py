@@ -1,0 +1,28 @@
+"""The address in a letter's `List-Unsubscribe`, at which its reader stops all letters.
+
+The secret in the address stands for signing in. Opening it changes nothing, because mail filters
+open links; a POST does, from the page's button or from the mail program (RFC 8058).
+"""
+
+from fastapi import APIRouter
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked
+from api.pages.rendering import Page, render
+from ledger.desk import letters
+from ledger.refusals import Unknown
+
+router = APIRouter(prefix=letters.STOP_PATH, include_in_schema=False)
+
+
+@router.api_route("/{secret}", methods=["GET", "POST"])
+def stop(request: Request, ledger: Asked, secret: str) -> Response:
+    """Offer to stop the letters, or stop them. Unknown: the letter is no longer kept."""
+    person = letters.reader(ledger, secret)
+    if person is None:
+        raise Unknown("thư này đã cũ; hãy đăng nhập rồi ngừng nhận thư ở trang tài khoản")
+    if request.method == "POST":
+        letters.choose(ledger, person, wanted=False)
+    stopped = person in letters.without_letters(ledger)
+    return render(request, "sign_in/stopping_letters.html", Page("Thư nhắc việc"), stopped=stopped)
