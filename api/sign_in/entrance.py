@@ -64,11 +64,11 @@ def leave(request: Request) -> Response:
     there = provider.leaving(id_token, callback(request)) if provider else None
     answer: Response = RedirectResponse("/", 303)
     if provider and there:
-        # Our policy lets no form lead elsewhere, not even by a redirect; a page may.
+        # Our policy lets no form lead elsewhere, not even by a redirect; a page may. The address
+        # stands in its text: as a header it would outgrow the 4 kB that nginx keeps for them all.
         request.state.caller = None
         page = Page("Đang đăng xuất")
         answer = render(request, "sign_in/leaving.html", page, there=there, host=provider.host)
-        answer.headers["Refresh"] = f"0;url={there}"
     for name in (COOKIE, SECURE_COOKIE):
         if name in request.cookies:
             answer.delete_cookie(name, secure=_secure(request), httponly=True, samesite="lax")

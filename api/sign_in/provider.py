@@ -6,11 +6,15 @@ cookie of the browser that began it, so no other browser can finish it, and stra
 """
 
 import json
+import logging
 import secrets
+import ssl
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import partial
 from typing import Any, NamedTuple
-from urllib.parse import quote, unquote, urlencode, urlsplit
+from urllib.parse import quote, quote_plus, unquote, urlencode, urlsplit
 
 import httpx2
 from authlib.integrations.base_client import OAuthError  # type: ignore[import-untyped]
@@ -35,6 +39,8 @@ DESCRIPTION_SECONDS = 3600
 """How long what the provider says of itself is used before it is asked again."""
 HINT_LENGTH = 4096
 """The longest ID token that fits into an address; one that lists many groups is longer."""
+
+_LOGGER = logging.getLogger("đăng nhập qua nơi cấp danh tính")
 
 
 class ProviderAway(Exception):  # noqa: N818 — the world, as KeysAway
@@ -114,7 +120,7 @@ class Provider:
         description = self._asked()
         with self._speaking(callback, description) as client:
             address, _ = client.create_authorization_url(
-                _safe(description["authorization_endpoint"]),
+                description["authorization_endpoint"],
                 state=attempt.state,
                 nonce=attempt.nonce,
                 code_verifier=attempt.verifier,
@@ -130,21 +136,17 @@ class Provider:
             raise NotSignedIn(_refusal(answer["error"]))
         if answer.get("iss", self.issuer) != self.issuer:  # RFC 9207
             raise NotSignedIn("câu trả lời đến từ một nơi cấp danh tính khác")
-        description = self._asked()
         try:
-            with self._speaking(callback, description) as client:
-                token = client.fetch_token(
-                    _safe(description["token_endpoint"]),
-                    grant_type="authorization_code",
-                    code=answer.get("code", ""),
-                    code_verifier=attempt.verifier,
-                )
+            token = self._exchanged(answer.get("code", ""), attempt, callback)
         except OAuthError as error:
+            _LOGGER.warning("không đổi được mã lấy thẻ: %.60r", error.error)
             raise NotSignedIn(_refusal(str(error.error))) from error
         except (httpx2.HTTPError, OSError, ValueError) as error:
+            _LOGGER.warning("không hỏi được nơi cấp thẻ: %s: %s", type(error).__name__, error)
             raise ProviderAway(_AWAY) from error
         id_token = token.get("id_token")
         if not isinstance(id_token, str):
+            _LOGGER.warning("câu trả lời không có ID token")
             raise NotSignedIn("nơi cấp danh tính không gửi thẻ định danh (ID token)")
         return ProviderSignIn(self._subject(id_token, attempt.nonce, token), id_token)
 
@@ -165,6 +167,34 @@ class Provider:
             asked["id_token_hint"] = id_token
         return f"{end}{'&' if '?' in end else '?'}{urlencode(asked)}"
 
+    def _exchanged(self, code: str, attempt: Attempt, callback: str) -> Mapping[str, Any]:
+        """Return the token endpoint's answer to a code. OAuthError: it is a refusal.
+
+        In a Basic header, id and secret are form-encoded (RFC 6749, 2.3.1). Some providers do not
+        decode them: one that refuses the client is asked once more, with both as they are.
+        """
+        description = self._asked()
+        with self._speaking(callback, description) as client:
+            exchange: Callable[..., Mapping[str, Any]] = partial(
+                client.fetch_token,
+                description["token_endpoint"],
+                grant_type="authorization_code",
+                code=code,
+                code_verifier=attempt.verifier,
+            )
+            if client.token_endpoint_auth_method != "client_secret_basic":  # noqa: S105 — a method
+                return exchange()
+            plain = self._client, self._secret or ""
+            encoded = tuple(map(quote_plus, plain))
+            try:
+                return exchange(auth=encoded)
+            except OAuthError as error:
+                if encoded == plain or error.error not in {"invalid_client", "unauthorized_client"}:
+                    raise
+                with suppress(OAuthError):
+                    return exchange(auth=plain)
+                raise
+
     def _subject(self, id_token: str, nonce: str, token: Mapping[str, Any]) -> Subject:
         """Return the person of an ID token that was made for this client and this attempt."""
         try:
@@ -184,13 +214,16 @@ class Provider:
             )
             claims.validate(leeway=LEEWAY_SECONDS)
         except KeysAway as error:
+            _LOGGER.warning("không lấy được khóa: %s", error.__cause__ or error)
             raise ProviderAway(_AWAY) from error
         except (JoseError, Unauthenticated) as error:
+            _LOGGER.warning("ID token không dùng được: %s", error)
             raise NotSignedIn(
                 f"thẻ định danh của nơi cấp danh tính không dùng được ({error})"
             ) from error
         subject = claims["sub"]
         if not isinstance(subject, str) or not 0 < len(subject.strip()) <= SUBJECT_LENGTH:
+            _LOGGER.warning("ID token không có sub dùng được")
             raise NotSignedIn("thẻ định danh không ghi người được cấp (sub)")
         return Subject(self.issuer, subject)
 
@@ -206,6 +239,7 @@ class Provider:
             redirect_uri=callback,
             code_challenge_method="S256",
             timeout=FETCH_SECONDS,
+            verify=ssl.create_default_context(),  # the roots that `fetched` and letters trust
         )
 
     def _asked(self) -> Mapping[str, Any]:
@@ -213,6 +247,7 @@ class Provider:
         try:
             return self._description()
         except (OSError, ValueError) as error:
+            _LOGGER.warning("không đọc được bản tự mô tả: %s", error)
             raise ProviderAway(_AWAY) from error
 
     def _description(self) -> Mapping[str, Any]:
@@ -240,6 +275,8 @@ def _description(content: bytes, issuer: str) -> Mapping[str, Any]:
         raise ValueError("nơi cấp danh tính tự xưng tên khác với THIDUA_ISSUER")
     if lacking := _NEEDED - found.keys():
         raise ValueError(f"nơi cấp danh tính không nêu {', '.join(sorted(lacking))}")
+    _safe(found["authorization_endpoint"])
+    _safe(found["token_endpoint"])
     return found
 
 

@@ -16,7 +16,8 @@ from tests.pages.test_browser import browser as chromium  # noqa: F401 — a fix
 from tests.sign_in.openid import provider
 
 DEEP = "/events/3?valid_on=2024-12-20"
-SECRET = "ten thousand reasons to keep it"
+SECRET = "ten+thousand reasons/to%20keep:it="
+"""With what form-encoding changes (RFC 6749, 2.3.1)."""
 
 
 class Service:
