@@ -31,8 +31,9 @@ services:
 
   # Without the keys the service would only be started again and again.
   keys:
-    build: .
+    # The image that `ledger` builds; two builds of one tag can collide.
     image: thidua-ledger
+    pull_policy: never
     environment:
       THIDUA_DEMO: ${THIDUA_DEMO:-}
     command:

@@ -82,5 +82,11 @@ def test_without_keys_nothing_is_started_again_and_again(tmp_path):
     assert status(THIDUA_DEMO="") == (0, "")
 
 
+def test_the_image_is_built_once_and_never_fetched_from_a_registry():
+    built = [service["image"] for service in SERVICES.values() if "build" in service]
+    assert built == [SERVICES["keys"]["image"]]
+    assert SERVICES["keys"]["pull_policy"] == "never"
+
+
 def test_certificates_and_key_sets_have_a_place():
     assert "${THIDUA_FILES:-./files}:/etc/thidua:ro" in SERVICES["ledger"]["volumes"]

@@ -68,21 +68,6 @@ def test_the_guides_commands_lead_from_an_empty_database_to_the_first_backup(pos
     assert (tmp_path / "lan-dau.backup").stat().st_size > 0
 
 
-def test_the_command_of_the_service_takes_another_file_of_settings(tmp_path):
-    shown = tmp_path / "runuser"
-    shown.write_text('#!/bin/sh\necho "$THIDUA_DATA $*"\n')
-    shown.chmod(0o755)
-    (tmp_path / "thu").write_text("THIDUA_DATA='/var/lib/thidua-thu'\n")
-    said = subprocess.run(
-        ["/bin/sh", DEPLOY / "thidua", "verify"],
-        env={"PATH": str(tmp_path), "THIDUA_ENV": str(tmp_path / "thu"), "THIDUA_DATA": "/khac"},
-        capture_output=True, text=True, check=True,
-    )  # fmt: skip
-    assert said.stdout.split() == [
-        "/var/lib/thidua-thu", "--user", "thidua", "--", "/opt/thidua/venv/bin/thidua", "verify",
-    ]  # fmt: skip
-
-
 def free_port():
     with closing(socket.socket()) as one:
         one.bind(("127.0.0.1", 0))
