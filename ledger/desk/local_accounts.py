@@ -14,11 +14,12 @@ from typing import Any, NamedTuple
 
 from psycopg.errors import UniqueViolation
 
-from ledger.actors import Actor
+from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
 from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
+from ledger.questions.directory import roles_of
 from ledger.refusals import Faults
 
 LOCAL = "urn:thidua:local"
@@ -96,10 +97,12 @@ def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
     NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
     """
     first, earlier = not ever_linked(ledger), own(ledger, person)
-    if earlier:
-        _put(ledger, "account.unlink", person, by)
     id = secrets.token_hex(16)  # noqa: A001 — the word that fits
-    _put(ledger, "account.link", person, by, account=id)
+    steps = [*([("account.unlink", earlier.id)] if earlier else []), ("account.link", id)]
+    if any(held.role is Role.ADMIN for held in roles_of(ledger, person).held(ledger.today())):
+        steps.reverse()  # the last administrator is never without an account
+    for act, account in steps:
+        _put(ledger, act, person, by, account=account)
     secret = secrets.token_urlsafe(32)
     with ledger.glancing() as connection:
         row = connection.execute(

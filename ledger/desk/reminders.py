@@ -14,7 +14,7 @@ from ledger.ledger import Ledger
 from ledger.questions.board import WorkView, boards
 from ledger.questions.changed_figures import ChangedCard, ChangedFigure, changed_cards
 from ledger.questions.directory import NamesView, names_in_season, people
-from ledger.questions.present_roles import PresentRole, at_work
+from ledger.questions.present_roles import PresentRole, at_work, seasons_of
 from ledger.values import VIETNAM, viet, viet_day
 
 FROM_HOUR = time(7)
@@ -85,36 +85,37 @@ def _owed(
     ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, late: date
 ) -> Iterator[NewLetter]:
     """Yield a letter to each person whose roles owe something that was due on a day or later."""
-    found = {person: at_work(ledger, person, day) for person in sorted(to)}
-    season = next((work.season for work in found.values() if work.season), None)
-    if season is None:
-        return
-    roles = {
-        (role.body, role.role): Actor(person=person, body=role.body, role=role.role)
-        for person, work in found.items()
-        for role in work.roles
-    }
-    found_boards = boards(ledger, season, [*roles.values()], valid_on=day)
-    owed = {
-        role: [work for work in board.own if work.due and late <= work.due <= day + AHEAD]
-        for role, board in zip(roles, found_boards, strict=True)
-    }
-    names = names_in_season(ledger, season, None, None)
-    for person, work in found.items():
-        parts = [
-            _role(role, [_duty(one, role, names) for one in owed[role.body, role.role]], address)
-            for role in work.roles
-            if owed[role.body, role.role]
+    held = {person: at_work(ledger, person, day).roles for person in sorted(to)}
+    parts: dict[str, list[str]] = defaultdict(list)
+    for season in sorted({s for roles in held.values() for role in roles for s in role.seasons}):
+        working = [
+            (person, role)
+            for person in held
+            for role in at_work(ledger, person, day, season).roles
+            if season in role.seasons
         ]
-        if parts:
-            until = f"Tính đến ngày {viet_day(day)}, anh/chị còn những việc sau."
-            text = "\n\n".join((_GREETING, until, *parts, _WHY_OWED, ending))
-            yield NewLetter(person, "Nhắc việc thi đua trong tuần", text)
+        actors = {(r.body, r.role): Actor(person=p, body=r.body, role=r.role) for p, r in working}
+        found = boards(ledger, season, [*actors.values()], valid_on=day)
+        owed = {
+            role: [work for work in board.own if work.due and late <= work.due <= day + AHEAD]
+            for role, board in zip(actors, found, strict=True)
+        }
+        names = names_in_season(ledger, season, None, None)
+        for person, role in working:
+            if duties := [_duty(one, role, names) for one in owed[role.body, role.role]]:
+                several = len(seasons_of(held[person], role.body, role.role)) > 1
+                parts[person].append(_role(role, duties, address, season if several else None))
+    until = f"Tính đến ngày {viet_day(day)}, anh/chị còn những việc sau."
+    for person in sorted(parts):
+        text = "\n\n".join((_GREETING, until, *parts[person], _WHY_OWED, ending))
+        yield NewLetter(person, "Nhắc việc thi đua trong tuần", text)
 
 
-def _role(role: PresentRole, duties: Sequence[str], address: str) -> str:
-    at = f"{address}/desk/{role.body}:{role.role.value}/work"
-    return "\n".join((f"{role.viet}:", *_listed(duties), f"Mở trang việc cần làm: {at}"))
+def _role(role: PresentRole, duties: Sequence[str], address: str, season: str | None) -> str:
+    """Return what a role owes; `season` is named if the role works in several."""
+    year, of_season = (f", năm {season}", f"/seasons/{season}") if season else ("", "")
+    at = f"{address}/desk/{role.body}:{role.role.value}{of_season}/work"
+    return "\n".join((f"{role.viet}{year}:", *_listed(duties), f"Mở trang việc cần làm: {at}"))
 
 
 def _duty(work: WorkView, role: PresentRole, names: NamesView) -> str:
