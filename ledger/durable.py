@@ -6,6 +6,8 @@ write replaces a draft that a crash left behind. `place` and `write_first` use a
 because others may write to the same directory.
 """
 
+import errno
+import fcntl
 import os
 import secrets
 from collections.abc import Callable, Iterable, Mapping
@@ -14,6 +16,10 @@ from pathlib import Path
 
 _AT_ONCE = 8
 """How many drafts are synced in parallel: file systems commit them together."""
+_NOT_OFFERED = frozenset({errno.EINVAL, errno.ENOSYS, errno.EOPNOTSUPP})
+"""What a file system answers to a call that it does not have."""
+_NO_LINKS = _NOT_OFFERED | {errno.EPERM, errno.EACCES, errno.EMLINK, errno.EXDEV}
+"""What FAT, exFAT, network shares and pooled disks answer when they cannot make a hard link."""
 
 
 class Differs(Exception):  # noqa: N818 — describes the file, not an error of the program
@@ -71,11 +77,11 @@ def write_once(files: Mapping[Path, bytes], *, mode: int = 0o644) -> None:
             drafts = list(pool.map(lambda f: _drafted(_draft_of(f), files[f], mode), fresh))
     for draft, file in zip(drafts, fresh, strict=True):
         try:
-            file.hardlink_to(draft)
+            rename_new(draft, file)
         except FileExistsError:
             if not _is_there(file, files[file]):
                 raise
-        draft.unlink()
+            draft.unlink()
     for directory in {file.parent for file in fresh}:
         sync_directory(directory)
 
@@ -89,13 +95,37 @@ def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
     try:
         _drafted(draft, content, mode)
         try:
-            file.hardlink_to(draft)
+            rename_new(draft, file)
         except FileExistsError:
             return False
     finally:
         draft.unlink(missing_ok=True)
     sync_directory(file.parent)
     return True
+
+
+def rename_new(draft: Path, file: Path) -> None:
+    """Give a complete draft a name that nothing has; the caller syncs the directory.
+
+    FileExistsError: the name is taken, and both files stay as they are. A hard link tests and takes
+    the name in one step. On a disk without hard links, the directory is locked for the two steps.
+    """
+    try:
+        file.hardlink_to(draft)
+    except OSError as error:
+        if error.errno not in _NO_LINKS:
+            raise
+    else:
+        draft.unlink(missing_ok=True)
+        return
+    directory = os.open(file.parent, os.O_RDONLY)
+    try:
+        fcntl.flock(directory, fcntl.LOCK_EX)
+        if os.path.lexists(file):
+            raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(file))
+        draft.rename(file)
+    finally:
+        os.close(directory)
 
 
 def move(draft: Path, place: Path) -> None:
@@ -146,9 +176,12 @@ def _drafted(draft: Path, content: bytes, mode: int) -> Path:
 
 
 def sync_directory(directory: Path) -> None:
-    """Bring to disk which files a directory has."""
+    """Bring to disk which files a directory has, if its file system can be asked to."""
     descriptor = os.open(directory, os.O_RDONLY)
     try:
         os.fsync(descriptor)
+    except OSError as error:
+        if error.errno not in _NOT_OFFERED:
+            raise
     finally:
         os.close(descriptor)

@@ -1,7 +1,6 @@
 """The demo's issuer signs tokens for the demo's persons; only the loopback address accepts them."""
 
 import json
-import os
 import secrets
 import time
 from collections.abc import Callable
@@ -9,6 +8,8 @@ from pathlib import Path
 
 from joserfc import jwt
 from joserfc.jwk import KeySet, OKPKey
+
+from ledger.durable import write_first
 
 NAME = "urn:thidua:demo-issuer"
 TOKEN_SECONDS = 12 * 3600
@@ -59,17 +60,8 @@ def demo_issuer(data: Path, audience: str) -> DemoIssuer:
     file = data / _FILE
     if not file.exists():
         data.mkdir(parents=True, exist_ok=True)
-        draft = data / f"{_FILE}.{secrets.token_hex(8)}"
         key = OKPKey.generate_key("Ed25519")
-        handle = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-        with os.fdopen(handle, "w") as out:
-            json.dump(key.as_dict(private=True), out)
-        try:
-            os.link(draft, file)
-        except FileExistsError:
-            pass
-        finally:
-            draft.unlink()
+        write_first(file, json.dumps(key.as_dict(private=True)).encode(), mode=0o600)
     return DemoIssuer(OKPKey.import_key(json.loads(file.read_text())), audience)
 
 

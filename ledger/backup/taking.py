@@ -3,7 +3,7 @@
 import fcntl
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from importlib.metadata import version
 from pathlib import Path
@@ -14,7 +14,7 @@ from psycopg import IsolationLevel
 from ledger.backup.archive import Migrated, PublicKey, Summary, Writer, Written
 from ledger.backup.files import packed
 from ledger.backup.tables import SPELLING, root, rows_of, tables
-from ledger.durable import sync_directory
+from ledger.durable import rename_new, sync_directory
 from ledger.journal.connecting import connect
 from ledger.journal.event_rows import last_position
 from ledger.log.alarm import CannotRun
@@ -95,6 +95,9 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     draft = file.with_name(f".{file.name}.new")
     if file.exists() and not replace:
         raise CannotRun(f"đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó")
+    with suppress(FileNotFoundError):
+        if draft.samefile(file):  # a crash left both names: writing the draft would ruin the backup
+            draft.unlink()
     try:
         with os.fdopen(os.open(draft, os.O_RDWR | os.O_CREAT, 0o600), "r+b") as opened:
             try:
@@ -112,9 +115,10 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
                 if replace:
                     draft.replace(file)
                 else:
-                    file.hardlink_to(draft)
-            finally:
+                    rename_new(draft, file)
+            except BaseException:  # after a success the draft's name may be another run's
                 draft.unlink(missing_ok=True)
+                raise
         sync_directory(file.parent)
     except FileExistsError:
         raise CannotRun(
