@@ -6,6 +6,7 @@ several processes share in the library's multiprocess mode. The position and the
 log are read from the database and the log's files, so they are the same in all processes.
 """
 
+import math
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -26,6 +27,7 @@ from prometheus_client.exposition import choose_encoder
 from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 
+from ledger.backup.last_backup import last_backup
 from ledger.health import ServicePart
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.merkle.reading import MerkleError
@@ -137,6 +139,12 @@ class _OfLedger(Collector):
         with suppress(*DATABASE_AWAY, MerkleError):
             head = ledger.journal.head()[0]
             yield CounterMetricFamily("thidua_events_recorded", "Events in the ledger.", head)
+            backup = last_backup(ledger)
+            yield GaugeMetricFamily(
+                "thidua_backup_age_seconds",
+                "Age of the last good backup; +Inf if there is none.",
+                backup.age.total_seconds() if backup else math.inf,
+            )
             if ledger.log is not None:
                 published = ledger.log.size()
                 yield from _gauges(

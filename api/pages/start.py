@@ -21,6 +21,7 @@ from api.sign_in import entrance
 from api.sign_in.identity import Caller, Identity
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
+from ledger.backup.last_backup import last_backup
 from ledger.desk import shared
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
@@ -87,6 +88,7 @@ def start(request: Request, ledger: Asked) -> Response:
         reads=bool(at.roles),
         unknown=getattr(request.state, "unknown", ""),
         groups=groups(listed, known, names) if demo and known else (),
+        backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
         shown=SHOWN,
         places=places(ledger, at, caller.person) if caller else (),
         waiting=_waiting(ledger, caller.person, at.roles) if caller else (),

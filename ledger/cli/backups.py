@@ -9,9 +9,11 @@ from datetime import datetime
 from pathlib import Path
 from typing import Annotated, BinaryIO
 
+import psycopg
 import typer
 
 from ledger.backup.archive import PublicKey, Summary
+from ledger.backup.last_backup import note_backup
 from ledger.backup.restoring import checked, migrations_of, restore
 from ledger.backup.taking import LedgerPlace, new_file, take
 from ledger.bootstrap import (
@@ -21,6 +23,7 @@ from ledger.bootstrap import (
     owned,
     prepare_restored,
     signing_app,
+    warn,
 )
 from ledger.cli.opening import expect_writable, say
 from ledger.journal.closing import close, reopen
@@ -60,18 +63,19 @@ def backup_command(
         expect_writable(file, made=False)
     settings = Settings()
     keys = keyring(settings)
-    with (
-        owned(settings, there=True) as owner,
-        _closed(owner) if move else nullcontext(),
-        _written(file, replace=replace) as written,
-    ):
-        summary, done = take(
-            LedgerPlace(owner, settings.data, keys.folder),
-            written,
-            origin=_origin(keys),
-            keys=_signing(settings, owner, keys),
-            last=move,
-        )
+    with owned(settings, there=True) as owner:
+        with _closed(owner) if move else nullcontext(), _written(file, replace=replace) as written:
+            summary, done = take(
+                LedgerPlace(owner, settings.data, keys.folder),
+                written,
+                origin=_origin(keys),
+                keys=_signing(settings, owner, keys),
+                last=move,
+            )
+        try:
+            note_backup(owner, summary)
+        except psycopg.Error:  # as on a standby; the backup itself is good
+            warn("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này")
     to_people = file == PIPE
     typer.echo(
         f"đã sao lưu đến sự kiện số {summary.position}: {file}, {done.size} byte, "
@@ -79,6 +83,10 @@ def backup_command(
         err=to_people,
     )
     typer.echo(_reminder(summary, keys), err=to_people)
+    if file != PIPE and file.stat().st_mode & 0o044:
+        typer.echo(
+            "CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu"
+        )
     if move:
         typer.echo(
             "Sổ ở đây đã đóng: chỉ còn xem được. Phục hồi bản này ở nơi mới, đúng một nơi. Nếu "
