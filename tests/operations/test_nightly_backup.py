@@ -9,7 +9,6 @@ from pathlib import Path
 
 import psycopg
 import pytest
-from psycopg.sql import SQL, Identifier
 
 from api.metrics import Metrics
 from ledger.backup.last_backup import last_backup
@@ -109,13 +108,12 @@ def test_a_missed_night_is_a_warning(stored, shown, hours, says, warned):
     assert f"cách đây {says}," in page.text
 
 
-def test_a_backup_of_a_database_that_only_reads_is_kept(stored, thidua, tmp_path):  # noqa: F811
+def test_a_backup_that_the_database_cannot_note_is_kept(stored, thidua, tmp_path):  # noqa: F811
     file = tmp_path / "so.backup"
     with psycopg.connect(stored.owner, autocommit=True) as connection:
-        setting = SQL("alter database {} set default_transaction_read_only = {}")
-        connection.execute(setting.format(Identifier(connection.info.dbname), True))
+        connection.execute("alter table desk.last_backup add constraint barred check (false)")
         status, _, complained = thidua(stored, "backup", file)
-        connection.execute(setting.format(Identifier(connection.info.dbname), False))
+        connection.execute("alter table desk.last_backup drop constraint barred")
     assert (status, file.exists()) == (0, True), complained
     assert "trang đầu không biết có bản sao lưu này" in complained
     with opened(stored) as ledger:
