@@ -127,10 +127,12 @@ def _waiting(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[
     hats = [Actor(person=person, body=role.body, role=role.role) for role in roles]
     found = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
     marks = shared.presented(ledger, [form for _, form in found.values()])
+    several = len({season for role in roles for season in role.seasons}) > 1
     ready = {form: mark.at for form, mark in marks.items() if mark.person != person}
     return [
         WaitingForm(
-            ACTIONS[form.act].says,
+            ACTIONS[form.act].says
+            + (f", năm {form.place['season']}" if several and "season" in form.place else ""),
             address(f"/desk/{hat.body}:{hat.role.value}/forms/{form.id}") + "?edit",
             form.changed,
             ready.get(form.id),
