@@ -10,6 +10,7 @@ from starlette.responses import Response
 from api.asking import Asked, AskedFor, marked, reader
 from api.contract import READ, errors, headers
 from api.units import Cluster, Season, Unit
+from ledger.acts.policy import may_read
 from ledger.aggregates.calendar_feed import SECRET_LENGTH, CalendarFeed
 from ledger.questions import calendar as calendars
 from ledger.questions.calendar import Calendar, FindingsView
@@ -105,10 +106,14 @@ def feed(
         ),
     ],
 ) -> Response:
-    """Return the calendar to anyone who knows its address; a wrong address gets status 404."""
+    """Return the calendar to anyone who knows its address; a wrong address gets status 404.
+
+    So does the address of a person who holds no role any more.
+    """
     stream = f"calendar-feed/{season}/{cluster}"
     history = ledger.journal.histories([stream])[stream]
-    if not CalendarFeed.folded(stream, history).opens(secret):
+    person = CalendarFeed.folded(stream, history).taken_by(secret)
+    if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
     answer = calendars.subscribed(ledger, season, cluster)
     body = ics(answer, ledger_mark(ledger))

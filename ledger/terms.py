@@ -14,6 +14,7 @@ from ledger.values import (
     Code,
     DocumentRef,
     EffectiveDay,
+    OneLine,
     PastDay,
     Points,
     PointsLeftOut,
@@ -56,8 +57,8 @@ DisputeNamed = Annotated[Text, Called("Ý kiến khác nhau"), STREAM]
 BatchNamed = Annotated[Text, Called("Đợt văn bản phê bình, nhắc nhở"), STREAM]
 """Other streams, as events name them."""
 
-Name = Annotated[Text, Called("Tên", "Tên đầy đủ, như trong văn bản.", "Phường Quang Trung")]
-NameBefore = Annotated[Text, Called("Tên cũ")]
+Name = Annotated[OneLine, Called("Tên", "Tên đầy đủ, như trong văn bản.", "Phường Quang Trung")]
+NameBefore = Annotated[OneLine, Called("Tên cũ")]
 
 PersonCode = Annotated[
     Code, Called("Người", "Mã của người liên quan, không ghi họ tên.", "NG-0123"), CodeOf("person")
@@ -65,7 +66,7 @@ PersonCode = Annotated[
 Person = Erasable[PersonCode]
 """A person's code in an event."""
 BodyInWords = Annotated[
-    Text,
+    OneLine,
     Called("Cơ quan", "Tên cơ quan, ghi như trong văn bản.", "Thanh tra quận Hà Đông"),
 ]
 

@@ -48,6 +48,7 @@ _CONTROL = re.compile(
 Line breaks are converted to one form. Characters that change the writing direction make people read
 something other than the stored text, so the author must see that and correct it.
 """
+_BREAK = re.compile(r"(?<! ) *[\t\n][\t\n ]*")
 _INVISIBLE = re.compile(r"[\u061c\u200b-\u200f\u2060\ufeff]")
 """Invisible characters without meaning, which often come with pasted text; they are removed."""
 
@@ -182,6 +183,28 @@ def text(given: object) -> str:
     return clean
 
 
+def line(given: object) -> str:
+    r"""Return a text of one line, such as a name. More lines would forge some in mail and terminal.
+
+    >>> line("Phường A\nPhường B")
+    Traceback (most recent call last):
+    ledger.refusals.Invalid: phải viết trên một dòng, không có dấu xuống dòng hay dấu tab
+    """
+    clean = text(given)
+    if _BREAK.search(clean):
+        raise Invalid("phải viết trên một dòng, không có dấu xuống dòng hay dấu tab")
+    return clean
+
+
+def on_one_line(given: str) -> str:
+    r"""Return a text with a space in the place of line feeds and tabs.
+
+    >>> on_one_line("Cụm 1 \n\t(khu vực Bắc)")
+    'Cụm 1 (khu vực Bắc)'
+    """
+    return _BREAK.sub(" ", given)
+
+
 def is_code(given: str) -> bool:
     """Tell whether a text has the form of a code, without spaces or accents.
 
@@ -223,6 +246,9 @@ PointsLeftOut = Annotated[
 ]
 """Points that may be omitted, with the default None; null is refused."""
 Text = Annotated[str, _From(text, core_schema.str_schema(), _TEXT_SCHEMA)]
+_STORED_LINE = core_schema.no_info_after_validator_function(on_one_line, core_schema.str_schema())
+OneLine = Annotated[str, _From(line, _STORED_LINE, _TEXT_SCHEMA)]
+"""A name. One that was stored with several lines is read as one line; its bytes stay."""
 Code = Annotated[str, _From(code, core_schema.str_schema(), _CODE_SCHEMA)]
 Day = Annotated[date, _Judged(day)]
 

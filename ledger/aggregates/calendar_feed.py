@@ -4,7 +4,8 @@
 
 A calendar program sends no credentials, so the address itself is the secret. Those who ask for one
 choose the secret and keep it; the ledger gets only its SHA-256, so that nobody who reads the
-journal can subscribe. Revoking is final. Stream: `calendar-feed/<season>/<cluster>`.
+journal can subscribe. Revoking is final. An address shows no more than the person who took it may
+read, so it is closed while they hold no role. Stream: `calendar-feed/<season>/<cluster>`.
 """
 
 import hmac
@@ -15,7 +16,7 @@ from typing import Annotated, Self
 from ledger.events import AnyRecorded, Event, State
 from ledger.fields import Called
 from ledger.refusals import Refused
-from ledger.values import Code, Sha256, Text
+from ledger.values import Code, OneLine, Sha256
 
 SECRET_LENGTH = 32
 """The fewest characters of a secret: 32 of base64url hold 192 bits."""
@@ -31,7 +32,7 @@ SecretHash = Annotated[
 """A secret's SHA-256 in lower-case hexadecimal."""
 IssuedTo = Annotated[Code, Called("Cấp cho")]
 AddressLabel = Annotated[
-    Text, Called("Tên gợi nhớ", "Ai dùng địa chỉ này, để sau dễ nhận ra.", "Máy văn thư phường")
+    OneLine, Called("Tên gợi nhớ", "Ai dùng địa chỉ này, để sau dễ nhận ra.", "Máy văn thư phường")
 ]
 
 
@@ -69,6 +70,8 @@ class CalendarFeed(State, kind="calendar-feed", called="địa chỉ lịch ngh�
 
     in_use: tuple[tuple[str, str], ...] = ()
     known: frozenset[str] = frozenset()
+    takers: tuple[tuple[str, str], ...] = ()
+    """The person who took each address, by the hash of its secret."""
 
     def issue(
         self, secret_sha256: str, *, issued_to: str, label: str | None = None
@@ -91,13 +94,22 @@ class CalendarFeed(State, kind="calendar-feed", called="địa chỉ lịch ngh�
         matches = [hmac.compare_digest(given, kept) for kept, _ in self.in_use]
         return any(matches)
 
+    def taken_by(self, secret: str) -> str | None:
+        """Return the person who took the address with a secret; None if it is not in use."""
+        if not self.opens(secret):
+            return None
+        return dict(self.takers)[sha256(secret.encode()).hexdigest()]
+
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the feed after one more event."""
         match recorded.facts:
             case CalendarAddressIssued() as e:
                 row = (e.secret_sha256, e.issued_to)
                 return replace(
-                    self, in_use=(*self.in_use, row), known=self.known | {e.secret_sha256}
+                    self,
+                    in_use=(*self.in_use, row),
+                    known=self.known | {e.secret_sha256},
+                    takers=(*self.takers, (e.secret_sha256, recorded.by.person)),
                 )
             case CalendarAddressRevoked() as e:
                 left = tuple(row for row in self.in_use if row[0] != e.secret_sha256)

@@ -28,7 +28,7 @@ from ledger.rulebook.raters import Evaluator, Rater
 from ledger.rulebook.regulation import PARTY_LEVELS, LevelOfParty, PartyLevel
 from ledger.terms import AsOfDay, Document
 from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, Text, viet_day
+from ledger.values import Code, DocumentRef, OneLine, viet_day
 
 PROVIDED = clause_about("party.rating")
 RATED = clause_about("party.condition")
@@ -38,13 +38,15 @@ _STATUSES: dict[Status, str] = {"PROVISIONAL": "dự kiến", "OFFICIAL": "chín
 name_codes(Status, _STATUSES)
 StatusOfRating = Annotated[Status, Called("Tình trạng", "Xếp loại dự kiến hay chính thức.")]
 RatedBy = Annotated[
-    Text, Called("Nơi xếp loại", "Tên cấp ủy xếp loại, ghi như trong văn bản.", "Quận ủy Hà Đông")
+    OneLine,
+    Called("Nơi xếp loại", "Tên cấp ủy xếp loại, ghi như trong văn bản.", "Quận ủy Hà Đông"),
 ]
 RatingBody = Annotated[
     Code, Called("Mã nơi xếp loại", "Mã của cấp ủy đó, nếu đã có trong sổ.", "QU"), CodeOf("body")
 ]
 CertifiedBy = Annotated[
-    Text, Called("Nơi xác nhận", "Tên cấp ủy xác nhận, ghi như trong văn bản.", "Quận ủy Hà Đông")
+    OneLine,
+    Called("Nơi xác nhận", "Tên cấp ủy xác nhận, ghi như trong văn bản.", "Quận ủy Hà Đông"),
 ]
 UnitsCovered = Annotated[
     tuple[Code, ...],

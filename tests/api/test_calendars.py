@@ -9,6 +9,7 @@ import pytest
 
 from ledger.actors import Actor, Role
 from ledger.aggregates.cluster import Cluster
+from ledger.bootstrap import rebuild
 from ledger.journal.mapper import Mandate
 from ledger.questions.calendar import calendar
 from ledger.questions.ics_feed import ics, ledger_mark
@@ -123,12 +124,13 @@ def test_the_body_is_as_rfc_5545_has_it(web):
 )
 def test_whatever_a_cluster_is_called_its_calendar_is_whole(web, name, shown):
     under = Mandate(by=Actor(person="p-quantri", body="TT", role=Role.ADMIN), on=TODAY)
-    web.ledger.journal.decide(
-        Cluster,
-        "cluster/C1",
-        lambda c: c.rename(name, from_day=date(2024, 2, 1), document=PAPER),
-        under=under,
-    )
+
+    def as_once_stored(cluster):
+        renamed = cluster.rename(shown, from_day=date(2024, 2, 1), document=PAPER)
+        return renamed.model_copy(update={"name": name})
+
+    web.ledger.journal.decide(Cluster, "cluster/C1", as_once_stored, under=under)
+    rebuild(web.stand.owner, [])  # as the first start after an upgrade does
     web.done(issue(web))
     response = web.get(FEED, None)
     assert response.status_code == 200

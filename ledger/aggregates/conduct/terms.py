@@ -4,7 +4,7 @@ from typing import Annotated, Literal
 
 from ledger.code_names import name_codes
 from ledger.fields import NEW_CODE, Called, CodeOf, Topics
-from ledger.values import Code, PastDay, Position, Text
+from ledger.values import Code, OneLine, PastDay, Position, Text
 
 FactCode = Annotated[
     Code,
@@ -34,7 +34,7 @@ SignsOfViolation = Annotated[
     bool, Called("Có dấu hiệu vi phạm", "Khi bắt đầu đã có dấu hiệu vi phạm hay chưa.")
 ]
 Authority = Annotated[
-    Text,
+    OneLine,
     Called(
         "Người có thẩm quyền",
         "Tên cơ quan hoặc chức vụ của người chấp thuận, ghi như trong văn bản.",
@@ -84,7 +84,7 @@ ReviewResult = Annotated[
     Text, Called("Kết quả", "Tóm tắt kết quả kiểm điểm.", "Đã kiểm điểm, không phải xử lý.")
 ]
 AssessedBy = Annotated[
-    Text,
+    OneLine,
     Called(
         "Nơi đánh giá",
         "Tên nơi đã đánh giá đơn vị, ghi như trong văn bản.",
