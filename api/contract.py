@@ -10,6 +10,7 @@ from fastapi.openapi.utils import get_openapi
 from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
 from api.sign_in.guard import OPEN, OPEN_BELOW
 from api.sign_in.sessions import COOKIE
+from ledger.json_input import lists_in
 
 Responses = dict[int | str, dict[str, Any]]
 
@@ -111,10 +112,13 @@ def _described(app: FastAPI) -> dict[str, Any]:
         "session": {"type": "apiKey", "in": "cookie", "name": COOKIE},
     }
     description = _named(description)
+    schemas = description["components"]["schemas"]
     for path, operations in description["paths"].items():
         freely = path in OPEN or path.startswith(OPEN_BELOW)
         for operation in operations.values():
             _complete(operation, freely=freely)
+            for body in operation.get("requestBody", {}).get("content", {}).values():
+                list(lists_in(body["schema"], schemas))  # which states the limit of each
     return description
 
 

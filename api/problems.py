@@ -32,6 +32,8 @@ from ledger.values import Value
 
 MEDIA_TYPE = "application/problem+json"
 RETRY_AFTER_SECONDS = 2
+LISTED = 100
+"""How many faults a problem lists; it counts the rest."""
 
 
 class FieldProblem(Value):
@@ -71,6 +73,8 @@ class Problem(Value):
     detail: str
     clause: ClauseCited | None = None
     errors: tuple[FieldProblem, ...] | None = None
+    more_errors: int | None = None
+    """How many faults there are beyond the first hundred, which `errors` lists."""
     request_id: str | None = None
     """What an official reads to the administrator, who finds the cause by it."""
 
@@ -144,8 +148,9 @@ def problem(
     kind: ProblemKind | None = None,
     clause: ClauseCited | None = None,
     errors: Sequence[FieldProblem] = (),
+    more: int = 0,
 ) -> Problem:
-    """Return a problem of a status."""
+    """Return a problem of a status; `more` faults were found besides `errors`."""
     name, title = kind or KINDS[status]
     return Problem(
         type=f"urn:thidua:problem:{name}",
@@ -153,7 +158,8 @@ def problem(
         status=status,
         detail=says,
         clause=clause,
-        errors=tuple(errors) or None,
+        errors=tuple(errors[:LISTED]) or None,
+        more_errors=len(errors[LISTED:]) + more or None,
     )
 
 
@@ -219,12 +225,13 @@ def of_answer(
             says=fault.says,
             clause=fault.under if fault.under != answer.under else None,
         )
-        for fault in answer.errors
+        for fault in answer.errors[:LISTED]
         if fault.path or several
     )
     kind = _REFUSED if isinstance(answer, Refused) else None
     clause = _cited(answer.under, answer.regulation or DEFAULT) if answer.under else None
-    return problem(status, answer.says, kind=kind, clause=clause, errors=errors)
+    more = len(answer.errors[LISTED:])
+    return problem(status, answer.says, kind=kind, clause=clause, errors=errors, more=more)
 
 
 def install(app: FastAPI) -> None:
@@ -260,14 +267,10 @@ def _validation(request: Request, error: Exception) -> Response:
     lacking = [d for d in details if d["type"] == "missing" and d["loc"][0] == "header"]
     says = "; ".join(f"thiếu tiêu đề {_titled(str(d['loc'][-1]))}" for d in lacking)
     status = 400 if lacking else 422
-    return respond(
-        request,
-        problem(
-            status,
-            says or together([_fault_in_words(d) for d in details]),
-            errors=field_problems(lacking or details),
-        ),
-    )
+    faults = lacking or details
+    listed, more = faults[:LISTED], len(faults[LISTED:])
+    says = says or together([_fault_in_words(d) for d in listed], more)
+    return respond(request, problem(status, says, errors=field_problems(listed), more=more))
 
 
 def _fault_in_words(detail: Mapping[str, Any]) -> str:

@@ -22,6 +22,7 @@ from ledger.json_input import (
     entries,
     is_json_lines,
     located,
+    long_lists,
     read,
     shown,
 )
@@ -308,6 +309,9 @@ def _requests(text: str, *, lines: bool) -> tuple[list[AssessmentRequest], list[
         value, found = read(entry)
         faults += found
         if value is None and found:
+            continue
+        if too_long := long_lists(AssessmentRequest, value):
+            faults += located(entry, too_long)
             continue
         try:
             requests.append(AssessmentRequest.model_validate(value))

@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 from typing import Any, NamedTuple, TypeVar
 
 from pydantic import BaseModel, ValidationError
@@ -24,11 +24,21 @@ M = TypeVar("M", bound=BaseModel)
 Path = tuple[str | int, ...]
 """The path to a value: keys and list indexes, from the outside in."""
 
+Schema = dict[str, Any]
+
 WHOLE = "(cả đối tượng)"
 """The field name of an error that concerns the whole object."""
 
 SLIPS = 100
 """With more syntax errors than this, no other errors are looked for."""
+
+LIST_ENTRIES = 2_000
+"""The most entries of a list in a request, unless its field states another `max_length`.
+
+Only input is held to it: a stored event loads whatever its size.
+"""
+VALUES = 100_000
+"""The most values in one request, because lists within lists multiply."""
 
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
 _WITH_COMMA = re.compile(r'"(-?[0-9.]+,[0-9]{1,2})"')
@@ -36,6 +46,8 @@ _PLACE = re.compile(r"\[(\d+)\](\.?)")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]{0,39}")
 _SHOWN = 40
 _DIGITS = 18
+_DEEPEST = 20
+"""No model is nested so deeply, so nothing looks at what lies deeper."""
 
 
 class InputFault(NamedTuple):
@@ -180,11 +192,16 @@ def faults_of_form(model: type[BaseModel], value: object, text: str) -> list[Err
     """Return all errors that a model finds in a JSON value parsed from this text.
 
     It is validated twice: as Python values, which gives normalised values and messages, and as
-    JSON, which refuses every wrong type. Errors found by both are reported once.
+    JSON, which refuses every wrong type. Errors found by both are reported once. A list
+    that is too long is one error, and is emptied in `value`.
     """
+    too_long = long_lists(model, value)
+    emptied = {detail["loc"] for detail in too_long}
+    if () in emptied:
+        return too_long
     found = _placed(value, _errors(lambda: model.model_validate(value)))
-    if len(found) > SLIPS:
-        return found
+    if too_long or len(found) > SLIPS:
+        return too_long + [detail for detail in found if detail["loc"] not in emptied]
     strictly = _errors(lambda: model.model_validate_json(typed(text), strict=True))
     known = {detail["loc"] for detail in found}
     holding = {way for place in known for way in _ways_to(place)}
@@ -193,6 +210,59 @@ def faults_of_form(model: type[BaseModel], value: object, text: str) -> list[Err
         for detail in _placed(value, strictly)
         if detail["loc"] not in holding and known.isdisjoint(_ways_to(detail["loc"]))
     ]
+
+
+def lists_in(
+    schema: Schema, definitions: Mapping[str, Schema], names: Path = ()
+) -> Iterator[tuple[Path, Schema]]:
+    """Yield the schema of each list in a JSON schema, with the names of the fields that lead to it.
+
+    A list that states no limit is given `LIST_ENTRIES`.
+    """
+    if "$ref" in schema:
+        schema = definitions[schema["$ref"].rpartition("/")[2]]
+    if schema.get("type") == "array":
+        schema.setdefault("maxItems", LIST_ENTRIES)
+        yield names, schema
+    entries = [schema["items"]] if "items" in schema else schema.get("prefixItems", ())
+    for part in (*entries, *schema.get("anyOf", ()), *schema.get("oneOf", ())):
+        yield from lists_in(part, definitions, names)
+    for name, part in schema.get("properties", {}).items():
+        yield from lists_in(part, definitions, (*names, name))
+
+
+@cache
+def _limits(model: type[BaseModel]) -> dict[Path, int]:
+    """Return the limit of each list in a model, by the names of the fields that lead to it."""
+    schema, limits = model.model_json_schema(), dict[Path, int]()
+    for names, listed in lists_in(schema, schema.get("$defs", {})):
+        limits[names] = max(limits.get(names, 0), listed["maxItems"])
+    return limits
+
+
+def long_lists(model: type[BaseModel], value: object) -> list[ErrorDetails]:
+    """Empty each list that exceeds its limit, before any entry is validated; return the errors."""
+    found: list[ErrorDetails] = []
+    waiting: list[tuple[object, Path]] = [(value, ())]
+    values = 0
+    while waiting:
+        part, path = waiting.pop()
+        if isinstance(part, list) and part:
+            most = _limits(model).get(tuple(step for step in path if isinstance(step, str)), VALUES)
+            if len(part) > most:
+                found.append(_too_much(path, f"không được quá {most} mục"))
+                part.clear()
+        if isinstance(part, list | dict) and len(path) < _DEEPEST:
+            values += len(part)
+            if values > VALUES:
+                return [_too_much((), f"có quá {VALUES} giá trị; hãy chia làm nhiều lần gửi")]
+            held = part.items() if isinstance(part, dict) else enumerate(part)
+            waiting += [(one, (*path, step)) for step, one in held if isinstance(one, list | dict)]
+    return found[::-1]
+
+
+def _too_much(path: Path, says: str) -> ErrorDetails:
+    return {"type": "invalid", "loc": path, "msg": says, "input": None}
 
 
 def _errors(judge: Callable[[], object]) -> list[ErrorDetails]:
@@ -208,9 +278,11 @@ def _ways_to(place: Path) -> Iterator[Path]:
     return (place[:n] for n in range(len(place) + 1))
 
 
-def _placed(value: object, found: Sequence[ErrorDetails]) -> list[ErrorDetails]:
+def _placed(value: object, found: list[ErrorDetails]) -> list[ErrorDetails]:
     """Return errors with their places in the value, without the names of types that were tried."""
-    return [{**detail, "loc": _place_of(value, detail)} for detail in found]
+    for detail in found:
+        detail["loc"] = _place_of(value, detail)
+    return found
 
 
 def _place_of(value: object, detail: ErrorDetails) -> Path:

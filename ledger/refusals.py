@@ -244,13 +244,14 @@ def resting_on(document: T | None, reason: str | None, act: str, under: str) -> 
     return paper, why
 
 
-def together(says: Sequence[str]) -> str:
-    """Return all errors as one sentence.
+def together(says: Sequence[str], more: int = 0) -> str:
+    """Return all errors as one sentence; `more` are only counted.
 
     >>> together(["thiếu lý do", "thiếu văn bản"])
     '2 chỗ chưa đúng: thiếu lý do; thiếu văn bản'
     """
-    if len(says) == 1:
+    count = len(says) + more
+    if count == 1:
         return says[0]
-    more = f"; và {len(says) - SHOWN} chỗ khác" if len(says) > SHOWN else ""
-    return f"{len(says)} chỗ chưa đúng: {'; '.join(says[:SHOWN])}{more}"
+    others = f"; và {count - SHOWN} chỗ khác" if count > SHOWN else ""
+    return f"{count} chỗ chưa đúng: {'; '.join(says[:SHOWN])}{others}"
