@@ -57,8 +57,11 @@ from ledger.verification import check_ledger
 GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""
 
+ENDED_SECONDS = 45
+"""So long after a stop signal the process ends, whatever is still running in it."""
+
 THREADS = 4
-"""How many requests a process works on at a time. More would only fight for Python's one lock."""
+"""How many light requests a process works on at a time. More would only fight for the GIL."""
 
 WORKERS_MOST = 8
 """More processes than this must be asked for by THIDUA_WORKERS."""
@@ -90,6 +93,7 @@ class _Server(uvicorn.Server):
         """Take the settings and the connections."""
         super().__init__(config)
         self.server_state = self.connections = connections
+        self._at_work: set[object] = set()
 
     @contextlib.contextmanager
     def capture_signals(self) -> Iterator[None]:
@@ -121,9 +125,15 @@ class _Server(uvicorn.Server):
         """Do what is due ten times a second."""
         if counter % _TICKS_A_SECOND == 0:
             self.connections.wait_on(1.0)
+            threads = to_thread.current_default_thread_limiter()
+            at_work = set(threads.statistics().borrowers)
+            if threads.available_tokens > 0 or at_work != self._at_work:
+                self.alive()  # neither the loop nor all threads are stuck
+            self._at_work = at_work
         return await super().on_tick(counter)
 
     ready: Callable[[], None] = staticmethod(lambda: None)
+    alive: Callable[[], None] = staticmethod(lambda: None)
 
 
 _TICKS_A_SECOND = 10
@@ -160,11 +170,15 @@ def run(
     ready: Callable[[], None] = lambda: None,
     crowded: Callable[[str], None] = lambda _: None,
     stopped: Callable[[], bool] = lambda: False,
+    *,
+    alive: Callable[[], None] = lambda: None,
+    stopping: Callable[[], None] = lambda: None,
 ) -> None:
     """Serve until SIGINT or SIGTERM; open requests are finished first.
 
     Calls `ready` once, and `crowded` whenever there are too many connections. Serves nothing if
-    `stopped` says that the signal came before.
+    `stopped` says that the signal came before. Calls `alive` every second while requests can be
+    served, and `stopping` at the first signal.
     """
     config = uvicorn.Config(
         app,
@@ -182,10 +196,12 @@ def run(
     gc.freeze()  # what is there now stays; looking through it again and again stops every request
     gc.set_threshold(*COLLECTING)
 
-    server.ready = ready
+    server.ready, server.alive = ready, alive
 
     def stop(_number: int, _frame: FrameType | None) -> None:
-        server.should_exit = True
+        first, server.should_exit = not server.should_exit, True
+        if first:
+            stopping()
 
     before = {number: signal.signal(number, stop) for number in _SIGNALS}
     try:
@@ -195,6 +211,34 @@ def run(
         for number, handler in before.items():
             signal.signal(number, handler)
         made.close()
+
+
+@contextlib.contextmanager
+def _ending_in_time() -> Iterator[Callable[[], None]]:
+    """Yield what is called at a stop signal: the process then ends within `ENDED_SECONDS`.
+
+    Python cannot interrupt a thread, and waits for all of them before it exits. Nothing is lost by
+    leaving without them: an act is answered only after it is stored.
+    """
+
+    def leave(status: int) -> None:
+        with contextlib.suppress(OSError):
+            _complain("Dịch vụ dừng khi còn việc chưa xong; việc chưa được trả lời cần gửi lại.")
+            sys.stderr.flush()
+        os._exit(status)
+
+    before = set(threading.enumerate())
+    timer = threading.Timer(ENDED_SECONDS, leave, [FAULT])
+    timer.daemon = True
+    try:
+        yield timer.start
+        left = [t for t in threading.enumerate() if not t.daemon and t not in before]
+        for thread in left if timer.is_alive() else ():
+            thread.join(2.0)  # an idle one is just ending
+            if thread.is_alive():
+                leave(0)
+    finally:
+        timer.cancel()
 
 
 def believed(settings: Settings) -> Identity:
@@ -270,6 +314,7 @@ def _serve(
     people.choosing = people.choosing._replace(demo_only=demo_only)
     mail = _mail(settings)
     with (
+        _ending_in_time() as count_down,
         contextlib.closing(listening(settings.host, settings.port)) as made,
         addresses(settings) as where,
         contextlib.closing(
@@ -313,6 +358,10 @@ def _serve(
             _say(f"Sẵn sàng: {at}\n{greeting}")
             _notify(settings, f"READY=1\nSTATUS=Sẵn sàng: {at}")
 
+        def stopping() -> None:
+            count_down()
+            workers.stop()
+
         def crowded(words: str) -> None:
             incidents.report("quá nhiều kết nối", lambda: words)
 
@@ -326,7 +375,7 @@ def _serve(
             reporting_to(incidents),
             counted,
             Delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
-            Workers(further, worker, handed, made, incidents),
+            Workers(further, worker, handed, made, incidents) as workers,
         ):
             app = create_app(
                 ledger,
@@ -335,7 +384,8 @@ def _serve(
                 incidents=incidents,
                 monitor_secret=settings.monitor_secret,
             )
-            run(app, made, ready, crowded, stopped)
+            alive = partial(_notify, settings, "WATCHDOG=1") if settings.watchdog else lambda: None
+            run(app, made, ready, crowded, stopped, alive=alive, stopping=stopping)
 
 
 def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
@@ -344,9 +394,12 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
     settings = Settings(**handed["settings"])
     people, keys, promised = believed(settings), keyring(settings), promises(settings)
     people.choosing = people.choosing._replace(demo_only=demo_only)
-    with contextlib.closing(
-        open_ledger(handed["service"], keys, log=log_view(settings), promises=promised)
-    ) as ledger:
+    with (
+        _ending_in_time() as count_down,
+        contextlib.closing(
+            open_ledger(handed["service"], keys, log=log_view(settings), promises=promised)
+        ) as ledger,
+    ):
         ledger.journal.hold_key()
         health = ServiceHealth(settings, handed["service"], ledger, keys, promised)
         health.checks[ServicePart.ISSUER] = _issuers(people, settings)
@@ -361,7 +414,7 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             monitor_secret=settings.monitor_secret,
         )
         with incidents, reporting_to(incidents):
-            run(app, taken_socket(handed["socket"]))
+            run(app, taken_socket(handed["socket"]), alive=incidents.alive, stopping=count_down)
 
 
 def cores() -> int:
@@ -406,7 +459,7 @@ def _notify(settings: Settings, state: str) -> None:
     address = settings.notify_socket
     address = f"\0{address[1:]}" if address.startswith("@") else address
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as out, contextlib.suppress(OSError):
-        out.sendto(state.encode(), address)
+        out.sendto(state.encode(), socket.MSG_DONTWAIT, address)
 
 
 def _log(settings: Settings, where: Addresses, keys: Keyring) -> RunningLog | None:

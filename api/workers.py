@@ -2,20 +2,21 @@
 
 One Python process uses one processor core. The service itself is the first worker and stays alone
 responsible for the database's start, the transparency log and the administrator's lines: the others
-report to it what failed. If one ends, it is started again; if the service ends, so do they.
+report to it what failed. One that ends or hangs is replaced; if the service ends, so do they.
 """
 
 import contextlib
 import json
 import os
 import queue
+import select
 import signal
 import socket
 import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any, Self
 
@@ -23,6 +24,10 @@ from api.incidents import Cause, Incidents
 
 STOP_SECONDS = 15
 """How long a worker may take to finish its requests before it is killed."""
+HUNG_SECONDS = 30
+"""A worker that gives no sign of life for so long is killed and replaced."""
+_STARTING_SECONDS = 120
+"""The same before its first sign of life."""
 _AGAIN_SECONDS = (1.0, 2.0, 5.0, 15.0, 60.0)
 """Delays before a worker is restarted; they grow while it keeps exiting soon after its start."""
 _LASTED_SECONDS = 60.0
@@ -48,6 +53,8 @@ class Workers:
         self._command, self._socket, self._incidents = command, made, incidents
         self._handed = json.dumps({**handed, "socket": made.fileno()}).encode() + b"\n"
         self._leaving = threading.Event()
+        self._killed_at = float("inf")
+        """When workers that were told to stop are killed, by the monotonic clock."""
         self._threads = [
             threading.Thread(target=self._keep, name=f"worker-{n + 1}") for n in range(many)
         ]
@@ -59,11 +66,18 @@ class Workers:
             thread.start()
         return self
 
-    def __exit__(self, *_: object) -> None:
-        """Tell them to stop, and wait until they have finished their requests."""
+    def stop(self) -> None:
+        """Tell them to stop; returns at once."""
+        if self._killed_at < float("inf"):
+            return
+        self._killed_at = time.monotonic() + STOP_SECONDS
         self._leaving.set()
         for worker in list(self._running):
             worker.terminate()
+
+    def __exit__(self, *_: object) -> None:
+        """Tell them to stop, and wait until they have finished their requests or were killed."""
+        self.stop()
         for thread in self._threads:
             thread.join()
 
@@ -103,14 +117,34 @@ class Workers:
         with contextlib.suppress(BrokenPipeError):
             worker.stdin.write(self._handed)
             worker.stdin.flush()
-        for line in worker.stdout:
-            name, words, request, seen = json.loads(line)
-            self._incidents.report(name, partial(str, words), request, seen=seen)
         try:
-            return worker.wait(STOP_SECONDS)
-        except subprocess.TimeoutExpired:
+            for line in filter(None, self._lines(worker.stdout.fileno())):
+                name, words, request, seen = json.loads(line)
+                self._incidents.report(name, partial(str, words), request, seen=seen)
+            return worker.wait(min(STOP_SECONDS, self._killed_at - time.monotonic()))
+        except (TimeoutError, subprocess.TimeoutExpired):
             worker.kill()
+            self._incidents.report("một tiến trình phụ bị treo", lambda: "đã buộc dừng")
             return worker.wait()
+
+    def _lines(self, pipe: int) -> Iterator[bytes]:
+        """Yield what a worker writes; an empty line is a sign of life. TimeoutError: it hangs.
+
+        Silence is counted in seconds of waiting, not by the clock: a machine that was suspended
+        has no hung workers.
+        """
+        poll, rest, patience = select.poll(), b"", _STARTING_SECONDS
+        poll.register(pipe, select.POLLIN)
+        while patience > 0 and time.monotonic() < self._killed_at:
+            if not poll.poll(1000):
+                patience -= 1
+            elif read := os.read(pipe, 65_536):
+                *lines, rest = (rest + read).split(b"\n")
+                patience = HUNG_SECONDS if b"" in lines else patience
+                yield from lines
+            else:
+                return
+        raise TimeoutError
 
 
 class Reported(Incidents):
@@ -123,6 +157,7 @@ class Reported(Incidents):
         self._waiting: queue.SimpleQueue[tuple[str, Cause, str | None, bool] | None] = (
             queue.SimpleQueue()
         )
+        self._writing = threading.Lock()
         self._found: dict[str, tuple[float, str]] = {}
         self._sender = threading.Thread(target=self._send, name="incidents", daemon=True)
 
@@ -131,6 +166,10 @@ class Reported(Incidents):
     ) -> None:
         """Report a failure; returns at once."""
         self._waiting.put((name, cause, request, seen))
+
+    def alive(self) -> None:
+        """Give the service a sign of life."""
+        self._write("")
 
     def unwell(self) -> frozenset[str]:
         """Return the names of the parts that are not well."""
@@ -153,9 +192,12 @@ class Reported(Incidents):
             if time.monotonic() - at > _CAUSE_SECONDS:
                 words = _words(cause)
                 self._found[name] = time.monotonic(), words
-            with contextlib.suppress(OSError):
-                sys.stdout.write(json.dumps([name, words, request, seen]) + "\n")
-                sys.stdout.flush()
+            self._write(json.dumps([name, words, request, seen]))
+
+    def _write(self, line: str) -> None:
+        with self._writing, contextlib.suppress(OSError):
+            sys.stdout.write(f"{line}\n")
+            sys.stdout.flush()
 
 
 def _words(cause: Cause) -> str:

@@ -119,6 +119,8 @@ class Settings(BaseSettings):
         default=None, validation_alias="THIDUA_CLIENT_SECRET", repr=False
     )
     """The secret that goes with it; None: the service is a public client."""
+    linked_only: bool = Field(default=False, validation_alias="THIDUA_LINKED_ONLY")
+    """Whether an account at the issuer needs a link even if its `sub` equals a person's code."""
     public_url: str | None = Field(default=None, validation_alias="THIDUA_PUBLIC_URL")
     """The service's public address, such as `https://thidua.example.vn`; None: HOST and PORT."""
     demo: bool = Field(default=False, validation_alias="THIDUA_DEMO")
@@ -142,6 +144,8 @@ class Settings(BaseSettings):
     """The bearer token with which a monitoring program reads /metrics and /readyz in full."""
     notify_socket: str | None = Field(default=None, validation_alias="NOTIFY_SOCKET")
     """The socket to inform systemd that the service is ready; set by systemd for `Type=notify`."""
+    watchdog: int | None = Field(default=None, validation_alias="WATCHDOG_USEC")
+    """Set by systemd for `WatchdogSec=`: it restarts a service that gives no sign of life."""
 
     @property
     def address(self) -> str:
