@@ -16,6 +16,7 @@ from starlette.responses import Response
 from api.asking import Acting, Asked, IdempotencyKey, IfMatch, acting_in, etag, ledger_of
 from api.bodies import PartlyReadError, Route
 from api.contract import errors
+from api.heavy_work import only_waiting
 from api.problems import NotServed
 from ledger.acts.act import ACTIONS, Action, put
 from ledger.acts.partly_read import refused_besides
@@ -220,9 +221,11 @@ def _waited(ledger: Ledger, answer: ActAnswer) -> ActAnswer:
 
     If the log has stopped, the answer says so; the act is recorded and has not failed.
     """
-    with suppress(PromisesBroken):  # the next act is refused over it, and says what to do
-        ledger.journal.wait_promised(answer.position, WAIT_SECONDS)
-    proof = awaited(ledger, answer.position, WAIT_SECONDS)
+    with only_waiting() as may_wait:
+        seconds = WAIT_SECONDS if may_wait else 0
+        with suppress(PromisesBroken):  # the next act is refused over it, and says what to do
+            ledger.journal.wait_promised(answer.position, seconds)
+        proof = awaited(ledger, answer.position, seconds)
     written = None
     if proof.state is Proven.WITNESSED and ledger.log is not None:
         found = ledger.log.proof(answer.position)

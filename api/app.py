@@ -25,6 +25,7 @@ from api import (
     years,
 )
 from api import open as open_questions
+from api.characters import TextOnly
 from api.contract import describer
 from api.exchange import AbsoluteForm, Exchange
 from api.finding import FoundByPath
@@ -91,6 +92,7 @@ def create_app(
         import_module("api.sign_in.pages").join(app)
         import_module("api.desk").join(app)
     app.router.middleware_stack = FoundByPath(app.router)
+    app.add_middleware(TextOnly)
     app.add_middleware(Exchange)
     app.add_middleware(Guard, identity=identity, open_paths=monitoring.OPEN)
     app.add_middleware(Observed, metrics=metrics, incidents=incidents, health=health)

@@ -1,6 +1,6 @@
 """Request bodies: their size limit, their type, and strict reading of JSON.
 
-A key given twice, NaN, or a number in the place of text is refused.
+A key given twice, NaN, or a number in the place of text is refused. So is a form with a NUL.
 """
 
 import json
@@ -12,17 +12,24 @@ from fastapi.exceptions import RequestValidationError
 from fastapi.params import Form
 from fastapi.routing import APIRoute
 from pydantic import BaseModel
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
 from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Message
 
+from api.characters import must_be_text
+from api.heavy_work import LARGE_BODIES
 from api.problems import NotServed
-from ledger.json_input import JsonNumber, faults_of_form, whole_number
+from ledger.json_input import JsonNumber, faults_of_form, shown, whole_number
 from ledger.values import position_written
 
 BODY_BYTES = 2 * 1024 * 1024
 """The largest request body that is read."""
 
+_LIGHT_BYTES = 64 * 1024
+_NAME_LENGTH, _NAME_DOTS = 200, 10
+"""Limits on the name of a form's field, which is a path such as `lines.12.documents.0.printed`."""
 _CHARSET = re.compile(r"charset\s*=\s*\"?([^\";\s]*)")
 _FORMS = {"application/x-www-form-urlencoded", "multipart/form-data"}
 
@@ -40,13 +47,42 @@ class Route(APIRoute):
         model = field.field_info.annotation
 
         async def reading(request: Request) -> Response:
-            request = Request(request.scope, limited(request, BODY_BYTES))
+            request = LimitedRequest(request, BODY_BYTES)
             expect_type(request, _FORMS if form else {"application/json"})
             if not form and isinstance(model, type) and issubclass(model, BaseModel):
-                request._json = strict_json(model, await request.body())  # noqa: SLF001 — what FastAPI reads next
+                request._json = await _read(model, await request.body())  # noqa: SLF001 — what FastAPI reads next
             return await handle(request)
 
         return reading
+
+
+class LimitedRequest(Request):
+    """A request whose body is limited in size (413), and whose form holds only text (422)."""
+
+    def __init__(self, request: Request, limit: int) -> None:
+        """Take the request as it came, and the most bytes of its body."""
+        super().__init__(request.scope, limited(request, limit))
+
+    async def _get_form(self, **limits: Any) -> FormData:  # noqa: ANN401 — Starlette's own
+        """Return the form; `form` of Starlette comes here, whether it is awaited or entered."""
+        form = await super()._get_form(**limits)
+        try:
+            for name, value in form.multi_items():
+                if len(name) > _NAME_LENGTH or name.count(".") > _NAME_DOTS:
+                    raise NotServed(422, f"không có trường «{shown(name)}»")  # noqa: TRY301
+                must_be_text("body", name, value if isinstance(value, str) else value.filename)
+        except NotServed:
+            await form.close()
+            raise
+        return form
+
+
+async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
+    """Return a JSON body's value; a large one is read where it keeps nobody else waiting."""
+    if len(body) <= _LIGHT_BYTES:
+        return strict_json(model, body)
+    async with LARGE_BODIES.turn():
+        return await run_in_threadpool(strict_json, model, body)
 
 
 def expect_type(request: Request, accepted: set[str] | frozenset[str]) -> str:

@@ -5,6 +5,8 @@ from collections.abc import Iterable
 from starlette.routing import BaseRoute, Match, Route, Router
 from starlette.types import Receive, Scope, Send
 
+from api.heavy_work import in_turn
+
 _ANY = "{}"
 
 Node = dict[str, "Node"]
@@ -41,7 +43,7 @@ class FoundByPath:
                 match, child = route.matches(scope)
                 if match is Match.FULL:
                     scope.update(child)
-                    await route.handle(scope, receive, send)
+                    await in_turn(route, scope, receive, send)
                     return
         await self._otherwise(scope, receive, send)
 

@@ -20,7 +20,6 @@ from api.sign_in.tokens import Unauthenticated
 from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.questions.accounts import person_behind
 
 OPEN = ("/metrics",)
 """Paths that the guard lets through, because this module asks for credentials of its own."""
@@ -87,7 +86,7 @@ def _caller(request: Request) -> Caller | None:
         caller = identity.caller(
             request.headers.get("authorization"),
             session_id(request.cookies),
-            partial(person_behind, ledger_of(request)),
+            partial(identity.person, ledger_of(request)),
         )
         return None if identity.outlasted(caller, request, ledger_of(request)) else caller
     except (Unauthenticated, NotLinked, KeysAway, *DATABASE_AWAY):

@@ -10,7 +10,7 @@ from typing import Annotated, NamedTuple
 from fastapi import Depends
 from starlette.requests import Request
 
-from api.bodies import limited
+from api.bodies import LimitedRequest
 from api.files import FILE_BYTES, KINDS, is_of_kind
 from ledger.desk.forms import Typed
 
@@ -61,7 +61,7 @@ class Sent(NamedTuple):
 
 
 async def _sent(request: Request) -> Sent:
-    request = Request(request.scope, limited(request, SENT_BYTES))
+    request = LimitedRequest(request, SENT_BYTES)
     async with request.form(max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES) as form:
         texts = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
         files = [

@@ -6,7 +6,7 @@ A bundle is checked by the same verifier that outsiders run on their own machine
 import time
 from typing import NamedTuple
 
-from anyio import CapacityLimiter, to_thread
+from anyio import to_thread
 from fastapi import APIRouter, Depends
 from starlette.datastructures import UploadFile
 from starlette.formparsers import MultiPartException
@@ -14,7 +14,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, By, Sees, reader
-from api.bodies import limited
+from api.bodies import LimitedRequest
 from api.pages.rendering import CutAsked, Page, render
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
@@ -36,8 +36,6 @@ router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 SENT_BYTES = 32_000_000
 """The largest bundle that is checked here; one with a thousand events has about 5 MB."""
 _MAKE = "evidence-bundle.make"
-_ONE_AT_A_TIME = CapacityLimiter(1)
-"""Checking costs a second of a processor for each thousand events; others must not wait for it."""
 
 
 class Checked(NamedTuple):
@@ -89,7 +87,7 @@ def check_page(request: Request) -> Response:
 @router.post("/evidence")
 async def check(request: Request, ledger: Asked) -> Response:
     """Check a bundle that was sent, and say what that proves and what it does not."""
-    sent = Request(request.scope, limited(request, SENT_BYTES + 2 * TEXT_BYTES))
+    sent = LimitedRequest(request, SENT_BYTES + 2 * TEXT_BYTES)
     try:
         async with sent.form(max_files=2, max_fields=4) as form:
             bundle, policy = form.get("bundle"), form.get("policy")
@@ -103,7 +101,7 @@ async def check(request: Request, ledger: Asked) -> Response:
         return await to_thread.run_sync(_check_page, request, None, fault)
     own = (ledger.log.policy_text() if ledger.log else None) or b""
     asked = VerifierInput(trusted or own, now=int(time.time()))
-    findings = await to_thread.run_sync(check_bundle, data, asked, limiter=_ONE_AT_A_TIME)
+    findings = await to_thread.run_sync(check_bundle, data, asked)
     checked = Checked(name, findings, own_policy=not trusted)
     return await to_thread.run_sync(_check_page, request, checked)
 

@@ -22,7 +22,6 @@ from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
 from ledger.acts.policy import may_read
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.questions.accounts import person_behind
 
 OPEN = frozenset({"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/v1/assessments"})
 OPEN_BELOW = ("/v1/clauses/", "/static/", "/tlog/", "/sign-in/", "/calendars/")
@@ -118,7 +117,7 @@ class Guard:
             caller = self.identity.caller(
                 request.headers.get("authorization"),
                 session_id(request.cookies),
-                partial(_person_behind, ledger, came),
+                partial(self._person_behind, ledger, came),
             )
             if caller is not None and caller.by_session:
                 ledger.kept.look(came)
@@ -139,10 +138,9 @@ class Guard:
             return None, _Refusal(503, _BUSY, {"Retry-After": str(RETRY_AFTER_SECONDS)})
         return caller, _UNNAMED
 
-
-def _person_behind(ledger: Ledger, came: float, issuer: str, subject: str) -> str | None:
-    ledger.kept.look(came)
-    return person_behind(ledger, issuer, subject)
+    def _person_behind(self, ledger: Ledger, came: float, issuer: str, subject: str) -> str | None:
+        ledger.kept.look(came)
+        return self.identity.person(ledger, issuer, subject)
 
 
 class _Refusal(NamedTuple):

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from starlette.requests import Request
 
+from api.characters import UNSTORABLE
 from api.sign_in.choosing import Choosing
 from api.sign_in.demo_issuer import DemoIssuer, demo_issuer
 from api.sign_in.keys import keys_at
@@ -17,6 +18,7 @@ from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
 from ledger.desk import person_choice
 from ledger.desk.local_accounts import LOCAL
 from ledger.ledger import Ledger
+from ledger.questions import accounts
 from ledger.settings import Settings
 
 NO_DEMO = "chỉ bản trình diễn mới cho chọn người; hãy đăng nhập ở cơ quan mình"
@@ -38,6 +40,12 @@ _NOT_A_TRIAL = (
 _NOT_LINKED = (
     "tài khoản này chưa gắn với ai trong sổ cái nên chưa có vai trò nào; người quản trị gắn tài "
     "khoản bằng lệnh «thidua person link»"
+)
+_BY_CODE = (
+    "Tài khoản ở nơi cấp danh tính có mã (sub) trùng mã một người trong sổ thì vào sổ được như "
+    "người đó mà không cần gắn. Nếu ở đó người dùng tự chọn được mã này (WSO2 trước bản 6.0 dùng "
+    "tên đăng nhập), họ mạo danh được người khác. Hãy gắn từng tài khoản («thidua person link»), "
+    "rồi đặt THIDUA_LINKED_ONLY=1"
 )
 LOOPBACK = frozenset({"127.0.0.1", "::1", "localhost"})
 
@@ -69,10 +77,12 @@ class Identity:
         choosing: Choosing | None = None,
         public: str | None = None,
         provider: Provider | None = None,
+        linked_only: bool = False,
     ) -> None:
         """Take what recognises people, and the public address of the service if it has one.
 
-        `provider` is where browsers sign in.
+        `provider` is where browsers sign in. `linked_only`: an account at the office's issuer is
+        nobody until it is linked, whatever its subject.
         """
         self.issuers = tuple(issuers)
         self.sessions = sessions
@@ -80,6 +90,7 @@ class Identity:
         self.choosing = choosing or Choosing()
         self.public = public
         self.provider = provider
+        self.linked_only = linked_only
 
     @property
     def secure(self) -> bool:
@@ -98,11 +109,28 @@ class Identity:
         return bool(may_have_ended) and self.no_choice(request, ledger) != ""
 
     def warning(self, ledger: Ledger) -> str:
-        """Return a warning for the operator if persons can be chosen without credentials."""
+        """Return a warning for the operator if somebody could pass for another person."""
         choosing = self.choosing
         harmless = self.demo is None or choosing.barred or choosing.demo_only(ledger)
         harmless = harmless or person_choice.has_ended(ledger)
-        return "" if harmless else _ANYBODY_HERE
+        by_code = not self.linked_only and any(not self._is_demo(i.name) for i in self.issuers)
+        warnings = ("" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else "")
+        return "\n".join(filter(None, warnings))
+
+    def person(
+        self, ledger: Ledger, issuer: str, subject: str, *, in_browser: bool = False
+    ) -> str | None:
+        """Return the person behind an account that an issuer has proven; None if there is none."""
+        if UNSTORABLE.search(subject):
+            return None
+        if self.linked_only and not self._is_demo(issuer):
+            linked = accounts.account_of(ledger, issuer, subject)
+            return linked.person if linked else None
+        behind = accounts.person_in_browser if in_browser else accounts.person_behind
+        return behind(ledger, issuer, subject)
+
+    def _is_demo(self, issuer: str) -> bool:
+        return self.demo is not None and issuer == self.demo.name
 
     def caller(
         self,
@@ -172,6 +200,7 @@ def identity(settings: Settings) -> Identity:
         choosing=_choosing(settings),
         public=settings.public_url,
         provider=provider,
+        linked_only=settings.linked_only,
     )
 
 

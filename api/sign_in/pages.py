@@ -19,7 +19,6 @@ from api.sign_in.identity import Identity
 from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
 from ledger.desk import local_accounts
 from ledger.ledger import Ledger
-from ledger.questions.accounts import person_behind
 from ledger.questions.directory import directory, names_now, people
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False)
@@ -89,7 +88,8 @@ def come_back(request: Request, ledger: Asked) -> Response:
     except ProviderAway as away:
         response = _page(request, ledger, attempt.to, wrong=str(away), status=503)
     else:
-        person = person_behind(ledger, *found.subject)
+        identity: Identity = request.app.state.identity
+        person = identity.person(ledger, *found.subject, in_browser=True)
         if person is None:
             account = found.subject.subject
             response = _page(request, ledger, attempt.to, unlinked=account, status=403)

@@ -8,7 +8,7 @@ from fastapi import APIRouter
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.bodies import limited
+from api.bodies import LimitedRequest
 from api.pages.rendering import Page, render
 from api.problems import NotServed
 from api.sign_in.guard import UNSENT
@@ -26,7 +26,7 @@ async def hold(request: Request) -> Response:
     there = getattr(request.state, "unsent_to", None)
     if there is None:  # nobody was turned away: this address has no page of its own
         raise NotServed(404, "không có địa chỉ này")
-    request = Request(request.scope, limited(request, SENT_BYTES))
+    request = LimitedRequest(request, SENT_BYTES)
     async with request.form(max_files=100, max_fields=FIELDS) as form:
         sent = form.multi_items()
     response = render(

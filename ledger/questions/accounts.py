@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from ledger.actors import Role
 from ledger.aggregates.account import Accounts
 from ledger.journal.accounts import IssuerAccount, accounts_about, all_accounts
 from ledger.ledger import Ledger
@@ -33,6 +34,24 @@ def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
     if any(account.issuer == issuer for account in linked) or not is_known(ledger, subject):
         return None
     return subject
+
+
+def person_in_browser(ledger: Ledger, issuer: str, subject: str) -> str | None:
+    """Return the person for whom an account may begin a session; None if it must be linked first.
+
+    Some providers send the user name as the subject, and people may choose that. So a subject that
+    only equals a code never opens an administrator's account, nor one that has a password or link.
+    """
+    if linked := account_of(ledger, issuer, subject):
+        return linked.person
+    if not is_known(ledger, subject) or accounts_of(ledger, subject):
+        return None
+    today = ledger.today()
+    administers = any(
+        binding.what.role is Role.ADMIN and binding.overlaps(today, None)
+        for binding in roles_of(ledger, subject).bindings
+    )
+    return None if administers else subject
 
 
 def account_of(ledger: Ledger, issuer: str, subject: str) -> IssuerAccount | None:

@@ -1,0 +1,47 @@
+"""Characters that no text has and the database cannot store: NUL, and halves of a UTF-16 pair.
+
+They are refused where a request enters: in its address here, in forms and names of files by
+`api.bodies`, in JSON by the types of `ledger.values`. HTTP itself allows no NUL in a header.
+"""
+
+import re
+
+from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.types import ASGIApp, Receive, Scope, Send
+
+from api.problems import FieldProblem, NotServed, pointer, problem, respond
+from ledger.json_input import shown
+
+UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
+
+
+def must_be_text(where: str, name: str, value: str | None) -> None:
+    """Refuse (422) a part of the path, the query or the body that has such a character."""
+    if found := UNSTORABLE.search(name) or UNSTORABLE.search(value or ""):
+        says = f"nội dung có ký tự điều khiển U+{ord(found[0]):04X}; hãy gõ lại"
+        at = pointer((where, shown(name)) if name else (where,))
+        place = f"trường {shown(name)}" if name else "địa chỉ"
+        raise NotServed(422, f"{place}: {says}", errors=[FieldProblem(pointer=at, says=says)])
+
+
+class TextOnly:
+    """Refuses a request with a NUL in its path or its query."""
+
+    def __init__(self, app: ASGIApp) -> None:
+        """Take the application."""
+        self.app = app
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Pass the request on, or refuse it."""
+        answer = self.app
+        if scope["type"] == "http" and ("\0" in scope["path"] or b"%00" in scope["query_string"]):
+            request = Request(scope)
+            try:
+                must_be_text("path", "", scope["path"])
+                for name, value in request.query_params.multi_items():
+                    must_be_text("query", name, value)
+            except NotServed as refused:
+                given = problem(refused.status_code, refused.detail, errors=refused.errors)
+                answer = await run_in_threadpool(respond, request, given)  # a page asks the ledger
+        await answer(scope, receive, send)
