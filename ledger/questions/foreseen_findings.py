@@ -14,7 +14,7 @@ from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
-from ledger.questions.award_register import award_register
+from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.findings import Finding, findings
 from ledger.questions.foreseen import unit_of
@@ -34,10 +34,10 @@ _OF_AWARDS = ("award/", "guidance/", "cluster/")
 
 
 class ForeseenFinding(NamedTuple):
-    """A finding or an award's breach as it would stand after an act.
+    """A finding, or the same breach of several units' awards, as it would stand after an act.
 
-    `cluster` is None for one that is the same in several. `is_new` is false for a breach that an
-    award has already, and with which the act takes it a step further.
+    `is_new` is false for a breach that awards have already, and with which the act takes them a
+    step further.
     """
 
     code: str
@@ -45,8 +45,8 @@ class ForeseenFinding(NamedTuple):
     says: str
     season: str
     regulation: str
-    cluster: str | None
-    unit: str | None
+    clusters: tuple[str, ...]
+    units: tuple[str, ...]
     is_new: bool = True
 
 
@@ -105,10 +105,11 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
         of_awards = any(event.stream.startswith(_OF_AWARDS) for event in events)
         breaches = [*_breaches(before, after, season.code(1), cut)] if of_awards else []
         # Most breaches are findings too; that about a quota names a cluster and no unit.
-        listed = {(b.code, about) for b in breaches for about in (b.unit, b.cluster)}
+        listed = {(b.code, about) for b in breaches for about in (*b.units, *b.clusters)}
         clusters = _clusters(after.journal, season, events, cut)
         others = _findings(before, after, season, clusters, cut)
-        caused += [*breaches, *(f for f in others if (f.code, f.unit or f.cluster) not in listed)]
+        caused += breaches
+        caused += [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
     return tuple(caused)
 
 
@@ -151,16 +152,21 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
     except Unknown:
         awards = ()  # the act itself opens the season
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
+    alike: dict[tuple[str, str, str, str, bool], list[AwardProgress]] = {}
     for award in register.awards:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
             is_new = (award.unit, award.level, breach) not in known
             if is_new or advances:
-                yield ForeseenFinding(
-                    breach.code, breach.clause,
-                    f"{award.unit}, {AWARDS[award.level]}: {breach.says}",
-                    season, register.regulation, award.cluster, award.unit, is_new,
-                )  # fmt: skip
+                key = (breach.code, breach.clause, breach.says, award.level, is_new)
+                alike.setdefault(key, []).append(award)
+    for (code, clause, says, level, is_new), same in alike.items():
+        units = tuple(award.unit for award in same)
+        clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
+        yield ForeseenFinding(
+            code, clause, f"{says}, khi xét {AWARDS[level]} cho {'; '.join(units)}",
+            season, register.regulation, clusters, units, is_new,
+        )  # fmt: skip
 
 
 def _findings(
@@ -185,8 +191,10 @@ def _findings(
             where.setdefault(finding, []).append(cluster)
     rules = rules_on(season, today).id
     return [
-        ForeseenFinding(f.code, f.clause, f.says, code, rules, None if more else first, f.unit)
-        for f, (first, *more) in where.items()
+        ForeseenFinding(
+            f.code, f.clause, f.says, code, rules, (*within,), (f.unit,) if f.unit else ()
+        )
+        for f, within in where.items()
     ]
 
 

@@ -65,8 +65,9 @@ def test_each_flag_beyond_the_quota_is_warned_of_and_none_within_it(office, at_d
     for unit, over in ((B, 0), (C, 1), (D, 2)):
         typed = {"o.unit": unit, "level": "CITY_FLAG", "meeting": "TK"}
         check = head.send(f"{AT_HEAD}/award.nominate", **SEASON, **typed)
-        said = [s for s in caused(check) if f"nhiều hơn số lượng được giao {over} đơn vị" in s]
-        assert len(said) == len(caused(check)) == (over + 2 if over else 0)
+        shown = caused(check)
+        assert len(shown) == bool(over)
+        assert all(f"số lượng được giao {over} đơn vị" in says and unit in says for says in shown)
         assert "Đã ghi vào sổ" in confirm(head, check).main.text
 
 
@@ -111,3 +112,14 @@ def test_a_second_deduction_for_one_reprimand_is_warned_of_and_recorded(office, 
     (twice,) = caused(check)
     assert "bị trừ điểm thêm lần nữa" in twice
     assert "Đã ghi vào sổ" in confirm(council, check, _sure="1").main.text
+
+
+def test_the_same_breach_of_several_units_is_said_once(office, at_desk):
+    deserving(office, A, B)
+    conference(office)
+    typed = {"document.printed": "Tờ trình 5"}
+    for n, unit in enumerate((A, B)):
+        nominate(office, unit, "CITY_MERIT")
+        typed |= {f"lines.{n}.unit": unit, f"lines.{n}.level": "CITY_MERIT"}
+    check = at_desk(COUNCIL.person).send(f"{AT_COUNCIL}/award.propose-all", **SEASON, **typed)
+    assert [f"{A}; {B}" in says for says in caused(check)] == [True, True]
