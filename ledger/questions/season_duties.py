@@ -14,6 +14,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.calendar import DutyView, OwedBy, duties_by_cluster
+from ledger.questions.dispute_list import DisputeRow, disputes
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
 LATENESS: dict[str, str] = {
@@ -50,6 +51,7 @@ class SeasonDuties(Answer):
     """What was late or is missing on a day, the longest overdue first.
 
     `on` is the day for which that is worked out, `before` the last day asked about.
+    `disputes` are the disagreements that are open on that day; they have no deadline of their own.
     """
 
     season: str
@@ -57,6 +59,7 @@ class SeasonDuties(Answer):
     before: date
     regulation: str
     duties: tuple[DutyOfMany, ...]
+    disputes: tuple[DisputeRow, ...] = ()
 
 
 def season_duties(
@@ -90,9 +93,10 @@ def season_duties(
     rows = [_together(same) for same in found.values()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
     rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
+    still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
     return SeasonDuties(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=until,
-        regulation=regulation, duties=tuple(rows),
+        regulation=regulation, duties=tuple(rows), disputes=still.disputes,
     )  # fmt: skip
 
 
