@@ -10,7 +10,7 @@ from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
 from api.desk.fields import SEEN, Filled
-from api.desk.filled import body_of, name_of, names_of_faults
+from api.desk.filled import body_of, left_empty, name_of, names_of_faults
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
@@ -149,7 +149,9 @@ def _attempt(
     except RequestValidationError as error:
         faults = [
             Fault(
-                "còn để trống" if d["type"] == "missing" else in_vietnamese(d),
+                left_empty(ACTIONS[form.act].body, d["loc"][1:])
+                if d["type"] == "missing"
+                else in_vietnamese(d),
                 path=tuple(d["loc"][1:]),
             )
             for d in error.errors()
