@@ -39,8 +39,8 @@ def candidates(
 ) -> list[AwardCandidate]:
     """Return the units of a cluster, or of all clusters of a season, as they are now."""
     awards = defaultdict(list)
-    for award in register.awards:
-        awards[award.unit].append(award)
+    for progress in register.awards:
+        awards[progress.unit].append(progress)
     nominated, judged = _nominated(ledger, season)
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):

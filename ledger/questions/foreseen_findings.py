@@ -8,13 +8,13 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from copy import copy
 from typing import Any, NamedTuple, TypeVar
 
-from ledger.aggregates.award import AWARDS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AwardProgress, award_register
+from ledger.questions.award_words import AWARDS
 from ledger.questions.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.findings import Finding, findings
 from ledger.questions.foreseen import unit_of

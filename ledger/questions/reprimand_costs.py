@@ -51,7 +51,7 @@ def already_cost(
             case ReprimandBatchForwarded() as e:
                 named += [(recorded.stream, d.code) for d in e.documents if unit in d.units]
     by_stream = {batch.stream: batch for batch in batches}
-    found = set()
+    found: set[int] = set()
     for stream, code in named:
         paper = by_stream[stream].documents.get(code) if stream in by_stream else None
         places = {(stream, code), *(places_of(batches, paper.document) if paper else ())}
