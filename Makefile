@@ -7,7 +7,7 @@ PYTHON := .venv/bin/python
 PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench)
 
-.PHONY: help setup run test check slow bench regold verify lock
+.PHONY: help setup run test check slow seasons bench regold verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -30,7 +30,10 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	$(PYTHON) -m ledger.docs --check
 
 slow: setup ## lỗi tiêm vào, cả mùa, schemathesis, trình duyệt
-	$(PYTEST) -n 2 -m "slow or browser" -rs
+	$(PYTEST) -n 2 -m "(slow or browser) and not resting" -rs
+
+seasons: setup ## mọi mùa sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
+	$(PYTEST) -n 2 -m seeded
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
 	$(PYTHON) -m bench

@@ -16,6 +16,7 @@ from ledger.questions.explanation import explanation
 from ledger.questions.scorecard import scorecard
 from tests.acts.conftest import CITY, CRITERIA, HEAD, OWN, PAPER, UNITS, A, Office, member
 from tests.opening import check_ledger
+from tests.seeds import rotating
 
 PLAYERS = (A, *UNITS[3:7])
 TARGETS = {A: "100", UNITS[3]: "100", UNITS[4]: "7.5", UNITS[5]: None, UNITS[6]: None}
@@ -205,6 +206,6 @@ def test_every_line_is_what_the_oracle_computes_anew(office: Office, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(100, 116))
+@pytest.mark.parametrize("seed", rotating(range(100, 116)))
 def test_many_stories_go_as_the_oracle_computes_them(office: Office, seed):
     played(office, seed, 80)

@@ -14,6 +14,7 @@ from ledger.evidence.events import Shown
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
 from tests.season.playing import play
+from tests.seeds import rotating
 
 ACTS = 150
 
@@ -67,7 +68,7 @@ def test_a_season_is_worked_out_again_alike(stands, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(400, 440))
+@pytest.mark.parametrize("seed", rotating(range(400, 440)))
 def test_many_seasons_are_worked_out_again_alike(stands, seed):
     with stands() as stand:
         for n, _ in enumerate(play(stand, seed, ACTS)):

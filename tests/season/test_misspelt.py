@@ -16,6 +16,7 @@ from ledger.acts.act import ACTIONS, put
 from ledger.acts.judging import Sound, judging
 from ledger.refusals import LedgerError
 from tests.season import playing
+from tests.seeds import rotating
 
 WRONG = "KHONG-CO"
 ITS_OWN = "the code of what the act begins"
@@ -130,7 +131,7 @@ def test_no_act_takes_a_code_that_names_nothing(stands, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 40))
+@pytest.mark.parametrize("seed", rotating(range(1, 40)))
 def test_no_act_of_many_seasons_takes_one(stands, monkeypatch, seed):
     assert silent(stands, seed, monkeypatch) == set()
 

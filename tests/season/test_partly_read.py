@@ -17,6 +17,7 @@ from ledger.acts.partly_read import bases, refused_besides
 from ledger.json_input import faults_of_form
 from tests.season import playing
 from tests.season.test_misspelt import taken
+from tests.seeds import rotating
 
 UNREADABLE = {"không": "đọc được"}
 
@@ -85,6 +86,6 @@ def test_of_an_act_that_was_right_only_what_cannot_be_read_is_refused(stands, mo
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 20))
+@pytest.mark.parametrize("seed", rotating(range(1, 20)))
 def test_so_it_is_in_many_seasons(stands, monkeypatch, seed):
     assert untrue(stands, seed, monkeypatch) == []

@@ -6,6 +6,7 @@ from copy import deepcopy
 import pytest
 
 from tests.season.playing import play, shortest
+from tests.seeds import rotating
 
 ACTS = 150
 MANY = range(100, 300)
@@ -27,6 +28,6 @@ def test_a_season_goes_as_the_guidance_says(stands, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", MANY)
+@pytest.mark.parametrize("seed", rotating(MANY))
 def test_many_seasons_go_as_the_guidance_says(stands, seed):
     season(stands, seed)
