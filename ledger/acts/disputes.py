@@ -355,7 +355,7 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
             held.held_on >= arose,
             f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
             f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ ngày "
-            "đó trở đi",
+            "đó trở đi, hoặc không nêu phiên họp",
             under=COLLECTIVE,
             field="meeting",
         )
