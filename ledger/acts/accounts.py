@@ -10,6 +10,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import PRIVATE, Desk, act
+from ledger.acts.administrators import keep_administrator
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.account import Accounts
 from ledger.fields import Called
@@ -86,7 +87,7 @@ def unlink(
         if identity_issuer in {None, linked.issuer} and account in {None, linked.subject}
     ]
     acts, beside = unlinking(person, meant)
-    return desk.record(acts, beside=beside)
+    return desk.record(acts, relies_on=keep_administrator(desk, acts[0], "account"), beside=beside)
 
 
 def unlinking(

@@ -4,6 +4,7 @@ from collections.abc import Callable, Sequence
 
 from ledger.actors import Role
 from ledger.acts.act import Desk, act
+from ledger.acts.administrators import keep_administrator
 from ledger.acts.award_flags import record_of_clusters, record_with_reviews
 from ledger.acts.depending import depending
 from ledger.acts.lookups import BEGINNINGS
@@ -117,6 +118,8 @@ def _declare(desk: Desk, meant: AnyRecorded, reason: str | None) -> Receipt:
     if kind == "cluster":
         relied = _in_one_cluster(desk, stream, declared)
         return record_of_clusters(desk, codes, [declared], relies_on=relied)
+    if kind == "role":
+        return desk.record([declared], relies_on=keep_administrator(desk, declared, "position"))
     if kind not in CAUSES:
         rests = _agreed_at if isinstance(meant.facts, MeetingHeld) else _nothing_rests_on
         return desk.record([declared], relies_on=rests(desk, meant))

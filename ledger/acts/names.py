@@ -10,6 +10,8 @@ from pydantic import Field
 
 from ledger.acts.accounts import unlinking
 from ledger.acts.act import PRIVATE, Desk, act
+from ledger.acts.administrators import keep_administrator
+from ledger.acts.erased_names import names_in, touched
 from ledger.acts.needed import Needed, Paper, Reason
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import NameRegister
@@ -73,19 +75,23 @@ def erase_person(
 ) -> Receipt:
     """Erase a person's name; the event says by which law and document, but not whose.
 
-    The accounts with which that person signs in go with it.
+    The accounts with which that person signs in go with it. So does the name wherever it stands in
+    drafts, letterheads and the records of issued papers; the result lists these.
     """
     version, held = _held(desk, council, person)
     linked = accounts_of(desk.ledger, person)
     also, beside = unlinking(person, linked) if linked else ([], [])
-    texts = [law or "", reason or "", *((document.model_dump_json(),) if document else ())]
-    name = ((held and held.name) or "").casefold()
+    if also:
+        version |= keep_administrator(desk, also[0], "person")
+    texts = [law, reason, *(document.model_dump(mode="json").values() if document else ())]
+    name = (held and held.name) or ""
     desk.faults.check(
-        not name or not any(name in text.casefold() for text in texts),
+        not name or not any(names_in(desk.ledger, str(text), name) for text in texts if text),
         "căn cứ, lý do và văn bản không được nêu chính tên phải xóa",
         field="law",
     )
-    return desk.record(
+    notices = tuple(touched(desk.ledger, person, name)) if name else ()
+    receipt = desk.record(
         [
             Act(
                 NameRegister,
@@ -104,6 +110,7 @@ def erase_person(
         relies_on=version,
         beside=[named(council, person, None), *beside],
     )
+    return receipt._replace(notices=notices)
 
 
 def _held(desk: Desk, council: str, person: str) -> tuple[dict[str, int], StoredName | None]:

@@ -4,11 +4,12 @@ from typing import Annotated
 
 from ledger.actors import Role
 from ledger.acts.act import Desk, act
+from ledger.acts.administrators import keep_administrator
 from ledger.acts.lookups import registered
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.role_binding import BodyOfRole, RoleBinding, RoleOfPerson
 from ledger.fields import NEW_CODE
-from ledger.journal.journal import Receipt
+from ledger.journal.journal import Act, Receipt
 from ledger.terms import Document, FromDay, ReasonText, ToDay
 from ledger.values import Code
 
@@ -62,8 +63,10 @@ def end(
     reason: ReasonText | None = None,
 ) -> Receipt:
     """End a role after its last day."""
-    return desk.decide(
+    ending = Act(
         RoleBinding,
         ROLES.format(person=person),
         lambda r: r.end(body, role, to_day=to_day, reason=reason),
     )
+    relies_on = keep_administrator(desk, ending, "to_day") if role is Role.ADMIN else None
+    return desk.record([ending], relies_on=relies_on)

@@ -72,6 +72,14 @@ LEDGER_INIT = PolicyRow(
     (),
     "chủ cơ sở dữ liệu, khi sổ cái còn trống",
 )
+ADMIN_APPOINT = PolicyRow(
+    "role.appoint-admin",
+    "Chỉ định người quản trị khi không còn ai giao được vai trò",
+    None,
+    "dòng lệnh: thidua role appoint-admin",
+    (),
+    "chủ cơ sở dữ liệu",
+)
 LOG_SUCCEED = PolicyRow(
     "log.succeed",
     "Mở nhật ký mới nối tiếp nhật ký cũ",
@@ -89,7 +97,7 @@ KEY_RECOVER = PolicyRow(
 )
 """Only possible with the address of the database's owner, which the service does not have."""
 TABLE: dict[str, PolicyRow] = {
-    row.act: row for row in (SEASON_LOAD, LEDGER_INIT, LOG_SUCCEED, KEY_RECOVER)
+    row.act: row for row in (SEASON_LOAD, LEDGER_INIT, ADMIN_APPOINT, LOG_SUCCEED, KEY_RECOVER)
 }
 """The policy table; each act adds its row when it is defined."""
 

@@ -84,6 +84,21 @@ class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
         return (self.body,) if self.role is Role.MEMBER else ()
 
 
+class AdministratorAppointed(
+    Event, topic="role.administrator-appointed.v1", called="chủ cơ sở dữ liệu chỉ định quản trị"
+):
+    """The owner of the database, and no administrator, gave the role that the next event grants."""
+
+    body: BodyOfRole
+    reason: StatedText = None
+    document: Document | None = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        paper = f", theo {self.document.printed}" if self.document else ""
+        return f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}{paper}"
+
+
 @dataclass(frozen=True, kw_only=True)
 class RoleBinding(State, kind="role", called="phân quyền của người mang mã {0}"):
     """One person's roles by date."""

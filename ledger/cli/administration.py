@@ -1,6 +1,6 @@
 """Commands for the owner of the database and the operator of the service.
 
-Migrate, rebuild, erasure, init, serve, token.
+Migrate, rebuild, erasure, init, appoint-admin, serve, token.
 """
 
 import sys
@@ -21,15 +21,17 @@ from ledger.bootstrap import (
     upgrade,
 )
 from ledger.cli.opening import day, recording, say
+from ledger.cli.writing import role
 from ledger.database_checks import is_office
 from ledger.journal.erasure import reapply
 from ledger.ledger import Ledger
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.season_files import init
+from ledger.season_files.founding import appoint_administrator
 from ledger.settings import Settings
 from ledger.signing.keys import origin_of
-from ledger.values import viet_day
+from ledger.values import DocumentRef, viet_day
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
 
@@ -40,6 +42,7 @@ def register(app: typer.Typer) -> None:
     app.command("rebuild")(rebuild_command)
     app.add_typer(erasure, name="erasure")
     app.command("init")(init_command)
+    role.command("appoint-admin")(appoint_command)
     app.command("serve")(serve_command)
     app.command("token")(token_command)
 
@@ -111,9 +114,7 @@ def init_command(
     ] = None,
 ) -> None:
     """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
-    person, sign, body = who.partition(":")
-    if not sign or not person or not body:
-        raise typer.BadParameter(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN")
+    person, body = _person_of_body(who)
     with recording(as_owner=True) as ledger:
         receipt = init(
             ledger,
@@ -125,6 +126,33 @@ def init_command(
         )
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
     say(f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}")
+    _say_how_to_enter(person, body)
+
+
+def appoint_command(
+    who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
+    reason: Annotated[str, typer.Option(help="Vì sao không người quản trị nào giao được.")],
+    document: Annotated[str | None, typer.Option(help="Theo văn bản nào, như in trên đó.")] = None,
+) -> None:
+    """Chỉ định người quản trị mới (theo địa chỉ của chủ sở hữu); sổ ghi lại việc này."""
+    person, body = _person_of_body(who)
+    paper = DocumentRef(printed=document) if document else None
+    with recording(as_owner=True) as ledger:
+        done = appoint_administrator(
+            ledger, person=person, body=body, reason=reason, document=paper
+        )
+    say(f"sự kiện số {done.events[0].position}: từ hôm nay {person} là quản trị của {body}")
+    _say_how_to_enter(person, body)
+
+
+def _person_of_body(who: str) -> tuple[str, str]:
+    person, sign, body = who.partition(":")
+    if not sign or not person or not body:
+        raise typer.BadParameter(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN")
+    return person, body
+
+
+def _say_how_to_enter(person: str, body: str) -> None:
     say(
         "để người đó đăng nhập trên trang web: "
         f"thidua account invite {person} --as {person}:{body}:ADMIN"

@@ -55,7 +55,8 @@ def reapply(owner: str) -> Erased:
     with connect(owner, autocommit=True) as connection:
         connection.execute(
             "vacuum ledger.erasable, ledger.commands, ledger.names, ledger.accounts,"
-            " ledger.local_accounts"
+            " ledger.local_accounts, desk.forms, desk.saves, desk.uploads, desk.letterheads,"
+            " desk.papers"
         )
     return again
 

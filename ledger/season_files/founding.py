@@ -1,7 +1,7 @@
 """Found the ledger (lập sổ cái): record its first events, with the owner's rights.
 
 These are a council, its standing body, the link between them, and the person who may grant all
-further roles.
+further roles. If no such person can work any more, the owner appoints another.
 """
 
 from collections.abc import Callable, Sequence
@@ -10,17 +10,19 @@ from datetime import date
 from typing import Any
 
 from ledger.actors import Actor, Role
+from ledger.acts.persons import ROLES
 from ledger.acts.policy import LEDGER_INIT
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council, Level
-from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
 from ledger.events import Event
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.ledger import Ledger
-from ledger.refusals import NotAllowed, Refused
+from ledger.refusals import Faults, NotAllowed, Refused
 from ledger.season_files.plan import Plan
 from ledger.tables.damage import damage_typed
+from ledger.values import DocumentRef
 
 ALREADY = (
     "sổ cái đã có dữ liệu nên không lập lại được; vai trò tiếp theo do quản trị cấp bằng lệnh "
@@ -99,6 +101,33 @@ def init(
         [replace(first_act, decision=_only_at_first(first_act)), *others],
         under=under,
         content=content,
+    )
+
+
+def appoint_administrator(
+    ledger: Ledger, *, person: str, body: str, reason: str, document: DocumentRef | None = None
+) -> Receipt:
+    """Make a person an ADMIN from today on, and record that the owner of the database did so.
+
+    As in `init`, the events are in that person's name. NotAllowed: this is not the owner's
+    connection. Refused: no reason is given, the body is unknown, or the person has the role.
+    """
+    if not _is_owner(ledger):
+        raise NotAllowed(
+            "chỉ định người quản trị chỉ làm được qua kết nối của chủ cơ sở dữ liệu "
+            "(DATABASE_URL), không qua kết nối của dịch vụ"
+        )
+    today, stream, faults = ledger.today(), f"body/{body}", Faults()
+    registered = Body.folded(stream, ledger.journal.history(stream))
+    faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
+    faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")
+    faults.refuse()
+    appointed = AdministratorAppointed(body=body, reason=reason, document=document)
+    return ledger.journal.decide(
+        RoleBinding,
+        ROLES.format(person=person),
+        lambda roles: (appointed, roles.grant(body, Role.ADMIN, from_day=today, document=document)),
+        under=Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today),
     )
 
 

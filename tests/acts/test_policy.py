@@ -136,6 +136,7 @@ def test_every_act_has_a_row_in_the_matrix():
     assert set(ACTIONS) == set(TABLE) - {
         "season.load",
         "ledger.init",
+        "role.appoint-admin",
         "log.succeed",
         "app-key.recover",
     }

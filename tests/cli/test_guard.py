@@ -37,6 +37,7 @@ RECORDING = {
     "log begin": ("log", "begin", *ADMIN),
     "person link": ("person", "link", "p-pho", "pho@don-vi.vn", *ADMIN, "--issuer", "https://x"),
     "person unlink": ("person", "unlink", "p-pho", *ADMIN),
+    "role appoint-admin": ("role", "appoint-admin", "p-moi:TT", "--reason", "đã nghỉ việc"),
     "role end": ("role", "end", "p-pho", "PX02", "DEPUTY", *ADMIN, "--to", "2024-12-01"),
     "role grant": ("role", "grant", "p-moi", "PX02", "MEMBER", *ADMIN, "--from", "2024-12-01"),
     "season load": ("season", "load", ".", *ADMIN),
