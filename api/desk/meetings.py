@@ -4,9 +4,10 @@ Each shows who is invited and what the meeting is about. The head and the deputy
 Attendance, figures, votes and nominations are recorded as one act: all of them or none.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import count
 from secrets import token_hex
 from typing import NamedTuple
 
@@ -49,12 +50,14 @@ _MINUTES = ("minutes", "content", "document")
 
 
 class MemberRow(NamedTuple):
-    """A member of the cluster with the number that its fields have in every list of the form."""
+    """A member of the cluster with the number of its row in the list of attendance."""
 
     number: int
     member: MemberThere
     disputed: Mapping[str, str]
     """The criteria on which there is an open disagreement: its code by criterion."""
+    result: int = 0
+    """The number of its row among the cards or the votes."""
 
 
 @router.get(_PATHS[PREPARATORY])
@@ -100,6 +103,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         answer=answer,
         filled=filled,
         rows=rows,
+        settled=_numbers(filled, "settled", "dispute", [one.dispute for one in answer.disputes]),
         preparatory=form.act == PREPARATORY,
         attendance=[fields[name] for name in _ATTENDANCE if name in fields],
         minutes=[fields[name] for name in _MINUTES if name in fields],
@@ -142,20 +146,29 @@ def _items(answer: ClusterMeeting) -> Mapping[str, str]:
 
 def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
     """Return the members, each with the same number as in the stored form."""
-    known = {filled.value(f"attendance.{n}.unit"): n for n in filled.rows("attendance")}
-    free = max(known.values(), default=-1)
+    units = [member.unit for member in answer.members]
+    attendance = _numbers(filled, "attendance", "unit", units)
+    results = "cards" if answer.kind is MeetingKind.PREPARATORY else "elected"
+    result = _numbers(filled, results, "unit", units)
     rows = []
     for member in answer.members:
-        if member.unit not in known:
-            free += 1
-            known[member.unit] = free
         disputed = {
             one.criterion: one.dispute
             for one in answer.disputes
             if one.unit == member.unit and one.criterion
         }
-        rows.append(MemberRow(known[member.unit], member, disputed))
+        rows.append(MemberRow(attendance[member.unit], member, disputed, result[member.unit]))
     return rows
+
+
+def _numbers(filled: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
+    """Return the number of the row about each code: the stored one, else its place if free."""
+    stored = {code: n for n in filled.rows(rows) if (code := filled.value(f"{rows}.{n}.{subject}"))}
+    free = count(max((len(codes), *stored.values())) + 1)
+    return {
+        code: stored.get(code, next(free) if place in stored.values() else place)
+        for place, code in enumerate(codes)
+    }
 
 
 def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
@@ -229,12 +242,16 @@ def _wrong(
     names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, each with the place on the page where it can be put right."""
-    units = {str(row.number): called(row.member.unit, names) for row in rows}
+    units = {
+        f"{of}.{n}": called(row.member.unit, names)
+        for row in rows
+        for of, n in (("attendance", row.number), ("cards", row.result), ("elected", row.result))
+    }
     labels = {field.name: field.label for field in every([*fields.values()])}
     for name, messages in filled.faults.items():
-        of, _, rest = name.partition(".")
-        unit = units.get(rest.partition(".")[0]) if of in {"attendance", "cards", "elected"} else ""
-        at = name if name in labels or not unit else ".".join(name.split(".")[:2])
+        line = ".".join(name.split(".")[:2])
+        unit = units.get(line)
+        at = name if name in labels or not unit else line
         for says in messages:
             where = unit or labels.get(name, "")
             yield at, f"{where}: {says}" if where else says

@@ -63,12 +63,14 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     changes = list(_changes(filled))
     wrong = [change for change in changes if change.faults]
     criterion = request.query_params.get("criterion") or (wrong[0].criterion if wrong else None)
+    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    if criterion not in choices.leaves and any(one.criterion == criterion for one in changes):
+        criterion = None  # it has left the table; its line can still be dropped from the draft
     answer = cluster_review(ledger, season, cluster, criterion)
     lines = LineNames(
         {(change.unit, change.criterion): change.name for change in changes},
         [row.criterion.code for row in answer.rows],
     )
-    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
     fields = {f.name: f for f in drawn(ACTIONS[ACT].body, filled, choices=choices, only=_WHOLE)}
     return render(
         request,

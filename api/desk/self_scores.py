@@ -11,14 +11,14 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
-from api.desk.fields import Filled, FormField, FormRow, drawn, elsewhere, every
+from api.desk.fields import GIVEN, Filled, FormField, FormRow, drawn, elsewhere, every
 from api.desk.hats import Hat, Worn
 from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from api.workbooks import given_form
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
-from ledger.desk import shared, uploads
+from ledger.desk import reissues, shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, kept_until
 from ledger.ledger import Ledger
@@ -68,7 +68,9 @@ def as_workbook(ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet as a workbook, with what the unit's people have filled in so far."""
     form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
-    drawn_now = drawn(ACTIONS[ACT].body, Filled(form.typed), choices=choices)
+    drawn_now = drawn(
+        ACTIONS[ACT].body, _on_every_line(Filled(form.typed), choices), choices=choices
+    )
     fields = {field.name: field for field in drawn_now}
     rows = _rows(choices, fields, unit)
     entries = {row.criterion.code: _entry(row) for row in rows if row.leaf}
@@ -91,6 +93,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     season, unit = form.place["season"], form.place["unit"]
     action = ACTIONS[ACT]
     choices = Choices(ledger, hat.actor, action, form.place)
+    filled = _on_every_line(filled, choices)
     fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
     names = names_in_season(ledger, season, None, None)
     rows = list(_rows(choices, fields, unit))
@@ -113,6 +116,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         others=[field for name, field in fields.items() if name not in {"lines", "notes"}],
         wrong=[*_wrong([*fields.values()], filled, rows)],
         lacking=lacking,
+        reissued=filled.typed.get(reissues.REMARK, ()),
         blank=[row.criterion.code for row in scored if row.points and not row.points.value.strip()],
         most=_ADVICE,
         total=sum((row.counted for row in scored if row.counted is not None), Decimal(0)),
@@ -124,6 +128,18 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         kept_until=kept_until(ledger, form),
         seen=shared.saves(ledger, form) if form.id else 0,
     )
+
+
+def _on_every_line(filled: Filled, choices: Choices) -> Filled:
+    """Return a draft with empty rows for the criteria that came after it was saved."""
+    typed = [(name, value) for name, values in filled.typed.items() for value in values]
+    for rows in ("lines", "notes"):
+        numbers = filled.rows(rows)
+        there = {filled.value(f"{rows}.{n}.criterion") for n in numbers}
+        new = (code for code in choices.leaves if code not in there)
+        for n, code in enumerate(new, start=numbers[-1] + 1):
+            typed += [(f"{rows}.{n}.{GIVEN}", "criterion"), (f"{rows}.{n}.criterion", code)]
+    return Filled(typed, filled.faults, [*filled.files.values()])
 
 
 def _wrong(

@@ -393,6 +393,18 @@ class KnownPlace:
     @cached_property
     def _sets(self) -> list[CriteriaSet]:
         """Return the criteria sets of the season that cover the place."""
+        return self._sets_after(lambda _: True)
+
+    def titles(self, counts: Callable[[AnyRecorded], bool]) -> dict[str, tuple[str, str]]:
+        """Return the name and the heading of each of `leaves`, as some of the events have them."""
+        return {
+            code: (leaf.name, getattr(rows.get(rows[code].parent or ""), "name", ""))
+            for one in self._sets_after(counts)
+            for rows in [{row.code: row for row in one.sets[one.latest].criteria}]
+            for code, leaf in one.leaves(self._scored).items()
+        }
+
+    def _sets_after(self, counts: Callable[[AnyRecorded], bool]) -> list[CriteriaSet]:
         _, units = self._members
         unit = self._scored
         cluster = self._place.get("cluster")
@@ -400,7 +412,7 @@ class KnownPlace:
             cluster = next(iter(units[unit].clusters), None)
         prefix = f"criteria/{self.season}/{cluster}/" if cluster else f"criteria/{self.season}/"
         found = self._ledger.journal.below(prefix).items()
-        sets = [CriteriaSet.folded(stream, history) for stream, history in found]
+        sets = [CriteriaSet.folded(stream, [*filter(counts, history)]) for stream, history in found]
         return [s for s in sets if s.latest and (unit is None or s.covers(unit))]
 
     @property

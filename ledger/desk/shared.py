@@ -3,7 +3,7 @@
 A unit's clerk types the self-score and its leader sends it; the head and the deputy of a cluster
 review together. A save keeps only the fields that its author changed, so people who work in
 different fields lose nothing. If two change the same field, the later one counts, and the form
-shows both.
+shows both. A draft outlives changes of what it is about: see `draft_rows` and `reissues`.
 """
 
 import json
@@ -14,7 +14,8 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.actors import Actor, Role
-from ledger.desk import forms
+from ledger.desk import forms, reissues
+from ledger.desk.draft_rows import renamed, renumbering, row_of, subjects
 from ledger.desk.forms import CLEAR, COLUMNS, Form, Typed, new_id
 from ledger.ledger import Ledger
 from ledger.questions.present_roles import at_work
@@ -63,6 +64,15 @@ _CHANGED = (
     " version = version + (typed is distinct from %s::jsonb)::int, changed = clock_timestamp()"
     f" where id = %s returning {COLUMNS}"
 )
+_FOLLOWED = (
+    "update desk.forms set opened = %s"
+    " where id = %s and opened = %s and version = %s and recorded is null"
+)
+_REISSUE = "reissue"
+"""Stands for the page in the saves by which a form followed its criteria."""
+_FILES_GONE = "delete from desk.uploads where form = %s and field ^@ any(%s)"
+_Changes = dict[str, tuple[list[str], list[str] | None]]
+"""By field: what it has now, and what that replaces unseen."""
 _TWICE = (
     "select field, typed, over, person, over_person from (select distinct on (field) *"
     " from desk.saves where form = %s order by field, n desc) last"
@@ -154,11 +164,39 @@ def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:
     return form.owner in owners(ledger, by, form.place.get("season"))
 
 
+def opened_by(ledger: Ledger, by: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
+    """Return a form for somebody to go on with in a role; None: they have none of this id."""
+    form = forms.form(ledger, id, by.person, owners(ledger, by))
+    if form is None or (form.owner and form.recorded is not None):
+        return form
+    if not is_open_to(ledger, form, by):
+        return None
+    return _up_to_date(ledger, form)._replace(by=by) if form.owner else form
+
+
 def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
     """Return the shared form of an act at a place that is not recorded yet; None: there is none."""
     with ledger.glancing() as connection:
         row = connection.execute(_WAITING, (owner, act, json.dumps(dict(place)))).fetchone()
-    return None if row is None else Form.of(row)
+    return None if row is None else _up_to_date(ledger, Form.of(row))
+
+
+def _up_to_date(ledger: Ledger, form: Form) -> Form:
+    """Return a shared form after it has followed the criteria that were issued since it began."""
+    issued = reissues.last_issue(ledger, form.act, form.place)
+    if issued <= form.opened:
+        return form
+    typed = reissues.followed(ledger, form.by, form.place, form.typed, form.opened, form.changed)
+    before, after = _by_field(form.typed), _by_field(typed)
+    changes: _Changes = {
+        field: (after.get(field, []), None)
+        for field in before | after
+        if before.get(field) != after.get(field)
+    }
+    with ledger.glancing() as connection, connection.transaction():
+        if connection.execute(_FOLLOWED, (issued, form.id, form.opened, form.version)).rowcount:
+            return _stored(connection, form._replace(opened=issued), changes, form.by, _REISSUE)
+    return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
 
 
 def save(  # noqa: PLR0913 — each is a part of what was sent
@@ -175,31 +213,58 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
 ) -> Form:
     """Store what somebody changed in a shared form, which is begun if there is none.
 
-    `begun_with` gives what a new form has filled in already.
+    `begun_with` gives what a new form has filled in already. `opened` is the position of the ledger
+    that the page showed.
     """
+    if issued := reissues.last_issue(ledger, act, place):
+        waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
+        if 0 < opened < issued:
+            typed = reissues.followed(ledger, by, place, typed, opened)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(CLEAR)
-        form = _begun(connection, by, owner, act, place, opened, begun_with)
-        changes = _changes(connection, form, typed, page)
-        if not changes:
-            return form
-        last = dict(connection.execute(_LAST, (form.id,)).fetchall())
-        number = _number(connection, form.id) + 1
-        connection.cursor().executemany(
-            _SAVE,
-            [
-                (
-                    form.id, number, field, now, page.id, by.person,
-                    *((over, last.get(field, "")) if over is not None else (None, None)),
-                )
-                for field, (now, over) in changes.items()
-            ],
-        )  # fmt: skip
-        merged = json.dumps(
-            _merged(form.typed, {field: now for field, (now, _) in changes.items()})
-        )
-        given = (merged, by.person, by.body, by.role.value, merged, form.id)
-        return Form.of(connection.execute(_CHANGED, given).fetchone() or ())
+        form = _begun(connection, by, owner, act, place, max(opened, issued), begun_with)
+        moves = renumbering(typed, form.typed)
+        typed = [(renamed(name, moves), value) for name, value in typed]
+        page = page._replace(parts=[renamed(part, moves) for part in page.parts])
+        return _stored(connection, form, _changes(connection, form, typed, page), by, page.id)
+
+
+def stored_name(ledger: Ledger, form: Form, typed: Typed, opened: int, name: str) -> str:
+    """Return what a page's field is called in the form that it saved; empty if its row has gone."""
+    if form.owner is None:
+        return name
+    if 0 < opened < reissues.last_issue(ledger, form.act, form.place):
+        typed = reissues.followed(ledger, form.by, form.place, typed, opened)
+        if row_of(name) not in {"", *subjects(typed)}:
+            return ""
+    return renamed(name, renumbering(typed, form.typed))
+
+
+def _stored(
+    connection: Connection[Any], form: Form, changes: _Changes, by: Actor, page: str
+) -> Form:
+    """Return a locked form after one more save; the files of a row go with it."""
+    if not changes:
+        return form
+    last = dict(connection.execute(_LAST, (form.id,)).fetchall())
+    number = _number(connection, form.id) + 1
+    connection.cursor().executemany(
+        _SAVE,
+        [
+            (
+                form.id, number, field, now, page, by.person,
+                *((over, last.get(field, "")) if over is not None else (None, None)),
+            )
+            for field, (now, over) in changes.items()
+        ],
+    )  # fmt: skip
+    typed = _merged(form.typed, {field: now for field, (now, _) in changes.items()})
+    left = {row_of(name) for name, _ in typed}
+    if gone := [row for row, about in subjects(form.typed).items() if about and row not in left]:
+        connection.execute(_FILES_GONE, (form.id, gone))
+    merged = json.dumps(typed)
+    given = (merged, by.person, by.body, by.role.value, merged, form.id)
+    return Form.of(connection.execute(_CHANGED, given).fetchone() or ())
 
 
 def typed_twice(ledger: Ledger, form: Form) -> list[TypedTwice]:
@@ -259,13 +324,11 @@ def _begun(
     return Form.of(row)
 
 
-def _changes(
-    connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage
-) -> dict[str, tuple[list[str], list[str] | None]]:
-    """Return the fields that a page changed: what it has now, and what it replaces unseen."""
+def _changes(connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage) -> _Changes:
+    """Return the fields that a page changed."""
     shown = dict(connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall())
     sent, standing = _by_field(typed), _by_field(form.typed)
-    found: dict[str, tuple[list[str], list[str] | None]] = {}
+    found: _Changes = {}
     for field in dict.fromkeys((*sent, *standing)):
         if page.parts and not field.startswith(tuple(page.parts)):
             continue
@@ -273,7 +336,29 @@ def _changes(
         if _same(field, now, was) or _same(field, now, there):
             continue
         found[field] = (now, None if _same(field, there, was) else there)
-    return found
+    return _of_whole_rows(found, typed, form.typed, _merged((), shown))
+
+
+def _of_whole_rows(changes: _Changes, sent: Typed, stored: Typed, shown: Typed) -> _Changes:
+    """Return changes that part no row from what it is about.
+
+    A row that the draft lacks comes whole. One that the page lacks stays whole if the page never
+    showed it, or if a colleague has typed in it since.
+    """
+    ours, theirs, seen = subjects(sent), subjects(stored), subjects(shown)
+    typed_in = {row_of(name) for name, value in stored if value and name not in changes}
+    staying = {
+        row
+        for row, about in theirs.items()
+        if about and row not in ours and (row in typed_in or seen.get(row) != about)
+    }
+    coming = {row for row in map(row_of, changes) if ours.get(row) and row not in theirs}
+    whole: _Changes = {
+        field: (values, None)
+        for field, values in _by_field(sent).items()
+        if row_of(field) in coming
+    }
+    return whole | {field: one for field, one in changes.items() if row_of(field) not in staying}
 
 
 def _same(field: str, one: Sequence[str], other: Sequence[str]) -> bool:

@@ -42,6 +42,10 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
   const takeOver = (page, sent) => {
     const seen = page.querySelector("[name=_seen]");
     if (!seen) return;
+    // After a change of criteria or members, a field of the same name may stand on another line there.
+    const lines = (root) => [...root.querySelectorAll(".sheet th[scope=row], input[type=hidden][name$='.dispute']")]
+      .map((line) => line.value ?? line.textContent).join("\n");
+    if (lines(document) !== lines(page)) return;
     const names = (fields) => fields.map((field) => field.name).join(" ");
     const typedSince = (field) => valueOf(field) !== sent.get(field);
     const lists = [...form.querySelectorAll(".rows")]
