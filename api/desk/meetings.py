@@ -24,12 +24,14 @@ from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.award import AWARDS
 from ledger.aggregates.meeting import MeetingKind
+from ledger.code_names import names_of
 from ledger.desk import shared, uploads
 from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.ledger import Ledger
 from ledger.questions.cluster_meeting import ClusterMeeting, MemberThere, cluster_meeting
 from ledger.questions.directory import names_in_season
+from ledger.rulebook.regulation import RequestedAward
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
 from ledger.values import Code, viet_day
 
@@ -111,6 +113,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         parts=VIET_PART,
         items=_items(answer),
         levels=AWARDS,
+        nominable=names_of(RequestedAward),
         leaves=choices.leaves,
         wrong=list(_wrong(filled, fields, rows, names)),
         came=came,

@@ -217,7 +217,7 @@ class _Part:
 
     def field(self, value: str) -> FormField:
         """Return the field in which it is chosen."""
-        groups = self._choices.possible(self.groups) if self.name == "unit" else self.groups
+        groups = self._choices.open_to_act(self.name, self.groups)
         if self.is_new:
             groups = (ChoiceGroup("", {"": "Chưa có trong sổ: dùng mã mới ghi ở dưới"}), *groups)
         return FormField(self.name, "select", self.label, required=True, value=value, groups=groups)

@@ -17,6 +17,7 @@ from api.desk.places import about_one, chosen, lacking
 from api.desk.proposals import proposed, without_what_stands
 from api.desk.sheets import SHEETS
 from api.desk.subjects import subjects
+from api.desk.verifying import cards_to_verify
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS, Action
 from ledger.desk import shared
@@ -111,6 +112,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         fields=fields,
         place=chosen(ledger, hat.actor, action, {**form.place, **besides}).named,
         besides=besides,
+        verified=cards_to_verify(ledger, form),
         general=elsewhere(fields, filled),
         wrong=list(wrong_fields(fields)),
     )

@@ -17,6 +17,7 @@ from ledger.actors import Actor, Role
 from ledger.desk import forms, reissues
 from ledger.desk.draft_rows import renamed, renumbering, row_of, subjects
 from ledger.desk.forms import CLEAR, COLUMNS, Form, Typed, new_id
+from ledger.desk.open_matters import is_overtaken
 from ledger.ledger import Ledger
 from ledger.questions.present_roles import at_work
 
@@ -154,7 +155,9 @@ def owners(ledger: Ledger, by: Actor, season: str | None = None) -> tuple[str, .
 def begun(ledger: Ledger, by: Actor) -> list[Form]:
     """Return the forms that wait for somebody in a role: their own, and those shared with them."""
     found = forms.waiting(ledger, by.person, owners(ledger, by))
-    return [form for form in found if is_open_to(ledger, form, by)]
+    return [
+        form for form in found if is_open_to(ledger, form, by) and not is_overtaken(ledger, form)
+    ]
 
 
 def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:
