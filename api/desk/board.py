@@ -61,7 +61,9 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         waiting=[form for form in begun if form not in ready],
         unsent=[
             (letter, at_work(ledger, letter.person, ledger.today()).roles)
-            for letter in (letters.unsent(ledger) if hat.actor.role in _SEES_LETTERS else ())
+            for letter in (
+                letters.unsent(ledger, waiting=True) if hat.actor.role in _SEES_LETTERS else ()
+            )
         ],
         turns=[
             (turn, address_of(turn, season, f"/desk/{hat.written}"))

@@ -20,12 +20,12 @@ from ledger.journal.journal import Act, Receipt
 from ledger.journal.names import StoredName, named
 from ledger.questions.accounts import accounts_of
 from ledger.terms import CouncilCode, LegalBasis
-from ledger.values import Code, Text
+from ledger.values import Code, OneLine
 
 REGISTER = "name-register/{council}"
 OF_PERSON = "councils/{council}/persons/{person}"
 Name = Annotated[
-    Text,
+    OneLine,
     Called("Họ và tên", "Họ và tên đầy đủ của người mang mã này.", "Nguyễn Văn An"),
     Field(max_length=200),
     PRIVATE,
