@@ -82,7 +82,7 @@ FAULT = 70
 """Exit status after a fault of the program, as EX_SOFTWARE of sysexits.h."""
 
 
-class CannotServe(Exception):  # noqa: N818 — an answer to the operator, not a fault
+class CannotServe(CannotRun):
     """The service cannot start under these settings; the text says why, in Vietnamese."""
 
 
@@ -501,5 +501,8 @@ def _say(line: str) -> None:
 def demo_token(settings: Settings, person: str) -> str:
     """Return a token of the demo's issuer for a person. CannotServe: it would not be believed."""
     if believed(settings).demo is None:
-        raise CannotServe("bản này không dùng nơi cấp danh tính trình diễn")
+        raise CannotServe(
+            "lệnh này chỉ cấp thẻ cho bản trình diễn; ở sổ này, mọi người đăng nhập trên trang "
+            "web, còn chương trình lấy thẻ từ nơi cấp danh tính của cơ quan (THIDUA_ISSUER)"
+        )
     return demo_issuer(settings.data, settings.audience).issue(person)
