@@ -4,6 +4,7 @@ import inspect
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from datetime import datetime
+from functools import cache
 from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Header, Path, Query
@@ -96,6 +97,7 @@ def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[
     ]
 
 
+@cache
 def routes() -> APIRouter:
     """Return a route for every act."""
     router = APIRouter(prefix="/v1", route_class=ActRoute)
