@@ -24,6 +24,7 @@ from api.desk.slips import action_of
 from api.pages.rendering import ENVIRONMENT, Page, render
 from api.problems import NotServed
 from ledger.acts.act import Action
+from ledger.aggregates.season import Season
 from ledger.desk import forms, shared
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed
@@ -39,11 +40,12 @@ from ledger.ledger import Ledger
 from ledger.questions.directory import names_now
 from ledger.refusals import Unknown
 from ledger.tables import Sheets, UnreadableFile, open_sheets
+from ledger.tables.candidates import years_of
 from ledger.tables.headings import plain
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
+from ledger.tables.printed_sums import is_doubt
 from ledger.tables.questions import answered, answers_in
-from ledger.tables.score_forms import DIFFERS
 from ledger.workbooks.sheet import XLSX
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
@@ -244,13 +246,19 @@ class _Understood:
         self.action: Action = action_for(hat, file.act)
         sheets: Sheets = open_sheets(file.name, file.content)
         answers = answered(file.answers)
-        self.table: OfficeTable = read_sheets(sheets, self.kind.columns, answers, file.meanings)
         self.before = _begun(ledger, hat, self.action, file.place)
         self.choices = Choices(ledger, hat.actor, self.action, file.place)
+        stream = f"season/{self.choices.season}"
+        season = Season.folded(stream, ledger.journal.history(stream))
+        years = years_of(season.starts_on, season.ends_on)
+        self.table: OfficeTable = read_sheets(
+            sheets, self.kind.columns, answers, file.meanings, years
+        )
         self.form: FilledForm | None = None
         if not self.table.missing and self.table.parts:
             self.form = self.kind.fill(self.table, self.choices, self.before.typed)
-            differing = [says for says in self.table.remarks if DIFFERS in says]
+            self.table.name_left_out()
+            differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
 

@@ -191,6 +191,7 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
     report = {
         "season": summary.season, "again": summary.again, "counts": summary.counts,
         "notices": summary.notices, "remarks": summary.remarks,
+        "totals": [{"name": name, "total": str(total)} for name, total in summary.totals],
     }  # fmt: skip
     say(dumps(report, ensure_ascii=False) if json else summary.words())
 

@@ -7,21 +7,28 @@ files with each other and with the ledger.
 
 import re
 import tomllib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime
+from decimal import Decimal
+from functools import cache
 from hashlib import sha256
 from pathlib import Path, PurePath
 from typing import Any, NamedTuple, get_args
+
+from pydantic import ValidationError
 
 from ledger.aggregates.cluster import ClusterKind
 from ledger.aggregates.criteria import Criterion, LeafType, Treatment
 from ledger.aggregates.scorecard.stages import SCORERS as SCORERS_NAMED
 from ledger.aggregates.unit import UnitKind
 from ledger.code_names import names_of
+from ledger.refusals import Invalid
 from ledger.rulebook.leadership import Leads
 from ledger.season_files.rules import a_rule, of_type
 from ledger.system_errors import why
+from ledger.tables.candidates import years_of
 from ledger.tables.cells import (
     DAY,
     BadCell,
@@ -37,6 +44,7 @@ from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.headings import plain
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.opening import open_sheets
+from ledger.tables.printed_sums import differs
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import MAXIMUM, SELF_SCORES
@@ -89,8 +97,8 @@ UNITS = Layout(
         Column("unit", a_code, headings=("Mã đơn vị", "Mã")),
         Column("name", a_text, headings=("Tên đơn vị", "Đơn vị", "Tên")),
         Column("cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")),
-        Column("from", a_day, headings=_FROM),
-        Column("to", a_day, blank=True, headings=_TO),
+        Column("from", a_day, headings=_FROM, asked=True),
+        Column("to", a_day, blank=True, headings=_TO, asked=True),
         _spare("kind", a_choice(names=names_of(UnitKind)), "Loại đơn vị", "Loại"),
         _spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
         _spare("decision", a_text, *_DECISION),
@@ -115,8 +123,8 @@ LEADERS = Layout(
         Column(
             "role", a_choice(names=names_of(Leads), also=_LEADS), headings=("Vai trò", "Chức vụ")
         ),
-        Column("from", a_day, headings=_FROM),
-        Column("to", a_day, blank=True, headings=_TO),
+        Column("from", a_day, headings=_FROM, asked=True),
+        Column("to", a_day, blank=True, headings=_TO, asked=True),
     ),
 )
 CRITERIA = Layout(
@@ -126,7 +134,7 @@ CRITERIA = Layout(
         Column("code", a_criterion, headings=("Mã tiêu chí", "Mã", "Mục")),
         Column("parent", a_criterion, blank=True, headings=("Thuộc mục", "Mục cha")),
         Column("name", a_text, headings=("Tên tiêu chí", "Nội dung tiêu chí", "Tiêu chí", "Tên")),
-        Column("max", points, blank=True, headings=MAXIMUM),
+        Column("max", points, blank=True, headings=MAXIMUM, asked=True),
         Column("type", a_choice(names=names_of(LeafType)), blank=True, headings=("Cách chấm",)),
         Column("scored_by", _a_scorer, blank=True, headings=("Người chấm",)),
         _spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
@@ -218,15 +226,17 @@ class FoundFiles(NamedTuple):
         given = dict(
             zip(LAYOUTS, zip(self.names[1:], self.contents[1:], strict=True), strict=False)
         )
-        clusters = _table(CLUSTERS, *given[CLUSTERS], answers)
+        years = years_of(season["starts_on"], season["ends_on"])
+        clusters = _table(CLUSTERS, *given[CLUSTERS], answers, years)
         of_cluster = {"cluster": _names(clusters, "cluster")}
-        units = _table(UNITS, *given[UNITS], answers, of_cluster)
+        units = _table(UNITS, *given[UNITS], answers, years, of_cluster)
         by_name = {**of_cluster, "unit": _names(units, "unit")}
-        leaders = _table(LEADERS, *given[LEADERS], answers, by_name)
-        criteria = _table(CRITERIA, *given[CRITERIA], answers, of_cluster)
-        others = (units, criteria, season["id"])
+        leaders = _table(LEADERS, *given[LEADERS], answers, years, by_name)
+        criteria = _table(CRITERIA, *given[CRITERIA], answers, years, of_cluster)
+        criteria.remarks.extend(_differing_totals(criteria))
+        issued = _issued(units, criteria)._replace(season=season["id"], years=years)
         scores = [
-            _self_scores(name, content, others, answers)
+            _self_scores(name, content, issued, answers)
             for name, content in zip(self.names, self.contents, strict=True)
             if name.startswith(PurePath(SELF_SCORES.file).stem)
         ]
@@ -290,12 +300,13 @@ def _table(
     file: str,
     raw: bytes | FileFault,
     answers: Answers,
+    years: Sequence[int],
     by_name: Mapping[str, Mapping[str, str]] | None = None,
 ) -> FileTable:
     """Return a table; in the columns `by_name`, names may stand in place of codes."""
     if isinstance(raw, FileFault):
         return FileTable(layout, readable=False, faults=[raw])
-    return read_table(accepting_names(layout, by_name or {}), raw, file, answers)
+    return read_table(accepting_names(layout, by_name or {}), raw, file, answers, years=years)
 
 
 def _names(table: FileTable, column: str) -> dict[str, str]:
@@ -303,28 +314,53 @@ def _names(table: FileTable, column: str) -> dict[str, str]:
     return {row[column]: row["name"] for row in table.rows if row[column] and row["name"]}
 
 
-def _self_scores(
-    file: str,
-    raw: bytes | FileFault,
-    others: tuple[FileTable, FileTable, str | None],
-    answers: Answers,
-) -> FileTable:
-    """Return the self-scores; forms are compared with units, criteria and season in other files."""
-    units, criteria, of_season = others
+def _differing_totals(criteria: FileTable) -> Iterator[str]:
+    """Yield a remark for each printed total that is not the sum of the criteria next to it."""
+    for total in criteria.totals if criteria.reads("max", "parent", "type") else ():
+        rows = [row for row in criteria.rows if row.part is total.part]
+        before = sum(row.line < total.line for row in rows)
+        near = [(row["cluster"], row["group"]) for row in rows[max(before - 1, 0) : before + 1]]
+        sums = [
+            sum(
+                (r["max"] or 0 for r in rows if (r["cluster"], r["group"]) == table
+                 and not r["parent"] and r["type"] not in outside),
+                Decimal("0.00"),
+            )
+            for table in near
+            for outside in ({"penalty"}, {"bonus", "penalty"})
+        ]  # fmt: skip
+        if sums and total["max"] not in {None, *sums}:
+            yield differs(total.part.sheet, total.line, "tổng cộng", total["max"], sums[0])
+
+
+def _issued(units: FileTable, criteria: FileTable) -> Issued:
+    """Return the units and their criteria as the other files have them."""
+
+    @cache
+    def table_of(cluster: str | None, group: str | None) -> list[Criterion]:
+        found = []
+        for row in criteria.rows_by("cluster").get(cluster, ()):
+            if row.sound and row["group"] == group and (row["max"] or not row["type"]):
+                with suppress(ValidationError, Invalid):  # reported when the criteria are checked
+                    found.append(criterion_of(row))
+        return found
+
+    def criteria_of(unit: str) -> list[Criterion]:
+        place = next(reversed(units.rows_by("unit").get(unit, ())), None)
+        return table_of(place["cluster"], place["group"]) if place else []
+
+    return Issued(_names(units, "unit"), criteria_of)
+
+
+def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:
+    """Return the self-scores, compared with the units, criteria and season of the other files."""
     if isinstance(raw, FileFault):
         return FileTable(SELF_SCORES, readable=False, faults=[raw])
     try:
         sheets = open_sheets(file, raw)
     except UnreadableFile as unreadable:
         return unreadable_table(SELF_SCORES, file, unreadable)
-
-    def criteria_of(unit: str) -> list[Criterion]:
-        place = next(reversed(units.rows_by("unit").get(unit, ())), None)
-        rows = criteria.rows_by("cluster").get(place["cluster"], ()) if place else ()
-        return [criterion_of(r) for r in rows if place and r.sound and r["group"] == place["group"]]
-
-    names = _names(units, "unit")
-    return find_self_scores(sheets, Issued(names, criteria_of, of_season), answers)
+    return find_self_scores(sheets, issued, answers)
 
 
 def criterion_of(row: FileRow) -> Criterion:

@@ -8,6 +8,7 @@ has grown records only what is new.
 from collections import Counter
 from collections.abc import Sequence
 from datetime import date
+from decimal import Decimal
 from pathlib import Path, PurePath
 from typing import Any, NamedTuple
 
@@ -16,6 +17,8 @@ from psycopg import Connection
 from ledger.actors import CITY, Actor
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import RegulationAdopted
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Act, Mandate
@@ -33,7 +36,9 @@ from ledger.season_files.scores import check_self_scores
 from ledger.season_files.seasons import check_season
 from ledger.tables.damage import damage_typed
 from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.printed_sums import is_doubt
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
+from ledger.values import viet
 
 _ORDER = {
     PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))
@@ -50,17 +55,26 @@ _COUNTED = {
     "scorecard.recomputation-flagged.v1": "dòng điểm đã khóa cần xem lại",
 }
 
+Totals = tuple[tuple[str, Decimal | None], ...]
+
 
 class Loaded(NamedTuple):
     """The events of a load, if the ledger lacked any; `again`: this repeats its first result.
 
-    `remarks` say what was ignored in the files, and what was read in which way.
+    `remarks` say what was ignored in the files, and what was read in which way. `totals` has the
+    name and the self-scored total of each unit whose scorecard is new.
     """
 
     season: str
     events: tuple[AnyRecorded, ...]
     again: bool = False
     remarks: tuple[str, ...] = ()
+    totals: Totals = ()
+
+    @property
+    def doubts(self) -> tuple[str, ...]:
+        """Return the remarks that are warnings, such as a printed total that differs."""
+        return tuple(filter(is_doubt, self.remarks))
 
     @property
     def counts(self) -> dict[str, int]:
@@ -76,7 +90,9 @@ class Loaded(NamedTuple):
 
     def words(self) -> str:
         """Return the summary that the command line prints."""
-        return "\n".join((self._summary(), *self.notices, *self.remarks))
+        totals = (f"{name}: tự chấm {viet(total)} điểm" for name, total in self.totals)
+        remarks = sorted(self.remarks, key=is_doubt, reverse=True)
+        return "\n".join((self._summary(), *totals, *self.notices, *remarks))
 
     def _summary(self) -> str:
         if not self.events:
@@ -132,25 +148,34 @@ def season_load(
         scope = Scope(season=season, council=council)
         row = SEASON_LOAD
         require(ledger, row.says, row.clause, row.may, by, day, scope)
-    acts, relies_on, remarks = _planned(ledger, found.read(answers), day, correcting)
+    acts, relies_on, remarks, totals = _planned(ledger, found.read(answers), day, correcting)
     if not acts:
         return Loaded(season, (), remarks=remarks)
     receipt = ledger.journal.record(acts, under=mandate, content=content, relies_on=relies_on)
-    return Loaded(season, receipt.events, receipt.again, remarks)
+    return Loaded(season, receipt.events, receipt.again, remarks, totals)
 
 
 def _planned(
     ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
-) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...]]:
-    """Return the acts, the versions that they rely on, and remarks. FaultyFiles: there are errors.
+) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals]:
+    """Return the acts, the versions that they rely on, remarks, and the units' totals.
 
-    The content of the files is no longer needed then, and may take much memory.
+    FaultyFiles: there are errors. The content of the files is no longer needed afterwards, and may
+    take much memory.
     """
     check = checked(ledger, files, on, correcting)
     if faults := (*files.faults, *check.faults):
         raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
     relies_on = {**cards_compared(check), **_relied_on(check.plan)}
-    return check.plan.acts(), relies_on, (*files.remarks, *check.remarks)
+    return check.plan.acts(), relies_on, (*files.remarks, *check.remarks), _totals(check)
+
+
+def _totals(check: Check) -> Totals:
+    """Return the name and the total of each unit whose self-score is planned."""
+    plan, units = check.plan, check.files.units.rows_by("unit")
+    sent = (one for one in plan.planned if isinstance(one.event, SelfScoreSubmitted))
+    cards = (plan.state(Scorecard, one.stream) for one in sent)
+    return tuple((units[card.code(2)][-1]["name"], card.sum(Layer.SELF)[0]) for card in cards)
 
 
 def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None = None) -> Check:

@@ -6,6 +6,7 @@ recorded until a person has answered it, on a page or with `--choose`.
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
 from hashlib import sha256
 from typing import Protocol
 
@@ -17,6 +18,7 @@ from ledger.tables.sheets import Sheet, letters
 
 YES, NO = "co", "khong"
 """The answers to a question with one candidate, which must be confirmed."""
+NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
 _YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
@@ -106,6 +108,11 @@ def with_chosen_columns(
         is_open = is_open or chosen is None
         header = header.with_place(name, next((n for n in places if letters(n) == chosen), best))
     return None if is_open else header
+
+
+def years_of(starts_on: date | None, ends_on: date | None) -> tuple[int, ...]:
+    """Return the years of a season; none if its days are not known."""
+    return tuple(range(starts_on.year, ends_on.year + 1)) if starts_on and ends_on else ()
 
 
 def is_of_season(reading: Reading, sheet: Sheet, header: Header, years: Sequence[int]) -> bool:

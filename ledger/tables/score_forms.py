@@ -3,8 +3,9 @@
     sheets + the units' names and criteria -> the same rows as `self_scores.csv`
 
 A form is found by its headings. Its lines are matched with the issued criteria by number and words;
-its totals and the sums of its groups are only compared. Which unit it is stands in the hidden sheet
-of our own form, or in the head of the paper; otherwise it is asked.
+its totals and the sums of its groups are only compared. Any other row is an error if it has points,
+and is named as left out if it has none. Which unit it is stands in the hidden sheet of our own
+form, in the head of the paper or in the sheet's name; it is asked if none says it, or they differ.
 
 Our own form has a hidden sheet named `thidua`. Column A has a name and column B its value:
 `season`, `cluster`, `unit`, `criteria`, `version`. A line for each level that can be chosen has
@@ -15,68 +16,65 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
+from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
-from ledger.refusals import Invalid
-from ledger.tables.cells import PointsOutOf, points, words
-from ledger.tables.faults import FileFault
-from ledger.tables.headings import Header, find_header, is_foot, plain
+from ledger.tables.candidates import at_header, choose, with_chosen_columns
+from ledger.tables.cells import words
+from ledger.tables.damage import UNCOMPUTED, no_value
+from ledger.tables.faults import FileFault, shown
+from ledger.tables.headings import Header, find_header, is_figure, is_foot, is_total, plain
+from ledger.tables.left_out import around_left_out, row_words, rows_left_out, sheets_left_out
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.proposals import bare_name
+from ledger.tables.names import unit_in_head
+from ledger.tables.printed_sums import LOOK_AGAIN, figure, on_line
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
-from ledger.tables.self_scores import ACHIEVED, EVIDENCE, MAXIMUM, NOTE, POINTS, SELF_SCORES
+from ledger.tables.score_columns import (
+    OUTSIDE,
+    ScoreLine,
+    ScoreSheet,
+    SumRow,
+    below,
+    groups_of,
+    total_in_words,
+)
+from ledger.tables.score_lines import read_lines
+from ledger.tables.self_scores import FORM, SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.summaries import SAYS, read_summary
 from ledger.tables.table import (
-    FileRow,
     FileTable,
     TablePart,
     TableReading,
+    cell_at,
     fault_at,
     find_table,
+    split_by_comma,
 )
 from ledger.values import viet
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""
 
-FORM: Mapping[str, Sequence[str]] = {
-    "number": ("Mục", "Mã tiêu chí", "Mã", "STT", "TT", "Số TT", "Số thứ tự"),
-    "name": (
-        "Nội dung tiêu chí", "Nội dung", "Tiêu chí", "Tên tiêu chí", "Tiêu chuẩn thi đua",
-        "Tiêu chí chấm điểm", "Nội dung, tiêu chí", "Nội dung chấm điểm", "Tiêu chuẩn",
-        "Nội dung tiêu chí thi đua", "Tiêu chí thi đua", "Nội dung thi đua", "Nội dung đánh giá",
-        "Tiêu chí đánh giá", "Nội dung tiêu chí chấm điểm", "Chỉ tiêu",
-    ),
-    "max": MAXIMUM,
-    "points": POINTS,
-    "bonus": ("Điểm thưởng", "Điểm cộng", "Thưởng", "Cộng"),
-    "penalty": ("Điểm trừ", "Trừ"),
-    "measured": ACHIEVED,
-    "evidence": EVIDENCE,
-    "note": NOTE,
-}  # fmt: skip
-"""The columns of a form, with the headings that offices use."""
-
 _COLUMNS = {column.name: column for column in SELF_SCORES.columns}
-_TOTAL = re.compile(r"tong (?:cong|diem|so diem)\b|(?:tong|cong)$")
-_TOTAL_IN_WORDS = re.compile(r"tổng[^:]*:\s*([0-9][0-9.,]*)", re.IGNORECASE)
+_BEGINS_A_TOTAL = re.compile(r"tong (?:cong|diem|so diem)\b")
+_ONLY = {"bonus": "thuong", "penalty": "tru"}
 _NONE = Decimal("0.00")
-DIFFERS = "các dòng cộng lại là"
-"""Stands in the remark on each printed sum that is not that of its lines."""
 
 
 class Issued(NamedTuple):
     """What a form is compared with: the units' names by code, and the criteria of a unit.
 
     Our own form also says for which season it is, and under which version of the criteria set.
+    `years` are those of the season; a title with another one is a question.
     """
 
     units: Mapping[str, str]
     criteria: Callable[[str], Sequence[Criterion]]
     season: str | None = None
     version: Callable[[str], int | None] = lambda _: None
+    years: Sequence[int] = ()
 
 
 def find_self_scores(
@@ -87,7 +85,9 @@ def find_self_scores(
     needed = frozenset(("unit", "code", "points"))
     lines = (find_header(sheet.rows, known, needed) for sheet in sheets.visible)
     if any(header and needed <= header.places.keys() for header in lines):
-        return find_table(accepting_names(SELF_SCORES, {"unit": issued.units}), sheets, answers)
+        layout = accepting_names(SELF_SCORES, {"unit": issued.units})
+        read = partial(read_lines, issued.criteria)
+        return find_table(layout, sheets, answers, years=issued.years, read=read)
     needed = frozenset(("name", "points"))
     forms = [(s, h) for s in sheets.visible if (h := find_header(s.rows, FORM, needed))]
     forms = [(s, h) for s, h in forms if "points" in h.places and {"name", "number"} & {*h.places}]
@@ -100,11 +100,11 @@ def find_self_scores(
     if issued.season and season != issued.season:
         says = f"là phiếu của năm thi đua {season}, không phải năm {issued.season}"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts="phiếu của đúng năm"))
-    for sheet, header in forms:
-        _Form(reading, sheet, header, issued, marks, alone=len(forms) == 1).read()
-    read = {sheet.name for sheet, _ in forms}
-    if others := [s.name for s in sheets.sheets if s.name not in {*read, MARKS}]:
-        reading.remarks.append(f"bỏ qua trang {', '.join(f'«{name}»' for name in others)}")
+    kept = reading.of_season(forms, issued.years)
+    for sheet, header in kept:
+        _Form(reading, sheet, header, issued, marks, alone=len(kept) == 1).read()
+    taken = {MARKS, *(sheet.name for sheet, _ in forms)}
+    reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
     return reading.table()
 
 
@@ -149,121 +149,118 @@ class _Form:
     unit: str = ""
     criteria: Mapping[str, Criterion] = field(default_factory=dict)
     group: str = ""
-    found: dict[str, FileRow] = field(default_factory=dict)
-    totals: list[tuple[int, str, str, Decimal]] = field(default_factory=list)
-    """Line, criterion or nothing, column and figure of each printed sum."""
-    explained: bool = False
-    """Whether the columns of bonuses and penalties only explain the points beside them."""
+    lines: dict[str, ScoreLine] = field(default_factory=dict)
+    sums: list[tuple[SheetRow, str, bool]] = field(default_factory=list)
+    """The row of each printed sum, its group if it has one, and whether it surely is a sum."""
+    others: list[SheetRow] = field(default_factory=list)
 
     def read(self) -> None:
-        """Read the lines, add none for bonuses and penalties that are not there, compare sums."""
-        line = self.sheet.rows[self.header.first].number
+        """Find the unit, sort the rows, judge the column of points, and then read the lines."""
+        reading, line = self.reading, self.sheet.rows[self.header.first].number
         self.unit = self._unit()
         if not self.unit:
-            part = self._part("number")
-            says = "không rõ là phiếu tự chấm của đơn vị nào"
-            if self.alone:
-                self.reading.ask(part, line, "", says, "unit")
-            else:  # one answer could not serve for several sheets
-                accepts = "tên một đơn vị ở đầu bảng, như trong danh sách đơn vị"
-                file = self.reading.file
-                self.reading.faults.append(fault_at(file, part, line, "", says, accepts=accepts))
             return
         self.criteria = {c.code: c for c in self.issued.criteria(self.unit)}
         if not self.criteria:
             part, says = self._part("number"), "chưa có tiêu chí nào cho đơn vị này"
-            file, known = self.reading.file, ", ".join(sorted(self.issued.units)[:12])
-            self.reading.faults.append(
+            file, known = reading.file, ", ".join(sorted(self.issued.units)[:12])
+            reading.faults.append(
                 fault_at(file, part, line, "", says, self.unit, f"mã một đơn vị, như {known}")
             )
             return
         made, now = self.marks.values.get("version"), self.issued.version(self.unit)
         if made and now and made != str(now):
-            self.reading.remark(
+            reading.remark(
                 f"phiếu lập theo bộ tiêu chí ban hành lần {made}, nay dùng lần {now}; "
-                "hãy xem lại từng dòng"
+                f"{LOOK_AGAIN} từng dòng"
             )
-        for row in self.sheet.rows[self.header.last + 1 :]:
-            if row.cells is not None:
-                self._line(row, row.cells)
-        missing = [
-            c.code
-            for c in self.criteria.values()
-            if c.type in {"bonus", "penalty"} and c.code not in self.found
-        ]
-        for code in missing:
-            self._add(line, code, "points", {})
-        self.reading.rows.extend(self.found.values())
-        self._compare()
-        if unknown := [h for h in self.header.unknown() if plain(h)]:
-            names = ", ".join(f"«{' '.join(name.split())}»" for name in unknown)
-            self.reading.remark(f"bỏ qua cột {names}")
+        header = with_chosen_columns(reading, self.sheet, self.header, (*OUTSIDE, "measured"))
+        if header is None:
+            reading.whole = False
+            return
+        self.header = header
+        for row in self.sheet.rows[header.last + 1 :]:
+            self._sort(row)
+        lines = [*self.lines.values()]
+        scores = ScoreSheet(reading, self.sheet, header, header.places, lines, self._sums(lines))
+        if (header := scores.judged()) is None:
+            return
+        self.header = header
+        for row, criterion in lines:
+            self._leaf(row, criterion)
+        for criterion in self.criteria.values():
+            if criterion.type in OUTSIDE and criterion.code not in self.lines:
+                self._add(line, criterion.code, "points", {})
+        self._account([*self.others, *scores.strays])
 
     # Which unit
 
     def _unit(self) -> str:
-        """Return the unit's code: as marked, answered, or named in the paper's head."""
-        answered = self.reading.answers.unit if self.alone else None
-        if code := self.marks.values.get("unit") or answered:
-            return code
-        head = [
-            plain(cell)
-            for row in self.sheet.rows[: self.header.first]
-            for cell in row.cells or ()
-            if words(cell)
-        ]
-        names = {code: bare_name(name) for code, name in self.issued.units.items()}
-        named = {c: n for c, n in names.items() if any(f" {n} " in f" {text} " for text in head)}
-        longer = [f" {name} " for name in named.values()]
-        named = {c: n for c, n in named.items() if sum(f" {n} " in one for one in longer) == 1}
-        if not named and self.sheet.name:
-            title = plain(self.sheet.name)
-            named = {c: n for c, n in names.items() if f" {n}".endswith(f" {title}")}
-        if len(named) != 1:
-            return ""
-        (code,) = named
-        where = f"trang «{self.sheet.name}»" if self.sheet.name else "bảng tự chấm"
-        self.reading.remarks.append(f"{where} được đọc là phiếu của {self.issued.units[code]}")
-        return code
+        """Return the unit's code: as marked, answered, or named; nothing if that is not clear."""
+        reading, sheet, units = self.reading, self.sheet, self.issued.units
+        head = [words(cell) for row in sheet.rows[: self.header.first] for cell in row.cells or ()]
+        told = self.marks.values.get("unit") or (reading.answers.unit if self.alone else None)
+        named = (unit_in_head(head, sheet.name, units), unit_in_head((), sheet.name, units))
+        codes = [*dict.fromkeys(filter(None, (told, *named)))]
+        says = "không rõ là phiếu tự chấm của đơn vị nào"
+        fault = at_header(reading, sheet, self.header, self.header.places.get("number", 0), says)
+        where = f"trang «{sheet.name}»" if sheet.name else "bảng tự chấm"
+        if len(codes) > 1:
+            candidates = {code: units.get(code, code) for code in codes}
+            fault = fault._replace(says=f"{says}: {' hay '.join(candidates.values())}")
+            asks = f"Trong tệp {reading.file}, {where} là phiếu của đơn vị nào?"
+            return choose(reading, fault, asks, candidates) or ""
+        if told:
+            return told
+        if named[0]:
+            reading.remarks.append(f"{where} được đọc là phiếu của {units[named[0]]}")
+        elif self.alone:
+            reading.ask(self._part("number"), fault.line, "", says, "unit")
+        else:  # one answer could not serve for several sheets
+            accepts = "tên một đơn vị ở đầu bảng, như trong danh sách đơn vị"
+            reading.faults.append(fault._replace(accepts=accepts))
+        return named[0] or ""
 
-    # Lines
+    # Which row is what
 
-    def _cell(self, cells: Sequence[Cell], column: str) -> Cell:
-        at = self.header.places.get(column)
-        return cells[at] if at is not None and at < len(cells) else ""
+    def _cell(self, row: SheetRow, column: str) -> Cell:
+        return cell_at(row, self.header.places.get(column))
 
-    def _line(self, row: SheetRow, cells: Sequence[Cell]) -> None:
-        """Read a line as a criterion's, as a sum, or leave it out if it is neither."""
-        name = plain(self._cell(cells, "name"))
-        number = words(self._cell(cells, "number")).rstrip(".")
-        criterion = self._criterion(number, name, cells)
-        if criterion is None and _TOTAL.match(name or plain(self._cell(cells, "number"))):
-            self._sum(row.number, "", cells)
-        elif criterion is None:
-            if self._figure(cells) and not is_foot(cells):
-                part = self._part("points")
-                found = words(self._cell(cells, "name")) or number
-                says = "có điểm nhưng không khớp tiêu chí nào đã ban hành"
-                self.reading.faults.append(
-                    fault_at(self.reading.file, part, row.number, "code", says, found)
-                )
+    def _figure(self, row: SheetRow, column: str) -> Decimal | None:
+        return figure(self._cell(row, column), self.reading.answers.decimal)
+
+    def _sort(self, row: SheetRow) -> None:
+        """Keep a row as a criterion's, as a sum, or as neither."""
+        if row.cells is None:
+            self._fault(row, "", row.fault)
+            return
+        name, number = self._cell(row, "name"), self._cell(row, "number")
+        criterion = self._criterion(row, words(number).rstrip("."), plain(name))
+        if criterion is None:
+            label = name or number or row_words(row)
+            if is_total(label) or _BEGINS_A_TOTAL.match(plain(label)):
+                sure = is_total(words(label).partition(":")[0])
+                if sure or total_in_words(row) or any(map(is_figure, row.cells[1:])):
+                    self.sums.append((row, "", sure))
+                    return
+            self.others.append(row)
         elif criterion.type is None:
             self.group = criterion.code
-            self._sum(row.number, criterion.code, cells)
-        elif criterion.code in self.found:
-            first = self.found[criterion.code].line
-            says = f"tiêu chí {criterion.code} đã có ở dòng {first}"
-            part = self._part("points")
-            self.reading.faults.append(fault_at(self.reading.file, part, row.number, "code", says))
+            self.sums.append((row, criterion.code, True))
+        elif (first := self.lines.get(criterion.code)) is None:
+            self.lines[criterion.code] = ScoreLine(row, criterion)
+        elif self._is_heading(first) and not self._is_heading(ScoreLine(row, criterion)):
+            self.sums.append((first.row, criterion.code, True))
+            self.lines[criterion.code] = ScoreLine(row, criterion)
         else:
-            self._leaf(row.number, criterion, cells)
+            self._fault(row, "code", f"tiêu chí {criterion.code} đã có ở dòng {first.row.number}")
 
-    def _figure(self, cells: Sequence[Cell]) -> bool:
-        """Tell whether a line has points that must not be lost."""
-        given = (words(self._cell(cells, column)) for column in ("points", "bonus", "penalty"))
-        return any(any(letter.isdigit() for letter in text) for text in given)
+    def _is_heading(self, line: ScoreLine) -> bool:
+        """Tell whether a line only says «Điểm trừ», and so may stand above its criterion."""
+        name = plain(self._cell(line.row, "name"))
+        return name != plain(line.criterion.name) and self._only(name) is not None
 
-    def _criterion(self, number: str, name: str, cells: Sequence[Cell]) -> Criterion | None:
+    def _criterion(self, row: SheetRow, number: str, name: str) -> Criterion | None:
         """Return the issued criterion of a line: by its words, or by its number and maximum."""
         if not name:
             return self.criteria.get(number)
@@ -273,61 +270,122 @@ class _Form:
         alike = [c for c in self.criteria.values() if plain(c.name) == name]
         if both := [c for c in by_number if c in alike]:
             return both[0]
-        below = [c for c in alike if c.parent == self.group] or alike
-        if len(below) == 1:
-            return below[0]
-        most = self._points(self._cell(cells, "max"))
-        if not alike and most is not None:
-            same = [c for c in by_number if c.max == most]
-            if same:
-                says = f"dòng «{words(self._cell(cells, 'name'))}» được đọc là tiêu chí "
-                self.reading.remarks.append(f"{says}{same[0].code} «{same[0].name}», theo số mục")
-                return same[0]
-        return self._only("bonus", "thuong", name) or self._only("penalty", "tru", name)
+        within = [c for c in alike if c.parent == self.group] or alike
+        if len(within) == 1:
+            return within[0]
+        most = self._figure(row, "max")
+        if not alike and (same := [c for c in by_number if most and c.max == most]):
+            says = f"dòng «{words(self._cell(row, 'name'))}» được đọc là tiêu chí "
+            self.reading.remarks.append(f"{says}{same[0].code} «{same[0].name}», theo số mục")
+            return same[0]
+        return self._only(name)
 
-    def _only(self, kind: str, word: str, name: str) -> Criterion | None:
+    def _only(self, name: str) -> Criterion | None:
         """Return the only criterion of a kind for a line that just says «Điểm thưởng» or «trừ»."""
-        of_kind = [c for c in self.criteria.values() if c.type == kind]
-        says_so = name in {f"diem {word}", word, f"diem {word} khac"}
-        return of_kind[0] if says_so and len(of_kind) == 1 else None
+        kinds = [k for k, w in _ONLY.items() if name in {f"diem {w}", w, f"diem {w} khac"}]
+        of_kind = [c for c in self.criteria.values() if c.type in kinds]
+        return of_kind[0] if len(of_kind) == 1 else None
 
-    def _leaf(self, line: int, criterion: Criterion, cells: Sequence[Cell]) -> None:
-        own = criterion.type if criterion.type in {"bonus", "penalty"} else "points"
-        columns = [own, "points"] if own != "points" else ["points"]
-        filled = [c for c in columns if words(self._cell(cells, c))]
-        column = filled[0] if filled else "points"
-        for other in {"bonus", "penalty"} - {own}:
-            if self._points(self._cell(cells, other)) and not self._is_explained(cells):
-                says = "điểm thưởng, điểm trừ phải ghi ở dòng riêng của điểm thưởng, điểm trừ"
-                found = words(self._cell(cells, other))
-                part = self._part(other)
-                self.reading.faults.append(
-                    fault_at(self.reading.file, part, line, "points", says, found)
-                )
-        given = {c: self._cell(cells, c) for c in ("evidence", "note", "measured")}
-        given["points"] = self._cell(cells, column)
+    def _sums(self, lines: Sequence[ScoreLine]) -> list[SumRow]:
+        """Return the sums with their lines; a total before the last may be that of a group."""
+        head = self.sheet.rows[: self.header.first]
+        above = [row for row in head if total_in_words(row) and "tự chấm" in row_words(row).lower()]
+        found = [SumRow(SheetRow(row.number, [row_words(row)]), "", [lines]) for row in above]
+        last = max(
+            (row.number for row, *_ in (*lines, *(one for one in self.sums if not one[1]))),
+            default=0,
+        )
+        for row, group, sure in self.sums:
+            if group:
+                own = [self.lines[group]] if group in self.lines else []
+                found.append(SumRow(row, group, [own or below(group, lines, self.criteria)]))
+                continue
+            before = [line for line in lines if line.row.number < row.number < last]
+            groups = groups_of(before[-1].criterion, self.criteria) if before else []
+            scopes = [lines, before, *(below(code, lines, self.criteria) for code in groups)]
+            found.append(SumRow(row, "", [scope for scope in scopes if scope], sure))
+        return found
+
+    def _account(self, others: Sequence[SheetRow]) -> None:
+        """Add an error for each other row that has points; name the rest, and unread columns."""
+        left: list[SheetRow] = []
+        for row in others:
+            given = [words(self._cell(row, column)) for column in ("points", *OUTSIDE)]
+            if total_in_words(row) or any(map(_has_points, given)):
+                found = words(self._cell(row, "name")) or words(self._cell(row, "number"))
+                self._fault(row, "code", "có điểm nhưng không khớp tiêu chí nào đã ban hành", found)
+            else:
+                left.append(row)
+        for says in around_left_out(self.sheet, self.header):
+            self.reading.remark(says)
+        self.reading.remarks += rows_left_out(
+            self.sheet, left, "không phải tiêu chí, không có điểm"
+        )
+
+    # Lines
+
+    def _leaf(self, row: SheetRow, criterion: Criterion) -> None:
+        if says := split_by_comma(self.sheet, self.header, row):
+            self._fault(row, "", says)
+        own = criterion.type if criterion.type in OUTSIDE else "points"
+        column = own if words(self._cell(row, own)).strip("-–—") else "points"
+        for other in ("points", *OUTSIDE):
+            if other != column:
+                self._check_beside(row, other, column, own)
+        most = self._figure(row, "max")
+        if most is not None and own == "points" and most != criterion.max:
+            says = f"điểm tối đa in {viet(most)}, đã ban hành {viet(criterion.max)}; {LOOK_AGAIN}"
+            self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
+        given = {c: self._cell(row, c) for c in ("evidence", "note", "measured")}
+        given["points"] = self._cell(row, column)
+        if criterion.rule is not None and given["points"] == UNCOMPUTED:
+            given["points"] = ""  # the ledger computes these points
         if isinstance(given["evidence"], str):
             given["evidence"] = given["evidence"].replace(";", "\n")
         level = plain(given["measured"])
         given["measured"] = self.marks.levels.get((criterion.code, level), given["measured"])
-        if criterion.rule is None and not self.marks.values:
+        if criterion.rule is None and not self.marks.values and given["measured"] != "":
             given["measured"] = ""  # an office's own remark on the result, such as «Đạt 100%»
-        self._add(line, criterion.code, column, given)
+            heading = self.header.named(self.header.places["measured"])
+            self.reading.remark(f"bỏ qua cột {heading} ở các tiêu chí không có cách tính")
+        self._add(row.number, criterion.code, column, given)
 
-    def _is_explained(self, cells: Sequence[Cell]) -> bool:
+    def _check_beside(self, row: SheetRow, other: str, column: str, own: str) -> None:
+        """Add an error if a line has points in another column than the one that is read."""
+        text, beside = words(self._cell(row, other)), self._figure(row, other)
+        if wrong := no_value(text):
+            self._fault(row, "points", wrong[0], text, other, wrong[1])
+        elif other == "points":
+            if beside is not None and abs(beside) != abs(self._figure(row, column) or _NONE):
+                says = f"khác với «{shown(words(self._cell(row, column)))}» ghi ở cùng dòng"
+                self._fault(row, "points", says, text, other)
+        elif other != own and _has_points(text) and beside != 0 and not self._is_explained(row):
+            says = "điểm thưởng, điểm trừ phải ghi ở dòng riêng của điểm thưởng, điểm trừ"
+            self._fault(row, "points", says, text, other)
+
+    def _is_explained(self, row: SheetRow) -> bool:
         """Tell whether the points are the maximum with what the line itself adds and takes away."""
-        most, own = (self._points(self._cell(cells, column)) for column in ("max", "points"))
-        more, less = (
-            abs(self._points(self._cell(cells, column)) or _NONE) for column in ("bonus", "penalty")
-        )
-        explained = most is not None and own == most + more - less
-        self.explained = self.explained or explained
-        return explained
+        most, own = (self._figure(row, column) for column in ("max", "points"))
+        more, less = (abs(self._figure(row, column) or _NONE) for column in OUTSIDE)
+        return most is not None and own == most + more - less
 
     def _add(self, line: int, code: str, column: str, given: Mapping[str, Cell]) -> None:
         cells = {"unit": self.unit, "code": code, "points": "", **given}
         known = [(_COLUMNS[name], cell) for name, cell in cells.items()]
-        self.found[code] = self.reading.row(line, known, self._part(column))
+        self.reading.rows.append(self.reading.row(line, known, self._part(column)))
+
+    def _fault(
+        self,
+        row: SheetRow,
+        name: str,
+        says: str,
+        found: str | None = None,
+        column: str = "points",
+        accepts: str | None = None,
+    ) -> None:
+        part = self._part(column)
+        fault = fault_at(self.reading.file, part, row.number, name, says, found, accepts)
+        self.reading.faults.append(fault)
 
     def _part(self, column: str) -> TablePart:
         """Return where the cells of a line stand whose points are in some column."""
@@ -337,57 +395,7 @@ class _Form:
         headings = {name: " ".join(self.header.headings[n].split()) for name, n in places.items()}
         return TablePart(self.sheet.name, places, headings)
 
-    # Sums
 
-    def _points(self, cell: Cell) -> Decimal | None:
-        """Return a figure that is only compared; None if it is none."""
-        given = cell.strip() if isinstance(cell, str) else cell
-        if given == "":
-            return None
-        try:
-            return points(given, Answers(decimal=self.reading.answers.decimal or ","))
-        except Invalid:
-            return None
-
-    def _sum(self, line: int, code: str, cells: Sequence[Cell]) -> None:
-        for column in ("points", "bonus", "penalty"):
-            figure = self._points(self._cell(cells, column))
-            if figure is not None:
-                self.totals.append((line, code, column, figure))
-        text = next((words(cell) for cell in cells if words(cell)), "")
-        if not code and (written := _TOTAL_IN_WORDS.search(text)):
-            figure = self._points(written[1].rstrip(".,"))
-            if figure is not None:
-                self.totals.append((line, "", "all", figure))
-
-    def _compare(self) -> None:
-        """Remark on each printed sum that differs from that of its lines."""
-        scored = {
-            code: -abs(value) if self.criteria[code].type == "penalty" else value
-            for code, row in self.found.items()
-            for given in [row["points"]]
-            for value in [given.points if isinstance(given, PointsOutOf) else given or _NONE]
-        }
-        for line, above, column, figure in self.totals:
-            if self.explained and column in {"bonus", "penalty"}:
-                continue
-            below = {c: p for c, p in scored.items() if not above or self._within(c, above)}
-            sums = {"points": _NONE, "bonus": _NONE, "penalty": _NONE}
-            for code, value in below.items():
-                kind = str(self.criteria[code].type)
-                sums[kind if kind in sums and kind in self.header.places else "points"] += value
-            whole = sum(sums.values(), _NONE)
-            right = {abs(sums.get(column, whole)), *([whole] if column == "points" else [])}
-            if abs(figure) not in right:
-                what = f"mục {above}" if above else "tổng cộng"
-                where = f"trang «{self.sheet.name}», " if self.sheet.name else ""
-                self.reading.remarks.append(
-                    f"{where}dòng {line}: {what} in {viet(figure)}, {DIFFERS} "
-                    f"{viet(sums.get(column, whole))}"
-                )
-
-    def _within(self, code: str, above: str) -> bool:
-        parent = self.criteria[code].parent
-        while parent and parent != above:
-            parent = self.criteria[parent].parent if parent in self.criteria else None
-        return parent == above
+def _has_points(text: str) -> bool:
+    """Tell whether a cell has points that must not be lost, and not the day of a signature."""
+    return bool(no_value(text)) or (any(map(str.isdigit, text)) and not is_foot([text]))

@@ -1,5 +1,7 @@
 """The table of self-scores (điểm tự chấm): one line a criterion, of one or many units."""
 
+from collections.abc import Mapping, Sequence
+
 from ledger.tables.cells import (
     Reader,
     a_code,
@@ -26,6 +28,24 @@ EVIDENCE = (
 )  # fmt: skip
 NOTE = ("Ghi chú", "Giải trình")
 ACHIEVED = ("Kết quả đạt được", "Mức đạt được", "Kết quả thực hiện", "Kết quả")
+
+FORM: Mapping[str, Sequence[str]] = {
+    "number": ("Mục", "Mã tiêu chí", "Mã", "STT", "TT", "Số TT", "Số thứ tự"),
+    "name": (
+        "Nội dung tiêu chí", "Nội dung", "Tiêu chí", "Tên tiêu chí", "Tiêu chuẩn thi đua",
+        "Tiêu chí chấm điểm", "Nội dung, tiêu chí", "Nội dung chấm điểm", "Tiêu chuẩn",
+        "Nội dung tiêu chí thi đua", "Tiêu chí thi đua", "Nội dung thi đua", "Nội dung đánh giá",
+        "Tiêu chí đánh giá", "Nội dung tiêu chí chấm điểm", "Chỉ tiêu",
+    ),
+    "max": MAXIMUM,
+    "points": POINTS,
+    "bonus": ("Điểm thưởng", "Điểm cộng", "Thưởng", "Cộng"),
+    "penalty": ("Điểm trừ", "Trừ"),
+    "measured": ACHIEVED,
+    "evidence": EVIDENCE,
+    "note": NOTE,
+}  # fmt: skip
+"""The columns of a form, with the headings that offices use."""
 
 
 def _spare(name: str, reader: Reader, *headings: str) -> Column:

@@ -4,29 +4,36 @@ A row with an error is kept with the names of its unreadable cells, so that late
 other cells and report no error twice.
 """
 
+import re
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from ledger.tables.candidates import NONE_OF_SEASON, is_of_season, remark, with_chosen_columns
 from ledger.tables.cells import (
     BadCell,
     Reader,
     Unclear,
     a_code,
     a_day,
+    points,
+    scored,
     words,
     written_day_first,
 )
-from ledger.tables.damage import damage
+from ledger.tables.damage import damage, no_value
 from ledger.tables.faults import FileFault, questions_of
-from ledger.tables.headings import Header, find_header, is_foot, plain
+from ledger.tables.headings import Header, find_header, is_figure, is_foot, is_total
+from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
 from ledger.tables.opening import open_sheets
+from ledger.tables.printed_sums import figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
 
 _DECIMALS = 2
+_DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
 _NONE: frozenset[str] = frozenset()
 """One set for all sound rows: a new empty one takes more memory than the rest of a row."""
 
@@ -100,7 +107,7 @@ class FileTable:
     """A table as it was found; `readable` is false if nothing is known about its rows.
 
     `remarks` say what was ignored, and what was read in which way. `faults` include one for each
-    open question.
+    open question. `totals` are the rows of printed totals, with their figures only.
     """
 
     layout: Layout
@@ -111,6 +118,7 @@ class FileTable:
     named: str = ""
     _found: dict[object, Any] = field(default_factory=dict, repr=False, compare=False)
     """What was worked out about the rows, which never change."""
+    totals: tuple[FileRow, ...] = ()
 
     @property
     def file(self) -> str:
@@ -171,8 +179,18 @@ def fault_at(
     return FileFault(file, line, column, says, found, accepts, part.sheet, cell, heading, question)
 
 
+def cell_at(row: SheetRow, at: int | None) -> Cell:
+    """Return a cell of a row; a blank one if the row or the table has no such column."""
+    return row.cells[at] if row.cells and at is not None and at < len(row.cells) else ""
+
+
 def read_table(
-    layout: Layout, raw: bytes, file: str = "", answers: Answers = NOTHING_ANSWERED
+    layout: Layout,
+    raw: bytes,
+    file: str = "",
+    answers: Answers = NOTHING_ANSWERED,
+    *,
+    years: Sequence[int] = (),
 ) -> FileTable:
     """Return the table with these columns in a file; its errors are in `faults`."""
     file = file or layout.file
@@ -180,7 +198,7 @@ def read_table(
         sheets = open_sheets(file, raw)
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
-    return find_table(layout, sheets, answers)
+    return find_table(layout, sheets, answers, years=years)
 
 
 def unreadable_table(layout: Layout, file: str, why: UnreadableFile) -> FileTable:
@@ -206,8 +224,19 @@ def together(tables: Sequence[FileTable]) -> FileTable:
     )
 
 
-def find_table(layout: Layout, sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> FileTable:
-    """Return the rows under the headings of a layout, from every visible sheet that has them."""
+def find_table(
+    layout: Layout,
+    sheets: Sheets,
+    answers: Answers = NOTHING_ANSWERED,
+    *,
+    years: Sequence[int] = (),
+    read: "Callable[[TableReading, Sheet, Header], None] | None" = None,
+) -> FileTable:
+    """Return the rows under the headings of a layout, from every visible sheet that has them.
+
+    A title with a year that is not among the season's `years` is a question. `read` reads a sheet
+    in place of `TableReading.read`.
+    """
     known = {c.name: (c.name, *c.headings) for c in layout.columns}
     needed = frozenset(c.name for c in layout.columns if not c.optional)
     found = [(sheet, find_header(sheet.rows, known, needed)) for sheet in sheets.visible]
@@ -217,11 +246,10 @@ def find_table(layout: Layout, sheets: Sheets, answers: Answers = NOTHING_ANSWER
         return _no_table(layout, sheets, *(partly or found or [(Sheet("", ()), None)])[0])
     reading = TableReading(layout, sheets.file, answers)
     reading.remarks.extend(sheets.remarks)
-    for sheet, header in whole:
-        reading.read(sheet, header)
+    for sheet, header in reading.of_season(whole, years):
+        (read or TableReading.read)(reading, sheet, header)
     taken = {sheet.name for sheet, _ in whole}
-    if others := [s.name for s in sheets.sheets if s.name not in taken]:
-        reading.remarks.append(f"bỏ qua trang {', '.join(f'«{name}»' for name in others)}")
+    reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
     return reading.table()
 
 
@@ -256,32 +284,56 @@ class TableReading:
         self.rows: list[FileRow] = []
         self.faults: list[FileFault] = []
         self.remarks: list[str] = []
+        self.totals: list[FileRow] = []
+        self.whole = True
+        """False if rows were not read because a question is open."""
         self._asked: Counter[str] = Counter()
         self._values: dict[tuple[str, type, Cell], Any] = {}
         self._every = frozenset(column.name for column in layout.columns)
         self._filled = [c.name for c in layout.columns if not (c.optional or c.blank)]
 
+    def of_season(
+        self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
+    ) -> list[tuple[Sheet, Header]]:
+        """Return the tables without those that a person said are of another year."""
+        kept = [(s, header) for s, header in tables if is_of_season(self, s, header, years)]
+        if not kept:
+            self.whole = False
+            self.faults.append(FileFault(self.file, 0, "", NONE_OF_SEASON))
+        return kept
+
     def read(self, sheet: Sheet, header: Header) -> None:
         """Read the rows below a header."""
+        asked = [column.name for column in self.layout.columns if column.asked]
+        if (chosen := with_chosen_columns(self, sheet, header, asked)) is None:
+            self.whole = False
+            return
+        header = chosen
         part = TablePart(
             sheet.name, header.places, {n: header.headings[at] for n, at in header.places.items()}
         )
         line = sheet.rows[header.first].number
         for name in header.twice:
             self.faults.append(fault_at(self.file, part, line, name, "cột ghi hai lần"))
-        if unknown := header.unknown():
-            self.remarks.append(f"bỏ qua cột {', '.join(f'«{name}»' for name in unknown)}")
+        for says in around_left_out(sheet, header):
+            self.remark(says)
         columns = [(c, header.places[c.name]) for c in self.layout.columns if c.name in part.places]
         rows = sheet.rows[header.last + 1 :]
         widths = Counter(len(row.cells) for row in rows if row.cells is not None)
         width = len(header.headings) if sheet.delimiter else 0
-        others: list[int] = []
+        others: list[SheetRow] = []
+        figures = [(c.name, at) for c, at in columns if c.reader in {points, scored}]
         for row in rows:
             if row.cells is None:
                 self.faults.append(fault_at(self.file, part, row.number, "", row.fault))
                 self.rows.append(FileRow(row.number, {}, self._every, part))
-            elif self._is_other(row.cells, part):
-                others.append(row.number)
+            elif (other := self._is_other(row.cells, part)) and not _has_values(row, columns):
+                others.append(row)
+            elif other and figures and any(map(is_total, row.cells)):
+                sums = {
+                    name: figure(cell_at(row, at), self.answers.decimal) for name, at in figures
+                }
+                self.totals.append(FileRow(row.number, sums, part=part))
             elif width and (
                 says := _misaligned(row.cells, width, sheet.delimiter, uniform=len(widths) == 1)
             ):
@@ -291,18 +343,17 @@ class TableReading:
                 size = len(row.cells)
                 given = [(c, row.cells[at] if at < size else "") for c, at in columns]
                 self.rows.append(self.row(row.number, given, part))
-        if others:
-            numbers = ", ".join(map(str, others))
-            where = f" của trang «{sheet.name}»" if sheet.name else ""
-            self.remarks.append(f"bỏ qua dòng {numbers}{where}: tên nhóm, tổng cộng hoặc chữ ký")
+        self.remarks += rows_left_out(sheet, others, "không ghi mã và số liệu")
 
     def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
-        """Tell whether a row is a group's name, a total or a signature.
+        """Tell whether a row looks like a group's name, a total or a signature.
 
         Its first needed cell holds no code, and less than half of the needed cells are filled.
         """
         needed = [part.places[name] for name in self._filled]
         filled = [at for at in needed if at < len(cells) and words(cells[at])]
+        if any(no_value(words(cells[at])) for at in filled):
+            return False
         if len(filled) * 2 >= len(needed) and len(needed) > 1:
             return needed[0] not in filled and is_foot(cells)
         if needed[0] not in filled:
@@ -311,7 +362,7 @@ class TableReading:
             a_code(cells[needed[0]])
         except BadCell:
             return True
-        return plain(cells[needed[0]]) in {"total", "tong", "cong"}
+        return is_total(cells[needed[0]])
 
     def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart) -> FileRow:
         """Return a row of cells by column; their errors are added."""
@@ -350,8 +401,7 @@ class TableReading:
 
     def remark(self, says: str) -> None:
         """Add a remark unless it was made already."""
-        if says not in self.remarks:
-            self.remarks.append(says)
+        remark(self, says)
 
     def table(self) -> FileTable:
         """Return the table that was read."""
@@ -366,10 +416,30 @@ class TableReading:
         return FileTable(
             self.layout,
             tuple(self.rows),
+            readable=self.whole,
             faults=self.faults,
             remarks=self.remarks,
             named=self.file,
+            totals=tuple(self.totals),
         )
+
+
+def _has_values(row: SheetRow, columns: Iterable[tuple[Column, int]]) -> bool:
+    """Tell whether a row has points or a day, and so is no heading and no signature."""
+    return any(
+        (column.reader in {points, scored} and (is_figure(text) or no_value(text)))
+        or (column.reader is a_day and _DAY.fullmatch(text))
+        for column, at in columns
+        for text in [words(cell_at(row, at))]
+    )
+
+
+def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
+    """Return the error of a line of text that a comma in a cell has made longer than the header."""
+    width = len(header.headings)
+    if sheet.delimiter != "," or not any(map(words, (row.cells or ())[width:])):
+        return None
+    return _misaligned(row.cells or (), width, ",", uniform=False)
 
 
 def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: bool) -> str | None:

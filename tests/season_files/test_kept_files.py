@@ -91,7 +91,12 @@ def test_a_reason_for_correcting_that_lost_letters_is_refused(untouched, directo
 def test_the_printed_table_of_one_unit_is_its_self_score(founded):
     loaded = load(founded.ledger, "F05")
     assert sums(founded.ledger, "F05") == {"A": SUMS["A"]}
-    assert loaded.remarks == (FORM, "self_scores.csv: bỏ qua cột «Cụm chấm»")
+    assert loaded.remarks == (
+        FORM,
+        "self_scores.csv: bỏ qua cột «Cụm chấm»",
+        "self_scores.csv: bỏ qua dòng 24 «NGƯỜI LẬP BIỂU CHỦ TỊCH», 25 «(Ký, ghi rõ họ tên) (Ký tên, "
+        "đóng dấu)», 28 «Trần Thị Mẫu Lê Văn Thử»: không phải tiêu chí, không có điểm",
+    )
     founded.check()
 
 
@@ -158,7 +163,9 @@ def test_a_clusters_summary_is_compared_with_the_ledger(founded):
     assert founded.ledger.journal.head() == head
     assert found.strangers == ()
     told = found.words().splitlines()
-    assert told[0] == "3 số khớp, 9 số lệch với sổ cái, 28 số sổ cái chưa có."
+    assert (
+        told[0] == "5 số khớp, 10 số lệch với sổ cái, 29 số sổ cái chưa có, 8 chỗ chưa đối chiếu."
+    )
     assert (
         "trang «Tổng hợp», ô C7: Phường Mẫu Thịnh, I. Kinh tế - xã hội (600 điểm), tự chấm: "
         "tệp ghi 566,00, sổ cái có 556,25"

@@ -1,20 +1,27 @@
 """Fill in the ratings of party organisations (xếp loại tổ chức đảng) from the office's list.
 
-Many lists have a column for each level, with a mark in one of them.
+Many lists have a column for each level, with a mark in one of them. Some have two such blocks,
+the organisation's own rating and the superior's: a person then says which is to be recorded.
 """
 
-from collections.abc import Mapping
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 
 from api.desk.fields import Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import OfficeRow, OfficeTable
+from api.desk.filling.reading import IGNORED, OfficeRow, OfficeTable, SheetLayout
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
+from ledger.tables.candidates import NO, at_header, choose, column_of
 from ledger.tables.cells import a_text
-from ledger.tables.headings import plain
-from ledger.tables.proposals import unit_named
+from ledger.tables.damage import no_value
+from ledger.tables.headings import is_total, plain
+from ledger.tables.names import suggestion, unit_named
+from ledger.tables.printed_sums import DIFFERS, figure, on_line
+from ledger.tables.sheets import letters
 
 ACT = "party-rating.record-all"
 COLUMNS = (
@@ -40,7 +47,14 @@ _SHORT: dict[str, PartyLevel] = {
     "htnv": "COMPLETED",
     "khtnv": "NOT_COMPLETED",
 }
-
+_BY_WORDS: dict[str, PartyLevel] = _SHORT | {
+    plain(says).replace(" ", ""): level
+    for level, name in PARTY_LEVELS.items()
+    for says in (name, level)
+}
+_MARK = re.compile(r"[^2-9]|có|true|x+")
+_NO_MARKS = frozenset({"", "0", "-", "–", "—", "không", "☐", "false"})
+_OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
 
 _NAMED = 10
 """How many of the organisations that a file lacks are named."""
@@ -48,6 +62,7 @@ _NAMED = 10
 
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many ratings with the levels in a file."""
+    table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
     known = choices.names("organisation")
     levels = _read(table, known)
@@ -84,34 +99,111 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
+def _with_one_block(table: OfficeTable, part: SheetLayout) -> SheetLayout | None:
+    """Return a table with only the columns of the rating that counts; None while that is asked."""
+    header, blocks = part.header, {letters(min(b.values())): b for b in _blocks(part)}
+    candidates = {key: _label(part, block) for key, block in blocks.items()}
+    chosen = next(iter(blocks), None)
+    if chosen is None:
+        return part
+    if len(blocks) > 1 or _OWN.search(plain(candidates[chosen])):
+        says = f"có {len(blocks)} kết quả xếp loại" if len(blocks) > 1 else "chỉ có tự xếp loại"
+        fault = at_header(table, part.sheet, header, min(blocks[chosen].values()), says)
+        candidates[NO] = "không ghi bảng này"
+        chosen = choose(table, fault, "Kết quả xếp loại nào cần ghi vào sổ?", candidates)
+    if chosen not in blocks:
+        return None
+    places = {"organisation": header.places["organisation"], **blocks[chosen]}
+    return part.with_header(header._replace(places=places))
+
+
+def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
+    """Yield the places of each rating: columns of marks side by side, or a column of levels."""
+    header, marks = part.header, dict[str, int]()
+    stated = header.rivals.get("level", (header.places.get("level"),))
+    for at, heading in enumerate(header.headings):
+        level, cells = _named(heading), column_of(part.sheet, header, at)
+        above = header.blocks.get(at)
+        if marks and (not level or level in marks or above != header.blocks.get(at - 1)):
+            yield marks
+            marks = {}
+        if level:
+            marks[level] = at
+        elif heading != IGNORED and (any(map(_named, cells)) or (at in stated and any(cells))):
+            yield {"level": at}
+    if marks:
+        yield marks
+
+
+def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
+    """Return what the file calls a block, with its columns."""
+    first, last = min(block.values()), max(block.values())
+    above = " ".join(part.header.blocks.get(first, "").split())
+    if "level" in block:
+        return part.header.label(first) + (f" dưới «{above}»" if above else "")
+    return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
+
+
 def _read(table: OfficeTable, names: Mapping[str, str]) -> dict[str, PartyLevel]:
-    """Return the level of each organisation in a file."""
+    """Return the level of each organisation in a file; other rows are checks, or left out."""
     levels: dict[str, PartyLevel] = {}
     for part in table.parts:
+        totals, counted = [], Counter[str]()
         for row in table.rows(part):
-            code, level = unit_named(row.text("organisation"), names), _level(row)
-            if level is None and not (code and row.text("level")):
-                continue  # a heading, a total or a signature
-            if not code:
-                table.fault(row, "organisation", "không rõ là tổ chức đảng nào trong sổ")
-            elif level is None:
-                accepts = ", ".join(PARTY_LEVELS.values())
-                table.fault(row, "level", "không phải mức xếp loại", accepts)
+            name = row.text("organisation")
+            code = unit_named(name, names)
+            filled = [c for c in ("level", *PARTY_LEVELS) if row.text(c).lower() not in _NO_MARKS]
+            if not code and any(map(is_total, row.cells)):
+                totals.append(row)
+            elif not filled or (not code and not any(_level(row, c) for c in filled)):
+                table.leave_out(row, "không ghi mức xếp loại")
+            elif not code:
+                says = "không rõ là tổ chức đảng nào trong sổ"
+                table.fault(row, "organisation", says, suggestion(name, names))
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
-            else:
+            elif level := _only_level(row, filled):
                 levels[code] = level
+                counted[level] += 1
+        for row in totals:
+            _compare(row, counted)
     return levels
 
 
-def _level(row: OfficeRow) -> PartyLevel | None:
-    """Return the level that a row states, in words or by a mark under its name."""
-    stated = plain(row.text("level"))
-    for level, name in PARTY_LEVELS.items():
-        if stated in {plain(name), plain(level)}:
-            return level
-    marked = [level for level in PARTY_LEVELS if row.text(level)]
-    return _SHORT.get(stated.replace(" ", ""), marked[0] if len(marked) == 1 else None)
+def _only_level(row: OfficeRow, filled: Sequence[str]) -> PartyLevel | None:
+    """Return the level of a row; add an error if it has several, or something else."""
+    column, *others = filled
+    level = _level(row, column)
+    if others:
+        row.table.fault(row, others[0], "dòng này đã đánh dấu một mức khác")
+    elif level is None and not no_value(row.text(column)):
+        accepts = ", ".join(PARTY_LEVELS.values()) if column == "level" else "dấu x"
+        row.table.fault(row, column, "không phải mức xếp loại", accepts)
+    return None if others else level
+
+
+def _level(row: OfficeRow, column: str) -> PartyLevel | None:
+    """Return the level that a cell states, in words or by a mark under its name."""
+    text = row.text(column)
+    if column == "level":
+        return _named(text)
+    level = _named(column)
+    return level if _MARK.fullmatch(text.lower()) or _named(text) == level else None
+
+
+def _named(text: str) -> PartyLevel | None:
+    return _BY_WORDS.get(plain(text).replace(" ", ""))
+
+
+def _compare(row: OfficeRow, counted: Mapping[str, int]) -> None:
+    """Remark on each printed count of a level that is not that of the rows."""
+    printed = {level: figure(row.text(level)) for level in PARTY_LEVELS}
+    if not any(printed.values()):
+        row.table.leave_out(row, "không ghi mức xếp loại")
+    for level, many in printed.items():
+        if many is not None and many != counted[level]:
+            says = f"«{PARTY_LEVELS[level]}» in {row.text(level)}, {DIFFERS} {counted[level]}"
+            row.table.remarks.append(on_line(row.part.sheet.name, row.number, says))
 
 
 KINDS[ACT] = FileKind(ACT, "xếp loại tổ chức đảng", COLUMNS, fill)

@@ -2,6 +2,7 @@
 
 Cells are read only when a value is asked for: a signature or a total below the table is no error.
 What cannot be read goes into the form as it was typed, so that its author corrects it there.
+A row that is not taken is named with `leave_out`.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -9,14 +10,18 @@ from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 from ledger.tables import Answers, Column, FileFault, FileQuestion, Sheet, Sheets
+from ledger.tables.candidates import NONE_OF_SEASON, is_of_season, remark, with_chosen_columns
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
 from ledger.tables.faults import questions_of
 from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
+from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
 from ledger.tables.sheets import Cell, SheetRow, letters
+from ledger.tables.table import split_by_comma
 
 IGNORED = "-"
 """What a person chose for a column that is not to be read."""
+_NO_HEADER = Header(0, 0, {}, ())
 _HEADINGS = 2
 """A row with at least so many texts can be a header whose words are not known."""
 
@@ -37,11 +42,18 @@ class SheetLayout:
     headings: tuple[FileColumn, ...]
     last: int
     """The last row of the header among those that are not blank."""
+    header: Header = _NO_HEADER
 
     @property
     def places(self) -> Mapping[str, int]:
         """Return where the known columns are."""
         return {h.column: h.at for h in self.headings if h.column}
+
+    def with_header(self, header: Header) -> "SheetLayout":
+        """Return the table with its columns where a person said that they are."""
+        means = {at: name for name, at in header.places.items()}
+        headings = tuple(one._replace(column=means.get(one.at)) for one in self.headings)
+        return replace(self, headings=headings, header=header)
 
     @property
     def above(self) -> str:
@@ -65,6 +77,8 @@ class OfficeTable:
     missing: tuple[str, ...] = ()
     remarks: list[str] = field(default_factory=list)
     faults: list[FileFault] = field(default_factory=list)
+    left_out: dict[tuple[str, str], dict[int, SheetRow]] = field(default_factory=dict)
+    """Rows that were not taken, by sheet and reason."""
 
     @property
     def file(self) -> str:
@@ -80,7 +94,9 @@ class OfficeTable:
         """Yield the rows below a header; lines with broken quotation marks are errors."""
         for row in part.sheet.rows[part.last + 1 :]:
             if row.cells is None:
-                self.faults.append(self._fault(part, row.number, "", row.fault, None))
+                self._add(self._fault(part, row.number, "", row.fault, None))
+            elif says := split_by_comma(part.sheet, part.header, row):
+                self._add(self._fault(part, row.number, "", says, None))
             else:
                 found = OfficeRow(self, part, row.number, row.cells)
                 self._check_letters(found)
@@ -100,10 +116,22 @@ class OfficeTable:
             self.faults.append(fault)
 
     def name_ignored(self) -> None:
-        """Remark on the columns that are not read, for kinds of files that are read by row."""
-        if ignored := [h.says for part in self.parts[:1] for h in part.headings if not h.column]:
-            names = ", ".join(f"«{' '.join(says.split())}»" for says in ignored)
-            self.remarks.append(f"bỏ qua cột {names}")
+        """Remark on the sheets and columns that are not read, for files that are read by row."""
+        for part in self.parts:
+            for says in around_left_out(part.sheet, part.header):
+                remark(self, says)
+        taken = {part.sheet.name for part in self.parts}
+        self.remarks += sheets_left_out(s.name for s in self.sheets.sheets if s.name not in taken)
+
+    def leave_out(self, row: "OfficeRow", why: str) -> None:
+        """Keep a row that is not taken, to be named with the others of its reason."""
+        rows = self.left_out.setdefault((row.part.sheet.name, why), {})
+        rows[row.number] = SheetRow(row.number, row.cells)
+
+    def name_left_out(self) -> None:
+        """Remark on the rows that were not taken."""
+        for (sheet, why), rows in self.left_out.items():
+            self.remarks += rows_left_out(Sheet(sheet, ()), [*rows.values()], why)
 
     def fault(self, row: "OfficeRow", column: str, says: str, accepts: str | None = None) -> None:
         """Add an error in a cell, or in a whole row."""
@@ -166,13 +194,15 @@ def read_sheets(
     columns: Sequence[Column],
     answers: Answers,
     meanings: Mapping[str, str],
+    years: Sequence[int] = (),
 ) -> OfficeTable:
     """Return the tables of a file that have the needed columns.
 
     `meanings` says for plain headings which columns they mean; that counts before the usual ones.
+    A title with a year outside the season's `years`, and two columns that could be one, are asked.
     """
     usual = {column.name: (*column.headings, column.name)[0] for column in columns}
-    explained = _explained(sheets, {h: usual.get(means, "") for h, means in meanings.items()})
+    explained = _explained(sheets, {h: usual.get(means, IGNORED) for h, means in meanings.items()})
     needed = frozenset(c.name for c in columns if not c.optional)
     found = [
         _part(sheet, before, columns, needed)
@@ -187,29 +217,59 @@ def read_sheets(
         known = best.places if best else {}
         missing = tuple(c.name for c in columns if c.name in needed and c.name not in known)
         parts = [best] if best else []
-    return OfficeTable(explained, tuple(columns), tuple(parts), answers, missing, remarks)
+    table = OfficeTable(explained, tuple(columns), tuple(parts), answers, missing, remarks)
+    if not missing:
+        _settle(table, years)
+    return table
+
+
+def _settle(table: OfficeTable, years: Sequence[int]) -> None:
+    """Ask which sheets and columns are meant, and keep only those, also in `table.sheets`."""
+    asked = [column.name for column in table.columns if column.asked]
+    parts: list[SheetLayout] = []
+    sheets = {sheet.name: sheet for sheet in table.sheets.sheets}
+    for part in table.parts:
+        sheet, before = part.sheet, part.header
+        is_read = is_of_season(table, sheet, before, years)
+        header = with_chosen_columns(table, sheet, before, asked) if is_read else None
+        if header is None:
+            sheets[sheet.name] = replace(sheet, hidden=True)
+            continue
+        unread = {at for name in asked for at in before.rivals.get(name, ())}
+        unread -= {*header.places.values()}
+        sheets[sheet.name] = _without_headings(sheet, header, unread)
+        parts.append(part.with_header(header))
+    table.parts, table.sheets = tuple(parts), replace(table.sheets, sheets=tuple(sheets.values()))
+    if not parts and not table.faults:
+        table.faults.append(FileFault(table.file, 0, "", NONE_OF_SEASON))
+
+
+def _without_headings(sheet: Sheet, header: Header, places: set[int]) -> Sheet:
+    """Return a sheet in which no reader finds some columns."""
+    rows = [*sheet.rows]
+    for n in range(header.first, header.last + 1):
+        cells = enumerate(rows[n].cells or ())
+        rows[n] = rows[n]._replace(cells=[IGNORED if at in places and c else c for at, c in cells])
+    return replace(sheet, rows=rows) if places else sheet
 
 
 def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
-    """Return the sheets with other words in headings: the usual ones, or none if it is ignored."""
+    """Return the sheets with other words in headings: the usual ones, or a dash if it is ignored.
+
+    Only the first row with a heading changes: «Điểm thưởng» may also be a criterion below it.
+    """
     if not usual:
         return sheets
 
-    def explained(row: SheetRow) -> SheetRow:
-        if row.cells is None or not any(plain(cell) in usual for cell in row.cells):
-            return row
-        return row._replace(cells=tuple(usual.get(plain(cell), cell) for cell in row.cells))
+    def explained(sheet: Sheet) -> Sheet:
+        rows, left = [*sheet.rows], dict(usual)
+        for n, row in enumerate(rows[:LOOKED_AT]):
+            if met := left.keys() & map(plain, row.cells or ()):
+                rows[n] = row._replace(cells=tuple(left.get(plain(c), c) for c in row.cells or ()))
+                left = {heading: says for heading, says in left.items() if heading not in met}
+        return replace(sheet, rows=rows)
 
-    return replace(
-        sheets,
-        sheets=tuple(
-            replace(
-                sheet,
-                rows=(*map(explained, sheet.rows[:LOOKED_AT]), *sheet.rows[LOOKED_AT:]),
-            )
-            for sheet in sheets.sheets
-        ),
-    )
+    return replace(sheets, sheets=tuple(map(explained, sheets.sheets)))
 
 
 def _part(
@@ -230,7 +290,7 @@ def _part(
             if words(cell) and at < len(written):
                 written[at] = words(cell)
     headings = tuple(FileColumn(at, says, means.get(at)) for at, says in enumerate(written) if says)
-    return SheetLayout(sheet, headings, header.last)
+    return SheetLayout(sheet, headings, header.last, header)
 
 
 def _unknown_header(sheet: Sheet) -> Header | None:

@@ -6,7 +6,7 @@ from decimal import Decimal, InvalidOperation
 
 from api.desk.fields import GIVEN, Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import OfficeTable
+from api.desk.filling.reading import OfficeTable, SheetLayout
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.rulebook.formulas import Lookup, PassFail
@@ -101,7 +101,7 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     Units whose self-score is the same in the ledger are left out.
     """
     filled = [(name, value) for name, value in typed if not name.startswith("lines.")]
-    form, n = FilledForm(()), 0
+    form, n, totals = FilledForm(()), 0, []
     for unit, card in _read(table, choices, "").items():
         name = choices.names_of_units[unit]
         sent = choices.sent_by(unit)
@@ -112,7 +112,9 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         if not choices.takes(unit):
             form.doubts.append(f"bỏ qua {name}: {_TOO_LATE}")
             continue
-        form.read += [f"{name}: {says}" for says in card.says()]
+        total, *more = (f"{name}: {says}" for says in card.says())
+        totals.append(total)
+        form.read += more
         form.sent += [
             FileDifference(f"{name}, {code}", viet(sent[code]), viet(card.lines[code].figure))
             for code in changed
@@ -131,7 +133,7 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
             if sent and code in changed:
                 form.reason_in = (*form.reason_in, f"{row}.note")
             n += 1
-    form.typed = filled
+    form.typed, form.read = filled, [*totals, *form.read]
     form.is_empty = n == 0
     form.is_known = bool(form.read) and n == 0 and not form.doubts and not table.faults
     return form
@@ -151,20 +153,40 @@ def _read(table: OfficeTable, choices: Choices, unit: str) -> dict[str, ReadCard
         fault if alone or fault.question != "unit" else fault._replace(question="")
         for fault in found.faults
     ]  # in a workbook of many units, the sheets that name none are left out
+    table.parts = tuple(_as_read(part, found) for part in table.parts)
     cards: dict[str, ReadCard] = {}
+    first: dict[tuple[str, str], FileRow] = {}
+    nobody_named = all(row["unit"] is None for row in found.rows) and not any(
+        fault.column == "unit" and fault.found for fault in found.faults
+    )
     for row in found.rows:
-        of = row["unit"] or unit
+        if not (of := row["unit"] or (unit if nobody_named else "")):
+            continue  # its cell has an error
         if of not in choices.names_of_units:
             table.faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
             continue
         card = cards.setdefault(of, ReadCard(choices.leaves_of(of)))
         code = row["code"]
-        if code in card.leaves:
+        if code and (other := first.setdefault((of, code), row)) is not row:
+            sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
+            says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"
+            table.faults.append(found.fault(row, "code", says, code))
+            if code in card.lines and other["points"] != row["points"]:
+                card.lines[code] = ReadLine()  # neither figure goes into the form
+        elif code in card.leaves:
             card.lines[code] = _line(table, found, row, card.leaves[code])
         elif code:
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
             table.faults.append(found.fault(row, "code", says, code))
     return cards
+
+
+def _as_read(part: SheetLayout, found: FileTable) -> SheetLayout:
+    """Return a table with its column of points where a person said that it is."""
+    others = {at for name, at in part.places.items() if name in {"bonus", "penalty"}}
+    places = (r.part.places["points"] for r in found.rows if r.part.sheet == part.sheet.name)
+    at = next((at for at in places if at not in others), None)
+    return part if at is None else part.with_header(part.header.with_place("points", at))
 
 
 def _line(table: OfficeTable, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:

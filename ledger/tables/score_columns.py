@@ -1,0 +1,253 @@
+"""Judge by arithmetic which column has the self-scores (cột điểm tự chấm), in every layout.
+
+A heading only proposes a column. It is taken without a question if no other column could be the
+score. If its heading does not say «tự chấm», its figures must also differ from the maxima and
+agree with the printed sums.
+"""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import Criterion
+from ledger.tables.candidates import NO, YES, at_header, choose, remark
+from ledger.tables.cells import words
+from ledger.tables.faults import shown
+from ledger.tables.headings import Header, plain
+from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
+from ledger.tables.sheets import Sheet, SheetRow, letters
+from ledger.tables.table import TableReading, cell_at
+from ledger.values import viet
+
+OUTSIDE = ("bonus", "penalty")
+"""Types of criteria that may have a column of their own."""
+
+_OWN = re.compile(r"\btu (?:cham|danh gia)\b|^points$")
+_IN_WORDS = re.compile(r"tổng[^:]*:\s*([0-9][0-9.,]*)", re.IGNORECASE)
+_NONE = Decimal("0.00")
+_BLANK = frozenset({"", "-", "–", "—"})
+
+
+class ScoreLine(NamedTuple):
+    """A row with the points of a criterion."""
+
+    row: SheetRow
+    criterion: Criterion
+
+
+class SumRow(NamedTuple):
+    """A row with a printed sum: of a group by its code, or else a total.
+
+    `scopes` are the lines that it may add up, the likeliest first. A row that is not `sure` only
+    begins like a total: it is one if its figures agree.
+    """
+
+    row: SheetRow
+    group: str
+    scopes: Sequence[Sequence[ScoreLine]]
+    sure: bool = True
+
+
+def total_in_words(row: SheetRow) -> str:
+    """Return the figure of a row such as «Tổng điểm tự chấm: 928,5 điểm»; nothing if it is none."""
+    found = (_IN_WORDS.search(cell) for cell in row.cells or () if isinstance(cell, str))
+    return next((written[1].rstrip(".,") for written in found if written), "")
+
+
+def below(
+    group: str, lines: Sequence[ScoreLine], criteria: Mapping[str, Criterion]
+) -> list[ScoreLine]:
+    """Return the lines that belong to a group."""
+    return [line for line in lines if group in groups_of(line.criterion, criteria)]
+
+
+def groups_of(criterion: Criterion, criteria: Mapping[str, Criterion]) -> list[str]:
+    """Return the groups above a criterion, the nearest first."""
+    found: list[str] = []
+    parent = criterion.parent
+    while parent in criteria and parent not in found:
+        found.append(parent)
+        parent = criteria[parent].parent
+    return found
+
+
+@dataclass(slots=True)
+class ScoreSheet:
+    """The rows of a sheet as lines and sums, before any points are read.
+
+    `places` has the columns known by their headings, also those that the layout does not record.
+    """
+
+    reading: TableReading
+    sheet: Sheet
+    header: Header
+    places: Mapping[str, int]
+    lines: Sequence[ScoreLine]
+    sums: Sequence[SumRow]
+    strays: list[SheetRow] = field(default_factory=list)
+    """Rows that begin like a total, but whose points are no sum."""
+
+    def judged(self) -> Header | None:
+        """Return the header with the column of scores, and remark on sums that differ from it.
+
+        None: a question is open, or a person said that there is no such column.
+        """
+        at = self._column()
+        if at is None:
+            self.reading.whole = False
+            return None
+        if self._is_maximum(at):
+            says = f"{self.header.label(at)} bằng điểm tối đa ở mọi tiêu chí; {LOOK_AGAIN}"
+            line = self.sheet.rows[self.header.first].number
+            remark(self.reading, on_line(self.sheet.name, line, says))
+        for printed in self.sums:
+            differing = [*self._differences(printed, at, at)]
+            if differing and not printed.sure:
+                self.strays.append(printed.row)
+            else:
+                self.reading.remarks += [*differing, *self._unchecked(printed, at)]
+        return self.header.with_place("points", at)
+
+    # Which column
+
+    def _column(self) -> int | None:
+        header, taken = self.header, self.header.places["points"]
+        at_most, adds_up = self._is_maximum(taken), self._adds_up(taken, taken)
+        doubt = "bằng điểm tối đa ở mọi tiêu chí" if at_most else ""
+        doubt = doubt or ("" if adds_up else "không khớp các dòng tổng của bảng")
+        others = [*self._others(taken, at_most=at_most, adds_up=adds_up)]
+        if others:
+            places = sorted((taken, *others))
+            each = (f"{header.label(at)} cộng lại {viet(self._sum(at))}" for at in places)
+            says = f"có {len(places)} cột có thể là điểm tự chấm: {'; '.join(each)}"
+            says += f"; cột {letters(taken)} {doubt}" if doubt else ""
+            fault = at_header(self.reading, self.sheet, header, taken, says)
+            candidates = {letters(at): header.label(at) for at in places}
+            chosen = choose(self.reading, fault, "Cột nào là điểm tự chấm?", candidates)
+            return next((at for at in places if letters(at) == chosen), None)
+        if not doubt or self._says_own(taken):
+            return taken
+        fault = at_header(self.reading, self.sheet, header, taken, f"{header.label(taken)} {doubt}")
+        where = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
+        asks = f"Ở {where}tệp {self.reading.file}, {header.label(taken)} có phải điểm tự chấm?"
+        chosen = choose(self.reading, fault, asks, {YES: "đúng", NO: "không phải"})
+        if chosen == NO:
+            self.reading.faults.append(fault._replace(says="bảng không có cột điểm tự chấm"))
+        return taken if chosen == YES else None
+
+    def _others(self, taken: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
+        """Yield the other columns that could be the score."""
+        header = self.header
+        movable = {"points", "max", "measured"} if at_most else {"points"}
+        known = {at for name, at in self.places.items() if name not in movable}
+        known |= {at for name, ats in header.rivals.items() if name not in movable for at in ats}
+        for at in range(max((len(line.row.cells or ()) for line in self.lines), default=0)):
+            merged = at > taken and not any(map(header.heading, range(taken + 1, at + 1)))
+            if at == taken or at in known or not (merged or plain(header.heading(at))):
+                continue
+            if merged or at in header.rivals.get("points", ()) or self._says_own(at):
+                fits = self._says_own(at) or not self._is_maximum(at)
+            elif at_most or not self._says_own(taken) or (not adds_up and self._adds_up(at, taken)):
+                fits = self._has_scores(at) and not self._is_maximum(at)
+            else:
+                fits = False
+            given = ((self._figure(row, at), self._figure(row, taken)) for row, _ in self.lines)
+            if fits and any(other not in {None, own} for other, own in given):
+                yield at
+
+    def _says_own(self, at: int) -> bool:
+        headings = (self.header.heading(at), self.header.blocks.get(at, ""))
+        return any(_OWN.search(plain(text.replace("(", " "))) for text in headings)
+
+    def _is_maximum(self, at: int) -> bool:
+        """Tell whether a column has the maximum on every line, apart from bonuses and penalties."""
+        given = ((self._figure(row, at), c.max) for row, c in self.lines if c.type not in OUTSIDE)
+        first = next(given, None)
+        return first is not None and first[0] == first[1] and all(a == b for a, b in given)
+
+    def _has_scores(self, at: int) -> bool:
+        """Tell whether at least half of the lines have possible points in a column."""
+        given = ((self._figure(row, at), c.max) for row, c in self.lines)
+        return 2 * sum(f is not None and abs(f) <= (most or 0) for f, most in given) >= len(
+            self.lines
+        )
+
+    def _adds_up(self, at: int, printed_at: int) -> bool:
+        sure = (printed for printed in self.sums if printed.sure)
+        return not any(any(self._differences(printed, at, printed_at)) for printed in sure)
+
+    # Sums
+
+    def _figure(self, row: SheetRow, at: int | None) -> Decimal | None:
+        return figure(cell_at(row, at), self.reading.answers.decimal)
+
+    def _points(self, line: ScoreLine, at: int) -> Decimal | None:
+        """Return the points of a line, penalties below zero; None if they are not in the file."""
+        row, kind = line.row, line.criterion.type
+        columns = (self.places.get(kind), at) if kind in OUTSIDE else (at,)
+        filled = [n for n in columns if words(cell_at(row, n)) not in _BLANK]
+        if not filled:
+            return _NONE if line.criterion.rule is None else None
+        points = self._figure(row, filled[0])
+        return -abs(points) if points and kind == "penalty" else points
+
+    def _sum(self, at: int) -> Decimal:
+        return sum((self._points(line, at) or _NONE for line in self.lines), _NONE)
+
+    def _parts(self, lines: Sequence[ScoreLine], at: int) -> dict[str, Decimal] | None:
+        """Return the sums of ordinary points, bonuses and penalties; None if a line is unknown."""
+        parts = dict.fromkeys(("points", *OUTSIDE), _NONE)
+        for line in lines:
+            if (points := self._points(line, at)) is None:
+                return None
+            kind = line.criterion.type
+            parts[kind if kind in OUTSIDE else "points"] += points
+        return parts
+
+    def _differences(self, printed: SumRow, at: int, printed_at: int) -> Iterator[str]:
+        """Yield a remark for each figure of a sum's row that the lines in a column do not give."""
+        scopes = [parts for lines in printed.scopes if (parts := self._parts(lines, at))]
+        written = total_in_words(printed.row) if not printed.group else ""
+        given = [
+            ("points", figure(written, self.reading.answers.decimal)),
+            ("points", self._figure(printed.row, printed_at)),
+            *((kind, self._figure(printed.row, self.places.get(kind))) for kind in OUTSIDE),
+        ]
+        for column, said in given:
+            if said is None or not scopes or len(scopes) < len(printed.scopes):
+                continue
+            right = [
+                one for parts in scopes for one in self._right(printed, column, parts, at) if one
+            ]
+            first = self._right(printed, column, scopes[0], at)[0]
+            if abs(said) not in {abs(one) for one in (first, *right)}:
+                what = f"mục {printed.group}" if printed.group else "tổng cộng"
+                yield differs(self.sheet.name, printed.row.number, what, said, first)
+
+    def _right(
+        self, printed: SumRow, column: str, parts: Mapping[str, Decimal], at: int
+    ) -> list[Decimal]:
+        """Return the figures that a sum may show in a column, the usual one first."""
+        if column != "points":  # lines may say there what they add to or take from their maximum
+            each = (self._figure(row, self.places[column]) for row, _ in printed.scopes[0])
+            return [parts[column], sum((abs(one) for one in each if one), _NONE)]
+        whole = sum(parts.values(), _NONE)
+        if not printed.sure:
+            return [whole, *parts.values()]
+        apart = [parts[kind] for kind in OUTSIDE if self.places.get(kind, at) != at]
+        return [whole, whole - sum(apart, _NONE), parts["points"]]
+
+    def _unchecked(self, printed: SumRow, at: int) -> Iterator[str]:
+        """Yield a remark if a sum could not be compared."""
+        text = words(cell_at(printed.row, at))
+        if text in _BLANK:
+            return
+        if self._figure(printed.row, at) is None and not total_in_words(printed.row):
+            says = f"«{shown(text)}» không phải là số, nên không đối chiếu"
+        elif any(self._parts(lines, at) is None for lines in printed.scopes):
+            says = "không đối chiếu tổng này, vì có tiêu chí chưa có điểm trong tệp"
+        else:
+            return
+        yield on_line(self.sheet.name, printed.row.number, says)

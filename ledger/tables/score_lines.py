@@ -1,0 +1,124 @@
+"""Read self-scores in the long layout: one row for each unit and criterion.
+
+Rows of groups and totals may stand between the lines. They are compared, never recorded.
+"""
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+
+from ledger.aggregates.criteria import Criterion
+from ledger.refusals import Invalid
+from ledger.tables.candidates import with_chosen_columns
+from ledger.tables.cells import words
+from ledger.tables.damage import no_value
+from ledger.tables.headings import Header, is_total, plain
+from ledger.tables.printed_sums import figure
+from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below
+from ledger.tables.self_scores import FORM
+from ledger.tables.sheets import Cell, Sheet, SheetRow
+from ledger.tables.table import TablePart, TableReading, cell_at, fault_at
+
+_BEGINS_A_TOTAL = re.compile(r"(?:tong|cong)\b")
+_BESIDE = {plain(heading): name for name in FORM for heading in FORM[name] if name != "points"}
+"""Columns of printed forms that may also stand beside the lines."""
+
+
+def read_lines(
+    criteria_of: Callable[[str], Sequence[Criterion]],
+    reading: TableReading,
+    sheet: Sheet,
+    header: Header,
+) -> None:
+    """Read the lines of a sheet, once it is clear which column has their points."""
+    chosen = with_chosen_columns(reading, sheet, header, ("measured", "on"))
+    if chosen is None:
+        reading.whole = False
+        return
+    beside = {_BESIDE[h]: at for at, h in enumerate(map(plain, header.headings)) if h in _BESIDE}
+    places = {**beside, **chosen.places}
+    lines, sums = _sorted(criteria_of, reading, sheet, chosen)
+    scores = ScoreSheet(reading, sheet, chosen, places, lines, sums)
+    if (judged := scores.judged()) is None:
+        return
+    checks = {one.row.number for one in sums} - {row.number for row in scores.strays}
+    rows = [row for row in sheet.rows if row.number not in checks]
+    reading.read(replace(sheet, rows=rows), judged)
+    for kind in OUTSIDE:
+        if kind in places:
+            _check_beside(scores, kind, judged.places["points"])
+
+
+def _sorted(
+    criteria_of: Callable[[str], Sequence[Criterion]],
+    reading: TableReading,
+    sheet: Sheet,
+    header: Header,
+) -> tuple[list[ScoreLine], list[SumRow]]:
+    """Return the rows of known criteria, and those of sums."""
+    read_unit = next(column.reader for column in reading.layout.columns if column.name == "unit")
+
+    @cache
+    def unit_of(cell: Cell) -> str:
+        try:
+            return str(read_unit(cell, reading.answers)) if words(cell) else ""
+        except Invalid:
+            return ""
+
+    @cache
+    def table_of(unit: str) -> Mapping[str, Criterion]:
+        return {criterion.code: criterion for criterion in criteria_of(unit)} if unit else {}
+
+    lines: list[ScoreLine] = []
+    of_unit: dict[str, list[ScoreLine]] = {}
+    owners: list[str] = []
+    others: list[tuple[SheetRow, str, str, int]] = []
+    for row in sheet.rows[header.last + 1 :]:
+        unit = unit_of(cell_at(row, header.places["unit"]))
+        code = words(cell_at(row, header.places["code"])).rstrip(".")
+        criterion = table_of(unit).get(code)
+        if criterion is not None and criterion.type is not None:
+            lines.append(ScoreLine(row, criterion))
+            of_unit.setdefault(unit, []).append(lines[-1])
+            owners.append(unit)
+        elif row.cells is not None:
+            others.append((row, unit if table_of(unit) else "", code, len(lines)))
+    sums: list[SumRow] = []
+    for row, unit, code, n in others:
+        if code in table_of(unit):
+            sums.append(SumRow(row, code, [below(code, of_unit.get(unit, ()), table_of(unit))]))
+        else:  # a total without a unit is that of the lines before it, after it, or of all
+            around = [unit] if unit else dict.fromkeys(owners[max(n - 1, 0) : n + 1])
+            scopes = [of_unit.get(one, []) for one in around]
+            scopes += [lines] if not unit and n in {0, len(lines)} else []
+            sums += _total(row, header, scopes)
+    return lines, [one for one in sums if all(one.scopes)]
+
+
+def _total(row: SheetRow, header: Header, scopes: list[list[ScoreLine]]) -> list[SumRow]:
+    """Return a row as a total if it begins like one; a row with a code is judged by its code."""
+    unit, code = (cell_at(row, header.places[column]) for column in ("unit", "code"))
+    labels = [code] if words(code) and not is_total(unit) else row.cells or ()
+    if not any(_BEGINS_A_TOTAL.match(plain(label)) for label in labels):
+        return []
+    return [SumRow(row, "", scopes, sure=any(map(is_total, labels)))]
+
+
+def _check_beside(scores: ScoreSheet, kind: str, at: int) -> None:
+    """Add an error for each bonus or penalty in a column of its own that the points leave out."""
+    reading, places = scores.reading, scores.places
+    part = TablePart(scores.sheet.name, places, {kind: scores.header.heading(places[kind])})
+    for row, criterion in scores.lines:
+        own, more, less = (
+            abs(figure(cell_at(row, n), reading.answers.decimal) or 0)
+            for n in (at, places.get("bonus"), places.get("penalty"))
+        )
+        given, text = more if kind == "bonus" else less, words(cell_at(row, places[kind]))
+        counted = own == (given if criterion.type == kind else (criterion.max or 0) + more - less)
+        if (given and not counted) or no_value(text):
+            says = "chưa có trong điểm tự chấm của dòng này"
+            accepts = "điểm thưởng, điểm trừ ghi ở cột điểm tự chấm, trên dòng riêng của nó"
+            reading.faults.append(
+                fault_at(reading.file, part, row.number, kind, says, text, accepts)
+            )
