@@ -32,6 +32,7 @@ from ledger.acts.rehearsal import RecordingAsSeen
 from ledger.desk.office_files import KEPT_DAYS, OfficeFile, explain, keep_file, office_file
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now
+from ledger.questions.foreseen_findings import findings_caused
 from ledger.refusals import Conflict, NotAllowed, Unknown
 from ledger.season_files import FaultyFiles, FileFault, Loaded, season_load
 from ledger.season_files.files import LAYOUTS, SEASON
@@ -205,6 +206,7 @@ def _page(
     done: bool = False,
 ) -> Response:
     _allowed(hat)
+    coming = seen.loaded.events if seen and seen.loaded and not (done or seen.loaded.again) else ()
     return render(
         request,
         "desk/season_files.html",
@@ -216,6 +218,7 @@ def _page(
         file=file,
         seen=seen,
         done=done,
+        caused=findings_caused(ledger, coming),
         wanted=[SEASON, *(layout.file for layout in LAYOUTS)],
         most=MOST_BYTES // MEGABYTE,
         kept_days=KEPT_DAYS,
