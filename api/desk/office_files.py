@@ -13,7 +13,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
-from api.bodies import limited
+from api.bodies import LimitedRequest
 from api.desk.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
 from api.desk.hats import Hat, Worn
 from api.desk.places import chosen
@@ -70,7 +70,7 @@ class SentTable(NamedTuple):
 async def _sent(request: Request) -> SentTable:
     """Return the file; one that is too large is refused before all of it has come."""
     place = dict(request.query_params)
-    request = Request(request.scope, limited(request, MOST_BYTES + _AROUND))
+    request = LimitedRequest(request, MOST_BYTES + _AROUND)
     try:
         async with request.form(max_files=1, max_fields=20) as form:
             place |= {

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from copy import copy
 from hashlib import sha256
+from http import HTTPStatus
 from pathlib import Path as FilePath
 from pathlib import PurePath
 from tempfile import TemporaryDirectory
@@ -20,7 +21,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
-from api.bodies import limited
+from api.bodies import LimitedRequest
 from api.desk.hats import Hat, Worn
 from api.desk.sent import SentForm
 from api.pages.rendering import Page, render
@@ -85,7 +86,7 @@ class LoadPreview(NamedTuple):
 
 
 async def _sent(request: Request) -> SentFiles:
-    request = Request(request.scope, limited(request, MOST_BYTES + MEGABYTE))
+    request = LimitedRequest(request, MOST_BYTES + MEGABYTE)
     packed = io.BytesIO()
     names: list[str] = []
     try:
@@ -95,7 +96,9 @@ async def _sent(request: Request) -> SentFiles:
                     if not isinstance(file, str) and file.filename:
                         names.append(PurePath(file.filename).name)
                         archive.writestr(names[-1], await file.read())
-    except NotServed:
+    except NotServed as refused:
+        if refused.status_code != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+            raise
         return SentFiles(fault=f"Các tệp lớn hơn {MOST_BYTES // MEGABYTE} MB, nên không đọc.")
     if not names:
         return SentFiles(fault="Anh/chị chưa chọn tệp nào.")

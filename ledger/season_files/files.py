@@ -59,6 +59,7 @@ from ledger.tables.table import (
     unreadable_table,
 )
 from ledger.tables.text_files import decode
+from ledger.values import on_one_line
 
 SEASON = "season.toml"
 WHOLE_CLUSTER = "CHUNG"
@@ -86,6 +87,11 @@ def _a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
     return given.upper() if given.upper() in SCORERS else given
 
 
+def _a_name(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
+    """Return a name on one line, however its cell is wrapped."""
+    return on_one_line(a_text(cell, answers))
+
+
 def _spare(name: str, reader: Reader, *headings: str) -> Column:
     """Return a column that may be missing."""
     return Column(name, reader, optional=True, blank=True, headings=headings)
@@ -95,7 +101,7 @@ UNITS = Layout(
     "units.csv",
     (
         Column("unit", a_code, headings=("Mã đơn vị", "Mã")),
-        Column("name", a_text, headings=("Tên đơn vị", "Đơn vị", "Tên")),
+        Column("name", _a_name, headings=("Tên đơn vị", "Đơn vị", "Tên")),
         Column("cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")),
         Column("from", a_day, headings=_FROM, asked=True),
         Column("to", a_day, blank=True, headings=_TO, asked=True),
@@ -109,7 +115,7 @@ CLUSTERS = Layout(
     (
         Column("cluster", a_code, headings=("Mã cụm, khối", "Mã cụm", "Mã")),
         Column("kind", a_choice(names=names_of(ClusterKind)), headings=("Cụm hay khối", "Loại")),
-        Column("name", a_text, headings=("Tên cụm, khối", "Tên cụm", "Cụm, khối", "Tên")),
+        Column("name", _a_name, headings=("Tên cụm, khối", "Tên cụm", "Cụm, khối", "Tên")),
         Column("decision", a_text, headings=_DECISION),
         _spare("from", a_day, *_FROM, "Ngày thành lập"),
         _spare("criteria_on", a_day, "Ngày ban hành tiêu chí"),
@@ -154,7 +160,7 @@ _NEEDED = {
     "regulation": a_code,
 }
 _OPTIONAL = {
-    "name": a_text,
+    "name": _a_name,
     "criteria_on": a_day,
     "self_scored_on": a_day,
     "not_applicable": _TREATMENTS,

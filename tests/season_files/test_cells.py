@@ -94,10 +94,10 @@ CELLS = {
             "này; chấp nhận: I.1, I.2, P.1, V"
         ),
     ),
-    "a branch scored": (
-        scores("PX01,V,10", "PX01,V,10,,,\nPX01,I,900"),
+    "a criterion of another table": (
+        scores("PX01,V,10", "PX01,V,10,,,\nPX01,II,900"),
         (
-            "self_scores.csv, dòng 5, cột code: «I» không phải là tiêu chí chấm điểm của đơn vị "
+            "self_scores.csv, dòng 5, cột code: «II» không phải là tiêu chí chấm điểm của đơn vị "
             "này; chấp nhận: I.1, I.2, P.1, V"
         ),
     ),
