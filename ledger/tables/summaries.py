@@ -38,7 +38,7 @@ _UNIT = frozenset(map(plain, ("Đơn vị", "Tên đơn vị", "Tên xã, phư�
 _WHOLE = frozenset(map(plain, ("Tổng điểm", "Tổng", "Tổng cộng", "Điểm", "Tổng số điểm")))
 _RANK = frozenset(map(plain, ("Xếp thứ", "Thứ hạng", "Xếp hạng", "Hạng", "Vị thứ")))
 _NUMBERING = frozenset(map(plain, ("STT", "TT", "Số TT", "Số thứ tự", "Mã", "Mã đơn vị")))
-_A_RANK = re.compile(r"(?:thu |hang )?([0-9]{1,4})")
+_A_RANK = re.compile(r"(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
 _BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
 
 
