@@ -7,7 +7,12 @@ from starlette.responses import Response
 from api.asking import Asked, reader
 from api.downloads import download
 from api.pages.event_list import day_typed
-from api.pages.narrowing import NarrowedTo, duties_asked_for, duties_of_many_shown
+from api.pages.narrowing import (
+    NarrowedTo,
+    disputes_asked_for,
+    duties_asked_for,
+    duties_of_many_shown,
+)
 from api.pages.rendering import CutAsked, Page, render
 from ledger.questions.directory import names_in_season, season_listed
 from ledger.questions.season_duties import LATENESS, season_duties
@@ -33,6 +38,7 @@ def duties_page(
     fault = bool(before.strip()) and day is None
     listed = season_listed(ledger, season)
     answer = season_duties(ledger, season, day, **cut._asdict())
+    asked = asked._replace(cluster=cluster)
     return render(
         request,
         "duties.html",
@@ -43,7 +49,8 @@ def duties_page(
         ),
         status=422 if fault else 200,
         answer=answer,
-        shown=duties_of_many_shown(answer.duties, asked._replace(cluster=cluster), answer.on),
+        shown=duties_of_many_shown(answer.duties, asked, answer.on, answer.disputes),
+        disputes=disputes_asked_for(answer.disputes, asked, answer.on),
         season=listed,
         names=names_in_season(ledger, season, **cut._asdict()),
         typed=before,
@@ -65,6 +72,7 @@ def duties_as_workbook(
     """Return the same duties, with the same filters, as a spreadsheet."""
     answer = season_duties(ledger, season, day_typed(before), **cut._asdict())
     duties = duties_asked_for(answer.duties, asked._replace(cluster=cluster), answer.on)
-    answer = answer.model_copy(update={"duties": duties})
+    disputes = disputes_asked_for(answer.disputes, asked._replace(cluster=cluster), answer.on)
+    answer = answer.model_copy(update={"duties": duties, "disputes": disputes})
     sheet = sheet_of_duties(answer, names_in_season(ledger, season, **cut._asdict()))
     return download(workbook([sheet], answer.as_of), XLSX, f"viec-muon-{season}.xlsx", answer.as_of)

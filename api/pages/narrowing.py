@@ -10,6 +10,7 @@ from typing import Annotated, Generic, NamedTuple, TypeVar
 from fastapi import Depends, Query
 
 from ledger.questions.calendar import DutyView, FindingView
+from ledger.questions.dispute_list import DisputeRow
 from ledger.questions.season_duties import DutyOfMany
 
 T = TypeVar("T")
@@ -86,11 +87,12 @@ def duties_shown(
 
 
 def duties_of_many_shown(
-    duties: Iterable[DutyOfMany], asked: Narrowed, on: date
+    duties: Iterable[DutyOfMany], asked: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
 ) -> PageOfRows[DutyOfMany]:
-    """Return a page of the duties that are asked for."""
+    """Return a page of the duties that are asked for; `disputes` add whose turn it can be."""
     known = list(duties)
-    turns = {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
+    turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
+    turns |= {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
     return _page(duties_asked_for(known, asked, on), asked, turns)
 
 
@@ -107,6 +109,19 @@ def duties_asked_for(
         if (not asked.month or _same_month(duty.due, on))
         and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
         and (not asked.cluster or duty.cluster in {None, asked.cluster})
+    )
+
+
+def disputes_asked_for(
+    disputes: Iterable[DisputeRow], asked: Narrowed, on: date
+) -> tuple[DisputeRow, ...]:
+    """Return the open disagreements that are asked for, by the same filters as duties."""
+    return tuple(
+        row
+        for row in disputes
+        if (not asked.month or _same_month(row.due, on))
+        and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
+        and (not asked.cluster or row.cluster == asked.cluster)
     )
 
 

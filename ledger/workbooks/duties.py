@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
+from ledger.aggregates.dispute.hearing import COLLECTIVE
 from ledger.questions.season_duties import LATENESS, SeasonDuties
 from ledger.workbooks.book import Cell
 from ledger.workbooks.sheet import Tab, TabColumn
@@ -28,3 +29,11 @@ def _rows(answer: SeasonDuties, names: Mapping[str, str]) -> Iterator[tuple[Cell
                 names.get(unit, unit) if unit else None, unit, duty.clause,
                 ", ".join(map(str, duty.done_by)),
             )  # fmt: skip
+    for row in answer.disputes:
+        unit = row.unit or row.raised_by
+        yield (
+            "chưa giải quyết xong", f"Ý kiến khác nhau {row.dispute}: {row.next_step}", row.due,
+            None, row.turn.role_name if row.turn else None,
+            names.get(row.cluster, row.cluster) if row.cluster else None,
+            names.get(unit, unit), unit, COLLECTIVE, None,
+        )  # fmt: skip
