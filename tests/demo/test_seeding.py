@@ -24,6 +24,7 @@ from ledger.questions.calendar import (
 from ledger.questions.eligibility import eligibility
 from ledger.questions.explanation import explanation
 from ledger.questions.findings import READING
+from ledger.questions.reprimands import reprimands
 from ledger.questions.standings import standings
 from ledger.questions.year import year
 from tests import server
@@ -277,7 +278,12 @@ def test_what_is_found_changes_only_with_the_number_of_its_reading(demo):
         for f in findings_of_cluster(demo.ledger, "2024", "CUM-06", valid_on=day).findings
     ]
     told_ = sha256(json.dumps(found, ensure_ascii=False).encode()).hexdigest()
-    assert (READING, len(found), told_[:16]) == (6, 58, "aa2abc6896ec0e76")
+    assert (READING, len(found), told_[:16]) == (7, 58, "aa2abc6896ec0e76")
+
+
+def test_the_late_reprimand_that_the_council_cites_is_applied(demo):
+    (paper,) = reprimands(demo.ledger, "2024", unit="PM03").papers
+    assert (paper.code, paper.state, paper.application.lost) == ("436", "APPLIED", 5)
 
 
 def test_the_calendar_of_the_story_says_what_was_done_when(demo):
