@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.journal.statements import Write
+from ledger.values import on_one_line
 
 _WRITE = (
     "insert into ledger.names (council, person, name) values (%s, %s, %s)"
@@ -36,7 +37,7 @@ def names(
         "select person, name from ledger.names where council = %s and person = any(%s)",
         (council, list(persons)),
     )
-    return {person: StoredName(name) for person, name in rows}
+    return {person: StoredName(name and on_one_line(name)) for person, name in rows}
 
 
 class NamedPerson(NamedTuple):
@@ -66,7 +67,8 @@ def persons_named(
     `councils` are those whose names the caller may see, None for all.
     """
     given = {"councils": councils, "words": [f"% {word} %" for word in words]}
-    return [NamedPerson(*row) for row in connection.execute(_NAMED, given)]
+    rows = connection.execute(_NAMED, given)
+    return [NamedPerson(council, person, on_one_line(name)) for council, person, name in rows]
 
 
 _NAMING = (
