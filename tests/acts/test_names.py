@@ -262,7 +262,7 @@ def unguarded(owner, *statements):
 
 
 def test_an_erased_person_is_erased_from_what_people_are_still_typing(disciplined):
-    """Their own forms go, and those that name them; others stay."""
+    """Their own forms go; others lose the fields that name them."""
     ledger = disciplined.stand.ledger
     clerk, erased = STANDING, STANDING.model_copy(update={"person": OF["person"]})
     disciplined.put("person.name", STANDING, name=NAME, **OF)
@@ -273,7 +273,8 @@ def test_an_erased_person_is_erased_from_what_people_are_still_typing(discipline
     draft(erased, reason="của chính người đó")
     draft(clerk, reason=f"Ông {NAME.upper()} vắng họp")
     draft(clerk, person=OF["person"])
-    left = draft(clerk, reason="việc khác")
+    draft(clerk, reason="việc khác")
     disciplined.put("person.erase", STANDING, **LAW, **OF)
     assert forms.waiting(ledger, OF["person"]) == []
-    assert [one.id for one in forms.waiting(ledger, clerk.person)] == [left.id]
+    left = [one.typed for one in forms.waiting(ledger, clerk.person)]
+    assert left == [[("reason", "việc khác")], [("person", "")], [("reason", "")]]

@@ -1,10 +1,13 @@
 """The seasons that are open are worked on side by side, each by the people of its own council."""
 
-from datetime import date
+from datetime import date, datetime
 
 import pytest
 
+from ledger.desk import letters
+from ledger.desk.reminders import queue_due
 from ledger.questions.present_roles import at_work
+from ledger.values import VIETNAM
 from tests.acts.conftest import (
     CITY,
     COUNCIL,
@@ -72,7 +75,18 @@ def test_a_page_says_its_season_and_its_links_stay_in_it(two_seasons, at_desk):
         f"{desk}/seasons/2025/own-card",
         f"{desk}/acts/scorecard.submit?season=2025",
     }
-    assert set(clerk.read("/").links) >= {f"{desk}/seasons/{year}/work" for year in (2024, 2025)}
+    start = clerk.read("/")
+    assert [h.text[-8:] for h in start.main.all("h2")][:2] == ["năm 2024", "năm 2025"]
+    assert set(start.links) >= {f"{desk}/seasons/{year}/work" for year in (2024, 2025)}
+
+
+def test_the_weekly_letter_names_what_is_owed_in_each_open_season(two_seasons):
+    ledger, readers = two_seasons.stand.ledger, [member(A).person]
+    monday = datetime(2025, 1, 20, 9, tzinfo=VIETNAM)
+    queue_due(ledger, monday, readers.copy, address="https://so.example", sender="PNV", trial=True)
+    (letter,) = letters.due(ledger)
+    for year in (2024, 2025):
+        assert f"/desk/{A}:MEMBER/seasons/{year}/work" in letter.body
 
 
 def test_the_season_of_another_council_is_not_ones_own(office):
