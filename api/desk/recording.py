@@ -59,9 +59,10 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         filled = Filled(form.typed, refused, uploads.listed(ledger, form))
         return slip(request, ledger, hat, form, filled)
     if unwanted := sent.own.get("_remove"):
-        uploads.remove(ledger, form, unwanted)
+        uploads.remove(ledger, form, _stored_name(ledger, form, sent, unwanted))
     for kept in uploads.listed(ledger, form) if do.startswith(DROP) else ():
-        if kept.field.startswith(f"{do.removeprefix(DROP)}."):
+        row = _stored_name(ledger, form, sent, f"{do.removeprefix(DROP)}.")
+        if row and kept.field.startswith(row):
             uploads.remove(ledger, form, kept.field)
     if do == "check" and not unwanted:
         return _to(hat, form)
@@ -86,11 +87,16 @@ def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     while True:
         form = _kept(ledger, hat, act, sent)
         if all(
-            uploads.keep(ledger, form, file.field, file.name, file.kind, file.body)
+            uploads.keep(ledger, form, field, file.name, file.kind, file.body)
             for file in sent.files
-            if file.fault is None
+            if file.fault is None and (field := _stored_name(ledger, form, sent, file.field))
         ):
             return form
+
+
+def _stored_name(ledger: Ledger, form: Form, sent: Sent, name: str) -> str:
+    opened = _number(sent.own.get("_opened", ""))
+    return shared.stored_name(ledger, form, sent.typed, opened, name)
 
 
 def _kept(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
@@ -109,9 +115,10 @@ def _kept(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
         typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
     if owner := shared.owner(ledger, hat.actor, act, place):
         seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
-        page = shared.OpenedPage(
-            sent.own.get("_page", ""), _number(seen), sent.own.get("_parts", "").split(), seen_in
-        )
+        parts, do = sent.own.get("_parts", "").split(), sent.own.get("_do", "")
+        if parts and do.startswith(DROP):  # a row can be dropped without being open
+            parts.append(f"{do.removeprefix(DROP)}.")
+        page = shared.OpenedPage(sent.own.get("_page", ""), _number(seen), parts, seen_in)
         return shared.save(
             ledger,
             by=hat.actor,
@@ -381,10 +388,8 @@ def _retyped(ledger: Ledger, form: Form, typed: forms.Typed, opened: int) -> For
 
 
 def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
-    found = forms.form(ledger, id, hat.actor.person, shared.owners(ledger, hat.actor))
-    if found and found.owner and found.recorded is None:
-        found = found._replace(by=hat.actor)
-    if found is None or (found.by != hat.actor and not found.owner):
+    found = shared.opened_by(ledger, hat.actor, id)
+    if found is None:
         raise Unknown(
             "không có phiếu việc này: có thể là phiếu của người khác, hoặc đã quá "
             f"{forms.KEPT_DAYS} ngày"
