@@ -1,0 +1,19 @@
+"""The page of a season's files tells what loading them will cause, as the check page of an act does."""
+
+import pytest
+
+from ledger.questions.calendar import findings_of_season
+from tests.desk import test_season_files_page as loading
+
+clerk, directory = loading.clerk, loading.directory
+
+
+@pytest.mark.slow
+def test_the_findings_that_a_load_of_files_will_cause_are_shown_before_it(clerk, directory):
+    page = loading.load(clerk, directory)
+    shown = page.main.one("section", **{"aria-labelledby": "caused"}).all("li")
+    mark = page.main.one("input", name="_mark").attributes["value"]
+    clerk.send(page.response.url.path, _do="record", _mark=mark)
+    findings = findings_of_season(clerk.ledger, "2024").findings
+    assert findings
+    assert all(any(finding.says in item.text for item in shown) for finding in findings)
