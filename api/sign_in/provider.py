@@ -39,6 +39,8 @@ DESCRIPTION_SECONDS = 3600
 """How long what the provider says of itself is used before it is asked again."""
 HINT_LENGTH = 4096
 """The longest ID token that fits into an address; one that lists many groups is longer."""
+_TO_BYTES = 3500
+"""The longest address, as a cookie has it, to go on to; browsers drop a cookie of over 4 kB."""
 
 _LOGGER = logging.getLogger("đăng nhập qua nơi cấp danh tính")
 
@@ -61,9 +63,13 @@ class Attempt(NamedTuple):
 
     @classmethod
     def begin(cls, to: str) -> "Attempt":
-        """Return a new attempt, which nobody can guess."""
+        """Return a new attempt, which nobody can guess.
+
+        >>> Attempt.begin("/search?q=an").to, Attempt.begin("/search?q=" + "&" * 1200).to
+        ('/search?q=an', '/')
+        """
         state, nonce, verifier = (secrets.token_urlsafe(32) for _ in range(3))
-        return cls(state, nonce, verifier, to)
+        return cls(state, nonce, verifier, to if len(quote(to)) <= _TO_BYTES else "/")
 
     @classmethod
     def read(cls, written: str) -> "Attempt | None":

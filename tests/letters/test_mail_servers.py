@@ -1,5 +1,6 @@
 """Letters at mail servers as they are: who is refused, at which rate, and how slowly."""
 
+import re
 import smtplib
 import socket
 import threading
@@ -7,6 +8,7 @@ from contextlib import suppress
 
 import psycopg
 import pytest
+from starlette.testclient import TestClient
 
 from ledger.desk import delivery, letters, local_accounts
 from ledger.desk.delivery import Delivering, Mail, MailUnusable, deliver
@@ -21,8 +23,10 @@ from tests.letters.test_letters import (  # noqa: F401 — fixtures among them
     server,
     unit,
 )
+from tests.pages.reading import Read
 from tests.sign_in.conftest import *  # noqa: F403 — the fixtures
 from tests.sign_in.test_local_accounts import PASSWORD, opened
+from tests.sign_in.test_password_pages import enter
 
 # ruff: noqa: F811 — the imported fixtures are parameters
 
@@ -230,3 +234,34 @@ def test_a_letter_whose_last_reply_is_unreadable_is_not_sent_again(
     earlier(office, "due", "1 day")
     assert letters.due(ledger) == []
     assert [found.why for found in letters.unsent(ledger)] == [letters.UNKNOWN]
+
+
+def test_the_board_shows_the_reply_while_letters_still_wait(ledger, unit, mail, server, browser_of):
+    server.answers["RCPT"] = "550 5.4.5 Daily quota exceeded"
+    one_letter(ledger)
+    attempt(ledger, mail)
+    opened(ledger, "p-admin", "quan.tri")
+    browser = browser_of()
+    enter(browser, PASSWORD, "quan.tri")
+    text = Read(browser.get("/desk/TT:ADMIN/seasons/2024/work")).main.text
+    assert letters.WAITING in text
+    assert "550: 5.4.5 Daily quota exceeded" in text
+
+
+def test_the_address_in_list_unsubscribe_stops_letters_without_signing_in(
+    ledger, unit, mail, server, pages
+):
+    one_letter(ledger)
+    deliver(ledger, mail)
+    [(_, sent)] = server.taken
+    [address] = re.findall(r"\r\nList-Unsubscribe: <(\S+)>\r\n", sent.decode())
+    assert address.startswith(f"{ADDRESS}/")
+    assert b"\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n" in sent
+    program = TestClient(pages)
+    assert "Ngừng gửi thư cho tôi" in Read(program.get(address)).main.text
+    for other in (address[:-1], address[:-1] + ("1" if address.endswith("0") else "0")):
+        assert program.post(other).status_code == 404
+    assert letters.without_letters(ledger) == set()
+    stopped = program.post(address, data={"List-Unsubscribe": "One-Click"}, follow_redirects=False)
+    assert "Đã ngừng gửi thư" in Read(stopped).main.text
+    assert letters.without_letters(ledger) == {unit}
