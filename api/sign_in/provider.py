@@ -11,7 +11,6 @@ import secrets
 import ssl
 import time
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 from urllib.parse import quote, quote_plus, unquote, urlencode, urlsplit
@@ -197,9 +196,7 @@ class Provider:
             except OAuthError as error:
                 if encoded == plain or error.error not in {"invalid_client", "unauthorized_client"}:
                     raise
-                with suppress(OAuthError):
-                    return exchange(auth=plain)
-                raise
+            return exchange(auth=plain)
 
     def _subject(self, id_token: str, nonce: str, token: Mapping[str, Any]) -> Subject:
         """Return the person of an ID token that was made for this client and this attempt."""

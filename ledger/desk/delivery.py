@@ -32,7 +32,7 @@ EVERY_SECONDS = 60.0
 ANSWER_SECONDS, LAST_ANSWER_SECONDS = 300.0, 600.0
 """How long the mail server may take for a reply, and for the one that follows a letter's text
 (RFC 5321, 4.5.3.2)."""
-STOP_SECONDS = 5.0
+STOP_SECONDS = 20.0
 """How long a service that is stopping waits for the letter that is being sent."""
 
 NO_SERVER = "chưa gửi được qua máy chủ thư của cơ quan"

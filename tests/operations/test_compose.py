@@ -55,7 +55,8 @@ def test_every_service_says_whether_it_is_well():
 def test_every_setting_reaches_the_service():
     """But for those that the image or the file itself sets."""
     passed = {*SERVICES["ledger"]["environment"]}
-    own = {"HOST", "PORT", "THIDUA_DATA", "THIDUA_PG_BIN", "THIDUA_KEYS", "NOTIFY_SOCKET"}
+    own = {"HOST", "PORT", "THIDUA_DATA", "THIDUA_PG_BIN", "THIDUA_KEYS"}
+    own |= {"NOTIFY_SOCKET", "WATCHDOG_USEC"}  # set by systemd
     in_files = {"THIDUA_APP_KEY", "THIDUA_LOG_KEY", "THIDUA_WITNESS_KEY"}
     known = {field.validation_alias for field in Settings.model_fields.values()}
     assert known - own - in_files <= passed

@@ -98,12 +98,15 @@ def test_behind_nginx_long_tokens_sign_out_and_large_files_arrive(ledger, tmp_pa
             def upload(size):
                 file = {"file": ("bang.csv", b"\0" * size)}
                 return browser.post(
-                    "/desk/TT:STANDING_BODY/loads/reprimand.receive",
+                    "/desk/TT:STANDING_BODY/loads/reprimand.forward",
                     files=file,
                     headers=signed_in("t"),
                 )
 
             assert "bang.csv" in upload(MOST_BYTES).text
+            # The service refuses these before it has read them; its answer must still arrive.
+            assert "Tệp lớn hơn 50 MB" in upload(MOST_BYTES + MEGABYTE + 1).text
+            assert browser.post("/v1/files", content=b"0" * 3 * FILE_BYTES).status_code == 401
             assert upload(MOST_BYTES + 3 * MEGABYTE).json()["status"] == 413
 
             assert browser.get("/sign-in/letters/bi-mat").status_code == 404
