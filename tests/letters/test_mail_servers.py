@@ -11,7 +11,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.desk import delivery, letters, local_accounts
-from ledger.desk.delivery import Delivering, Mail, MailUnusable, deliver
+from ledger.desk.delivery import Delivering, Mail, MailFile, MailUnusable, deliver
 from ledger.refusals import Refused
 from ledger.settings import Settings
 from tests.letters.test_letters import (  # noqa: F401 — fixtures among them
@@ -107,16 +107,19 @@ def test_a_fault_of_the_program_ends_one_letter_and_is_reported(office, ledger, 
 
 
 def test_waiting_letters_are_sent_even_if_new_ones_cannot_be_queued(
-    office, ledger, unit, mail, server
+    office, ledger, unit, mail, tmp_path
 ):
+    taken, failures = threading.Event(), []
+
+    class Watched(MailFile):  # letters for a file are queued at any hour
+        def hand_over(self, _):
+            taken.set()
+
     one_letter(ledger)
     as_owner(office, "alter table desk.letter_rounds rename upto to gone")
-    taken, failures = threading.Event(), []
-    server.answers["TEXT"] = lambda _: taken.set()
-    with Delivering(ledger, mail, failures.append):
+    with Delivering(ledger, mail._replace(way=Watched(tmp_path)), failures.append):
         assert taken.wait(30)
-    as_owner(office, "alter table desk.letter_rounds rename gone to upto")
-    assert len(server.letters) == 1
+    assert [type(failure) for failure in failures] == [psycopg.errors.UndefinedColumn]
 
 
 @pytest.mark.parametrize(
