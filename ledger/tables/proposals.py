@@ -14,10 +14,11 @@ from ledger.tables.cells import words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.headings import Header, find_header, plain
+from ledger.tables.left_out import rows_left_out
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
-from ledger.tables.table import TablePart, fault_at
+from ledger.tables.table import TablePart, fault_at, split_by_comma
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (
@@ -44,6 +45,7 @@ _SECTION = re.compile(
     r"(?:\w{1,3} )?(?:(?:doi voi|khen thuong|danh sach|ve|cac) )*(tap the|ca nhan)\b"
 )
 _AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|huan chuong)\b")
+_COUNTED = re.compile(r"tong (?:cong |so )?([0-9]{1,4}) tap the")
 _SMALL = frozenset({"cua", "ubnd", "chu", "tich", "tang", "uy", "ban", "nhan", "dan"})
 
 
@@ -78,6 +80,7 @@ def read_proposals(sheets: Sheets, units: Mapping[str, str]) -> ProposalList | N
         reading = _List(sheets.file, sheet, units, result, header)
         for row in sheet.rows[header.last + 1 :]:
             reading.read(row)
+        result.remarks += rows_left_out(sheet, reading.passed_over, "không phải là một đề nghị")
     return result
 
 
@@ -93,6 +96,8 @@ class _List:
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
+    passed_over: list[SheetRow] = field(default_factory=list)
+    collectives: set[str] = field(default_factory=set)
 
     def read(self, row: SheetRow) -> None:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
@@ -102,6 +107,8 @@ class _List:
             self._fault(row, "", row.fault)
         elif _NAME_HEADINGS.intersection(map(plain, texts)) and (header := self._header(row)):
             self.header, self.section, self.award_above = header, "", ""
+        elif says := split_by_comma(self.sheet, self.header, row):
+            self._fault(row, "", says)
         elif errors := [
             (c, why) for c in ("name", "award") if (why := no_value(self._text(row, c)))
         ]:
@@ -133,8 +140,12 @@ class _List:
         self.award_above = text
         if section:
             self.section = section[1]
+        elif counted := _COUNTED.match(plain(text)):
+            if int(counted[1]) != len(self.collectives):
+                says = f"ghi {counted[1]} tập thể, đọc được {len(self.collectives)}"
+                self.result.remarks.append(f"{self._line(row)} {says}")
         elif not is_award:
-            self.result.remarks.append(f"bỏ qua {self._line(row)}: «{shown(text)}»")
+            self.passed_over.append(row)
 
     def _listed(self, row: SheetRow, name: str, award: str) -> None:
         """Read the row of a person or of a collective; a collective may have a workplace too."""
@@ -148,6 +159,7 @@ class _List:
         if kind == "ca nhan" or (in_doubt and unit is None):
             self.result.left_out.append(name)
             return
+        self.collectives.add(unit or name)
         level = award_named(award or self.award_above, self.award_above)
         if unit is None or in_doubt:  # wards and schools are named after persons
             says = "tập thể hay cá nhân" if unit else "đơn vị nào trong sổ cái"

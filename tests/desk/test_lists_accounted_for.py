@@ -6,8 +6,8 @@ from ledger.questions.standings import standings
 from ledger.season_files.comparing import compare_summary
 from ledger.tables import open_sheets
 from ledger.tables.proposals import read_proposals
-from tests.acts.conftest import OFFICE, PAPER, STANDING
-from tests.desk.test_office_files import into_form, load, workbook
+from tests.acts.conftest import OFFICE, PAPER, STANDING, member
+from tests.desk.test_office_files import PRINTED, into_form, load, score, workbook
 from tests.desk.test_recording import confirm
 
 UNITS = {"A": "Trường Tiểu học Mẫu 06", "B": "Trường THCS Mẫu 08", "C": "UBND phường Lê Mẫu"}
@@ -38,14 +38,15 @@ def test_a_collective_with_a_workplace_stays_a_collective():
 def test_every_row_of_a_list_of_proposals_is_taken_refused_or_named():
     found = proposals(
         "STT;Tên tập thể;Danh hiệu;Số phiếu\nI. Giấy khen;;;\n1;Trường Lạ;;\n2;B;;đủ\n3;;Giấy khen;\n"
-        "4;#REF!;;\nSTT;Họ tên;Chức vụ;Danh hiệu\n1;Trần Thị Thử;;\n;Tổng cộng: 5;;\n"
+        "4;#REF!;;\nSTT;Họ tên;Chức vụ;Danh hiệu\n1;Trần Thị Thử;;\n;Tổng cộng: 05 tập thể;;\n;THƯ KÝ;;\n"
     )
     assert [one[:2] for one in found.proposals] == [("B", "LOCAL_MERIT")]
     assert [fault.line for fault in found.faults] == [3, 5, 6]
     assert found.left_out == ["Trần Thị Thử"]
     assert found.remarks == [
         "dòng 4: không đọc được số phiếu «đủ»",
-        "bỏ qua dòng 9: «Tổng cộng: 5»",
+        "dòng 9 ghi 05 tập thể, đọc được 2",
+        "bỏ qua dòng 10 «THƯ KÝ»: không phải là một đề nghị",
     ]
 
 
@@ -69,7 +70,7 @@ def test_every_row_of_a_list_of_reprimands_is_taken_refused_or_named(at_desk):
     assert "ô A3: để trống, nên không rõ là văn bản nào" in says
     assert "ô D4: để trống" in says
     assert "ô B5: «08/11/2024» khác với dòng 2" in says
-    assert "Bỏ qua dòng 6 của trang «Tự chấm»: «NGƯỜI LẬP BIỂU»" in says
+    assert "Bỏ qua dòng 6 «NGƯỜI LẬP BIỂU»" in says
     confirm(clerk, into_form(clerk, reprimands(clerk, first)))
     again = reprimands(clerk, first, (None, None, None, "PX02"), batch="2024-12").main.text
     assert "45/UBND-VP đã chuyển, nhưng không nêu Phường PX02" in again
@@ -114,3 +115,15 @@ def test_files_and_standings_of_a_season_use_the_names_of_that_season(office, at
     page = reprimands(clerk, ("903/UBND-VP", "10/11/2024", "Phê bình", "UBND phường PX01"))
     confirm(clerk, into_form(clerk, page))
     assert ledger.journal.at(clerk.recorded).facts.documents[0].units == ("PX01",)
+
+
+def test_errors_as_bonus_and_deduction_are_two_faults_also_in_the_copy_with_notes(at_desk):
+    errors = {"IV": (None, "#VALUE!", None), "V": (None, None, "#REF!")}
+    rows = [(*row[:3], *errors[row[0]]) if row[0] in errors else row for row in PRINTED]
+    unit = at_desk(member("PX01").person)
+    page = score(unit, workbook(*rows))
+    copy = unit.client.get(f"{page.response.url.path}/marked").content
+    for says in (page.main.text, score(unit, copy).main.text):
+        assert "2 ô không dùng được" in says
+        assert "ô E14: «#VALUE!» là ô báo lỗi" in says
+        assert "ô F15: «#REF!» là ô báo lỗi" in says

@@ -12,7 +12,13 @@ from ledger.tables.proposals import HEADINGS, read_proposals
 
 ACT = "award.propose-all"
 COLUMNS = tuple(
-    Column(name, a_text, optional=name not in {"name", "award"}, headings=tuple(headings))
+    Column(
+        name,
+        a_text,
+        optional=name not in {"name", "award"},
+        headings=tuple(headings),
+        asked=name == "award",
+    )
     for name, headings in HEADINGS.items()
 )
 

@@ -10,30 +10,29 @@ from api.desk.filling.reading import OfficeRow, OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
-from ledger.tables.cells import a_day, a_text, words
+from ledger.tables.cells import a_day, a_text
 from ledger.tables.damage import damage
-from ledger.tables.faults import shown
-from ledger.tables.headings import is_foot, plain
+from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.names import suggestion, unit_named
 from ledger.values import viet_day
 
 ACT = "reprimand.forward"
 COLUMNS = (
     Column(
-        "printed", a_text,
+        "printed", a_text, asked=True,
         headings=(
             "Số, ký hiệu", "Số, ký hiệu văn bản", "Số ký hiệu", "Số văn bản", "Văn bản",
             "Tên văn bản", "Số, ngày văn bản",
         ),
     ),
     Column(
-        "units", a_text,
+        "units", a_text, asked=True,
         headings=(
             "Đơn vị bị phê bình, nhắc nhở", "Đơn vị bị phê bình", "Đơn vị bị nhắc nhở", "Đơn vị",
             "Cơ quan, đơn vị", "Tên đơn vị",
         ),
     ),
-    Column("date", a_day, optional=True,
+    Column("date", a_day, optional=True, asked=True,
         headings=("Ngày ban hành", "Ngày văn bản", "Ngày", "Ngày tháng"),
     ),
     Column("kind", a_text, optional=True, headings=("Loại", "Hình thức", "Phê bình hay nhắc nhở")),
@@ -89,9 +88,7 @@ def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
         for row in table.rows(part):
             own, units = row.text("printed"), list(_units(row.text("units"), names))
             if not _is_a_paper(row, units):
-                text = shown(" ".join(filter(None, map(words, row.cells))))
-                sheet = f" của trang «{part.sheet.name}»" if part.sheet.name else ""
-                table.remarks.append(f"bỏ qua dòng {row.number}{sheet}: «{text}»")
+                table.leave_out(row, "không ghi số văn bản và đơn vị")
                 printed = ""
                 continue
             printed = own or printed
@@ -99,7 +96,7 @@ def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
             other = [
                 column
                 for column in ("date", "kind", *(() if own else ("subject",)))
-                if paper and plain(row.text(column)) not in {"", plain(paper.row.text(column))}
+                if paper and _said(row, column) not in {"", _said(paper.row, column)}
             ]
             if paper is None or (other and not own):
                 table.fault(row, "printed", "để trống, nên không rõ là văn bản nào")
@@ -118,12 +115,15 @@ def _is_a_paper(row: OfficeRow, units: Sequence[tuple[str, str | None]]) -> bool
     if any(code for _, code in units) or _NUMBER.search(printed):
         return True
     if units:
-        return bool(printed and row.text("date")) or not (is_foot(row.cells) or _is_sum(row))
+        return bool(printed and row.text("date")) or not (
+            is_foot(row.cells) or any(map(is_total, row.cells))
+        )
     return bool(row.text("date") and (printed or row.text("subject"))) and not is_foot(row.cells)
 
 
-def _is_sum(row: OfficeRow) -> bool:
-    return any(plain(cell) in {"tong", "cong", "tong cong", "tong so"} for cell in row.cells)
+def _said(row: OfficeRow, column: str) -> object:
+    """Return what a cell says, however it is written."""
+    return (column == "date" and row.value(column)) or plain(row.text(column))
 
 
 def _check_units(
