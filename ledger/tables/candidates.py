@@ -26,7 +26,7 @@ _ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
 _CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
 
 
-class Reading(Protocol):
+class FileReading(Protocol):
     """A file that is being read: what a person has answered, and what was found so far."""
 
     @property
@@ -46,7 +46,9 @@ class Reading(Protocol):
         """Return what was left out, and what was read in which way."""
 
 
-def choose(reading: Reading, at: FileFault, asks: str, candidates: Mapping[str, str]) -> str | None:
+def choose(
+    reading: FileReading, at: FileFault, asks: str, candidates: Mapping[str, str]
+) -> str | None:
     """Return the candidate that a person chose; or add the question as an error, and return None.
 
     `at` has the place and what is unclear there. `candidates` has the words of each answer. The
@@ -66,13 +68,13 @@ def choose(reading: Reading, at: FileFault, asks: str, candidates: Mapping[str, 
     return None
 
 
-def remark(reading: Reading, says: str) -> None:
+def remark(reading: FileReading, says: str) -> None:
     """Add a remark unless it was made already."""
     if says not in reading.remarks:
         reading.remarks.append(says)
 
 
-def at_header(reading: Reading, sheet: Sheet, header: Header, at: int, says: str) -> FileFault:
+def at_header(reading: FileReading, sheet: Sheet, header: Header, at: int, says: str) -> FileFault:
     """Return an error at the heading of a column."""
     line = sheet.rows[header.first].number
     return FileFault(reading.file, line, "", says, sheet=sheet.name, cell=f"{letters(at)}{line}")
@@ -85,7 +87,7 @@ def column_of(sheet: Sheet, header: Header, at: int) -> list[str]:
 
 
 def with_chosen_columns(
-    reading: Reading, sheet: Sheet, header: Header, asked: Iterable[str]
+    reading: FileReading, sheet: Sheet, header: Header, asked: Iterable[str]
 ) -> Header | None:
     """Return the header with one place for each column in `asked`; None while a question is open.
 
@@ -115,7 +117,7 @@ def years_of(starts_on: date | None, ends_on: date | None) -> tuple[int, ...]:
     return tuple(range(starts_on.year, ends_on.year + 1)) if starts_on and ends_on else ()
 
 
-def is_of_season(reading: Reading, sheet: Sheet, header: Header, years: Sequence[int]) -> bool:
+def is_of_season(reading: FileReading, sheet: Sheet, header: Header, years: Sequence[int]) -> bool:
     """Tell whether a sheet is to be read; ask if its title or name has a year outside `years`.
 
     While the question is open the sheet is read, so that its other errors are found too.

@@ -3,7 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ledger.tables.cells import words
 from ledger.tables.sheets import Cell, SheetRow, letters
@@ -15,6 +15,8 @@ _NOT_WORDS = re.compile(r"[\W_]+")
 _SIGNED = re.compile(
     r"nguoi lap|ky ten|ky ghi ro|thu truong|chu tich$|chu tich hoi dong|noi nhan|ngay \d* ?thang"
 )
+MOVED = "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên"
+_HEADINGS = 2
 _NUMBERED = 4
 """The fewest cells by which a row of column numbers can be told from a row of data."""
 _FIGURE = re.compile(r"[-+−–]?\s*[0-9][0-9.,\s]*(?:/[0-9.,\s]+)?(?:điểm|đ|%)?", re.IGNORECASE)
@@ -95,6 +97,15 @@ class Header(NamedTuple):
     def label(self, at: int) -> str:
         """Return a column as a question names it: its letter and its heading."""
         return f"cột {letters(at)} {self.named(at) if self.heading(at) else 'không có tiêu đề'}"
+
+    def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
+        """Tell whether a row is the header once more, and whether its columns have moved."""
+        headings = [heading.casefold() for heading in self.headings]
+        texts = enumerate(words(cell).casefold() for cell in cells)
+        met = [headings[at : at + 1] == [text] for at, text in texts if text and text in headings]
+        if len(met) < _HEADINGS or any(map(is_figure, cells)):
+            return None
+        return "same" if all(met) else "moved"
 
     def with_place(self, column: str, at: int) -> "Header":
         """Return the header once it is decided where a column stands."""

@@ -143,7 +143,10 @@ class ScoreSheet:
         movable = {"points", "max", "measured"} if at_most else {"points"}
         known = {at for name, at in self.places.items() if name not in movable}
         known |= {at for name, ats in header.rivals.items() if name not in movable for at in ats}
-        for at in range(max((len(line.row.cells or ()) for line in self.lines), default=0)):
+        width = max((len(line.row.cells or ()) for line in self.lines), default=0)
+        if self.sheet.delimiter == ",":  # further cells come from commas, and are errors
+            width = len(header.headings)
+        for at in range(width):
             merged = at > taken and not any(map(header.heading, range(taken + 1, at + 1)))
             if at == taken or at in known or not (merged or plain(header.heading(at))):
                 continue

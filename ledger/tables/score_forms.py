@@ -24,7 +24,7 @@ from ledger.tables.candidates import at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
-from ledger.tables.headings import Header, find_header, is_figure, is_foot, is_total, plain
+from ledger.tables.headings import MOVED, Header, find_header, is_figure, is_foot, is_total, plain
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, sheets_left_out
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_in_head
@@ -155,7 +155,7 @@ class _Form:
     others: list[SheetRow] = field(default_factory=list)
 
     def read(self) -> None:
-        """Find the unit, sort the rows, judge the column of points, and then read the lines."""
+        """Find the unit and its criteria, and then read the rows."""
         reading, line = self.reading, self.sheet.rows[self.header.first].number
         self.unit = self._unit()
         if not self.unit:
@@ -174,12 +174,23 @@ class _Form:
                 f"phiếu lập theo bộ tiêu chí ban hành lần {made}, nay dùng lần {now}; "
                 f"{LOOK_AGAIN} từng dòng"
             )
+        self._read_rows(line)
+
+    def _read_rows(self, line: int) -> None:
+        """Sort the rows, judge the column of points, and then read the lines.
+
+        Bonuses and penalties that the form lacks are added as blank, at the header's `line`.
+        """
+        reading = self.reading
         header = with_chosen_columns(reading, self.sheet, self.header, (*OUTSIDE, "measured"))
         if header is None:
             reading.whole = False
             return
         self.header = header
         for row in self.sheet.rows[header.last + 1 :]:
+            if header.again(row.cells or ()) == "moved":
+                self._fault(row, "", MOVED)
+                break
             self._sort(row)
         lines = [*self.lines.values()]
         scores = ScoreSheet(reading, self.sheet, header, header.places, lines, self._sums(lines))

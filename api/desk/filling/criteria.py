@@ -90,9 +90,9 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
 
 def _one_table(table: OfficeTable) -> tuple[SheetLayout, ...]:
     """Return the sheets to read: a person says which one, or that they are parts of one table."""
-    first, *others = table.parts
-    if not others:
+    if len(table.parts) <= 1:
         return table.parts
+    first = table.parts[0]
     candidates = {str(n): f"trang «{part.sheet.name}»" for n, part in enumerate(table.parts, 1)}
     says = f"tệp có {len(candidates)} bảng tiêu chí"
     fault = at_header(table, first.sheet, first.header, 0, says)

@@ -18,7 +18,7 @@ from ledger.tables import Column
 from ledger.tables.candidates import NO, at_header, choose, column_of
 from ledger.tables.cells import a_text
 from ledger.tables.damage import no_value
-from ledger.tables.headings import is_total, plain
+from ledger.tables.headings import Header, is_total, plain
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import letters
@@ -106,8 +106,11 @@ def _with_one_block(table: OfficeTable, part: SheetLayout) -> SheetLayout | None
     chosen = next(iter(blocks), None)
     if chosen is None:
         return part
-    if len(blocks) > 1 or _OWN.search(plain(candidates[chosen])):
-        says = f"có {len(blocks)} kết quả xếp loại" if len(blocks) > 1 else "chỉ có tự xếp loại"
+    at = blocks[chosen].get("level")
+    is_known = at is None or at in _stated(header)
+    if len(blocks) > 1 or not is_known or _OWN.search(plain(candidates[chosen])):
+        says = f"có {len(blocks)} kết quả xếp loại"
+        says = says if len(blocks) > 1 else "không rõ có phải kết quả xếp loại chính thức"
         fault = at_header(table, part.sheet, header, min(blocks[chosen].values()), says)
         candidates[NO] = "không ghi bảng này"
         chosen = choose(table, fault, "Kết quả xếp loại nào cần ghi vào sổ?", candidates)
@@ -120,7 +123,7 @@ def _with_one_block(table: OfficeTable, part: SheetLayout) -> SheetLayout | None
 def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
     """Yield the places of each rating: columns of marks side by side, or a column of levels."""
     header, marks = part.header, dict[str, int]()
-    stated = header.rivals.get("level", (header.places.get("level"),))
+    stated = _stated(header)
     for at, heading in enumerate(header.headings):
         level, cells = _named(heading), column_of(part.sheet, header, at)
         above = header.blocks.get(at)
@@ -133,6 +136,11 @@ def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
             yield {"level": at}
     if marks:
         yield marks
+
+
+def _stated(header: Header) -> tuple[int | None, ...]:
+    """Return the columns whose headings say that they have levels in words."""
+    return header.rivals.get("level", (header.places.get("level"),))
 
 
 def _label(part: SheetLayout, block: Mapping[str, int]) -> str:

@@ -14,7 +14,7 @@ from ledger.tables.candidates import NONE_OF_SEASON, is_of_season, remark, with_
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
 from ledger.tables.faults import questions_of
-from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
+from ledger.tables.headings import LOOKED_AT, MOVED, Header, find_header, plain
 from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
 from ledger.tables.sheets import Cell, SheetRow, letters
 from ledger.tables.table import split_by_comma
@@ -97,6 +97,11 @@ class OfficeTable:
                 self._add(self._fault(part, row.number, "", row.fault, None))
             elif says := split_by_comma(part.sheet, part.header, row):
                 self._add(self._fault(part, row.number, "", says, None))
+            elif (again := part.header.again(row.cells)) == "moved":
+                self._add(self._fault(part, row.number, "", MOVED, None))
+                return
+            elif again:
+                self.leave_out(OfficeRow(self, part, row.number, row.cells), "lặp lại tiêu đề")
             else:
                 found = OfficeRow(self, part, row.number, row.cells)
                 self._check_letters(found)
