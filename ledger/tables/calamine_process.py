@@ -195,7 +195,9 @@ def _column(letters: str) -> int:
     >>> _column("A"), _column("AB")
     (0, 27)
     """
-    return sum((ord(c) - ord("A") + 1) * 26**n for n, c in enumerate(letters.upper()[::-1])) - 1
+    return (
+        sum((ord(c) - ord("A") + 1) * int(26**n) for n, c in enumerate(letters.upper()[::-1])) - 1
+    )
 
 
 def _in_ods(package: ZipFile) -> dict[str, _Looks]:
