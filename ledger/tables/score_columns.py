@@ -86,6 +86,8 @@ class ScoreSheet:
     places: Mapping[str, int]
     lines: Sequence[ScoreLine]
     sums: Sequence[SumRow]
+    is_ours: bool = False
+    """Our own form: its sums are formulas, which wait for points that the ledger computes."""
     strays: list[SheetRow] = field(default_factory=list)
     """Rows that begin like a total, but whose points are no sum."""
 
@@ -249,7 +251,7 @@ class ScoreSheet:
             return
         if self._figure(printed.row, at) is None and not total_in_words(printed.row):
             says = f"«{shown(text)}» không phải là số, nên không đối chiếu"
-        elif any(self._parts(lines, at) is None for lines in printed.scopes):
+        elif not self.is_ours and any(self._parts(lines, at) is None for lines in printed.scopes):
             says = "không đối chiếu tổng này, vì có tiêu chí chưa có điểm trong tệp"
         else:
             return

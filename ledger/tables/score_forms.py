@@ -193,7 +193,15 @@ class _Form:
                 break
             self._sort(row)
         lines = [*self.lines.values()]
-        scores = ScoreSheet(reading, self.sheet, header, header.places, lines, self._sums(lines))
+        scores = ScoreSheet(
+            reading,
+            self.sheet,
+            header,
+            header.places,
+            lines,
+            self._sums(lines),
+            bool(self.marks.values),
+        )
         if (header := scores.judged()) is None:
             return
         self.header = header
@@ -325,7 +333,7 @@ class _Form:
             if total_in_words(row) or any(map(_has_points, given)):
                 found = words(self._cell(row, "name")) or words(self._cell(row, "number"))
                 self._fault(row, "code", "có điểm nhưng không khớp tiêu chí nào đã ban hành", found)
-            else:
+            elif not (self.marks.values and _is_for_signing(row)):  # we printed that
                 left.append(row)
         for says in around_left_out(self.sheet, self.header):
             self.reading.remark(says)
@@ -405,6 +413,11 @@ class _Form:
         places = {**places, "points": at, "code": self.header.places.get("name", 0)}
         headings = {name: " ".join(self.header.headings[n].split()) for name, n in places.items()}
         return TablePart(self.sheet.name, places, headings)
+
+
+def _is_for_signing(row: SheetRow) -> bool:
+    """Tell whether a row has the titles of those who sign, or only hints in brackets."""
+    return is_foot(row.cells or ()) or not plain(row_words(row))
 
 
 def _has_points(text: str) -> bool:
