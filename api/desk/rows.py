@@ -45,7 +45,8 @@ def with_rows(typed: Typed, do: str) -> Typed:
         rows, part, value = do.removeprefix(FILL).split(":", 2)
         filled = Filled(typed)
         empty = [name for n in filled.rows(rows) if not filled.value(name := f"{rows}.{n}.{part}")]
-        kept = [(name, there) for name, there in typed if name not in empty]
+        replaced = set(empty)
+        kept = [(name, there) for name, there in typed if name not in replaced]
         return [*kept, *((name, value) for name in empty)]
     if do.startswith(ADD):
         rows = do.removeprefix(ADD)

@@ -3,6 +3,7 @@
 The names of the desk's own fields begin with `_`, so that no field of an act can have the same.
 """
 
+import re
 from collections.abc import Mapping
 from pathlib import PurePath
 from typing import Annotated, NamedTuple
@@ -12,15 +13,19 @@ from starlette.requests import Request
 
 from api.bodies import LimitedRequest
 from api.files import FILE_BYTES, KINDS, is_of_kind
+from api.problems import NotServed
 from ledger.desk.forms import Typed
 
 SENT_BYTES = 5 * FILE_BYTES
 """The largest form that is read, with its files."""
 FIELDS = 100_000
 """The most fields of a form; the scores of a whole cluster are some thousands."""
+ROWS = 10_000
+"""The most rows in all lists of a form, empty ones too; each is drawn again if one is wrong."""
 NAME_LENGTH = 200
 PLACE = "o."
 """Begins the names of fields that say what the act concerns."""
+_ROW = re.compile(r".*\.\d+(?=\.)")
 _BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
 
 
@@ -64,6 +69,7 @@ async def _sent(request: Request) -> Sent:
     request = LimitedRequest(request, SENT_BYTES)
     async with request.form(max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES) as form:
         texts = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
+        _within_limits(texts)
         files = [
             SentFile(name, PurePath(value.filename).name[-NAME_LENGTH:], await value.read())
             for name, value in form.multi_items()
@@ -75,6 +81,15 @@ async def _sent(request: Request) -> Sent:
         [(name, value) for name, value in texts if not name.startswith(("_", PLACE))],
         tuple(files),
     )
+
+
+def _within_limits(texts: Typed) -> None:
+    """Refuse (413) a form with too many rows or entries; a line of a field may be an entry."""
+    rows = {row[0] for name, _ in texts if (row := _ROW.match(name))}
+    if len(rows) > ROWS or sum(value.count("\n") for _, value in texts) > FIELDS:
+        raise NotServed(413, "biểu mẫu có quá nhiều dòng; hãy chia làm nhiều lần gửi")
+    if any(name == "_do" and len(value) > NAME_LENGTH for name, value in texts):
+        raise NotServed(422, "biểu mẫu không có nút này")  # its value may be copied into every row
 
 
 SentForm = Annotated[Sent, Depends(_sent)]

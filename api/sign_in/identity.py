@@ -42,8 +42,8 @@ _NOT_LINKED = (
     "khoản bằng lệnh «thidua person link»"
 )
 _BY_CODE = (
-    "Tài khoản ở nơi cấp danh tính có mã (sub) trùng mã một người trong sổ thì vào sổ được như "
-    "người đó mà không cần gắn. Nếu ở đó người dùng tự chọn được mã này (WSO2 trước bản 6.0 dùng "
+    "Tài khoản cơ quan có mã (sub) trùng mã một người trong sổ thì vào sổ được như "
+    "người đó mà không cần gắn. Nếu người dùng tự chọn được mã này (WSO2 trước bản 6.0 dùng "
     "tên đăng nhập), họ mạo danh được người khác. Hãy gắn từng tài khoản («thidua person link»), "
     "rồi đặt THIDUA_LINKED_ONLY=1"
 )

@@ -65,6 +65,8 @@ def test_a_form_with_a_nul_is_refused(browser, address, sent):
     [
         (f"{DESK}/acts/unit.register", "document.upload"),
         ("/evidence", "bundle"),
+        (f"{DESK}/season-files", "files"),
+        (f"{DESK}/loads/reprimand.forward", "file"),
     ],
 )
 def test_a_file_with_a_nul_in_its_name_is_refused(browser, address, field):
@@ -75,6 +77,26 @@ def test_a_file_with_a_nul_in_its_name_is_refused(browser, address, field):
         headers={"Content-Type": "multipart/form-data; boundary=x"},
     )
     assert (refused.status_code, "U+0000" in refused.text) == (422, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("address", "field", "content", "status"),
+    [
+        ("season-files", "files", "code,name,cluster\nPX09,Phường\0A,C1\n", 200),
+        (
+            "loads/reprimand.forward?season=2024",
+            "file",
+            "Văn bản,Đơn vị,\0\nCông văn\0 số 5,Phường\0 PX01,\0\n",
+            422,
+        ),
+    ],
+)
+def test_a_table_with_a_nul_in_a_cell_is_answered_by_a_page(
+    browser, address, field, content, status
+):
+    files = {field: ("units.csv", content.encode())}
+    assert browser.post(f"{DESK}/{address}", files=files).status_code == status
 
 
 def test_an_account_with_a_nul_is_nobodys(office):  # noqa: F811

@@ -1,0 +1,70 @@
+"""Heavy work: which routes wait for a turn, and that waiting keeps no thread from others."""
+
+import threading
+
+import anyio
+import pytest
+from anyio import to_thread
+
+from api import heavy_work
+from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
+from api.problems import NotServed
+from tests.pages.conftest import application
+
+HEAVY = {
+    "workbooks": {"of_season", "of_cluster", "form_of_unit"},
+    "papers": {"draft", "issue", "folder"},
+    "evidence": {"fetched"},
+    "pages.results": {"results_as_workbook", "cluster_as_workbook"},
+    "pages.event_list": {"events_as_workbook", "events_as_csv"},
+    "pages.proving": {"check"},
+    "desk.papers": {"folder", "draft", "go_on"},
+    "desk.season_files": {"take", "show", "marked", "record"},
+    "desk.office_files": {"take", "show", "go_on", "marked"},
+}
+
+
+def test_routes_that_make_or_read_files_or_hash_passwords_wait_for_a_turn_and_acts_do_not():
+    queues = {
+        f"{r.endpoint.__module__}.{r.operation_id if r.name == 'endpoint' else r.name}": queue_of(
+            min(r.methods), r.path
+        )
+        for r in application(None).routes
+        if hasattr(r, "body_field")
+    }
+    heavy = [f"api.{module}.{name}" for module, names in HEAVY.items() for name in names]
+    assert [name for name in heavy if queues[name] is not FILES] == []
+    assert queues["api.sign_in.passwords.sign_in"] is PASSWORDS
+    acts = [name for name, queue in queues.items() if name.startswith("api.acts.") and queue]
+    assert acts == ["api.acts.evidence-bundle.make"]
+
+
+def test_whoever_has_waited_too_long_for_a_turn_is_told_to_come_again(monkeypatch):
+    monkeypatch.setattr(heavy_work, "WAIT_SECONDS", 0.05)
+    queue = WorkQueue(at_once=1, waiting=1)
+
+    async def twice():
+        async with queue.turn():
+            with pytest.raises(NotServed) as refused:
+                await queue.turn().__aenter__()
+        async with queue.turn():
+            return refused.value.status_code
+
+    assert anyio.run(twice) == 503
+
+
+def test_a_request_that_waits_for_witnesses_leaves_its_thread_to_others():
+    witnessed = threading.Event()
+
+    def wait():
+        with only_waiting():
+            assert witnessed.wait(20)
+
+    async def both():
+        to_thread.current_default_thread_limiter().total_tokens = 1
+        async with anyio.create_task_group() as requests:
+            requests.start_soon(to_thread.run_sync, wait)
+            requests.start_soon(to_thread.run_sync, witnessed.set)
+        return to_thread.current_default_thread_limiter().total_tokens
+
+    assert anyio.run(both) == 1
