@@ -328,7 +328,7 @@ def _differing_totals(criteria: FileTable) -> Iterator[str]:
         near = [(row["cluster"], row["group"]) for row in rows[max(before - 1, 0) : before + 1]]
         sums = [
             sum(
-                (r["max"] or 0 for r in rows if (r["cluster"], r["group"]) == table
+                (Decimal(r["max"] or 0) for r in rows if (r["cluster"], r["group"]) == table
                  and not r["parent"] and r["type"] not in outside),
                 Decimal("0.00"),
             )

@@ -56,7 +56,7 @@ def choose(
     """
     choices = tuple(candidates.items())
     key = CHOICE + sha256(repr((asks, choices)).encode()).hexdigest()[:6]
-    answer = dict(reading.answers.chosen).get(key)
+    answer = dict(reading.answers.chosen).get(key, "")
     if answer in candidates:
         remark(reading, f"{asks} Đã chọn: {candidates[answer]}")
         return answer

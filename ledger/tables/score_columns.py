@@ -67,7 +67,7 @@ def groups_of(criterion: Criterion, criteria: Mapping[str, Criterion]) -> list[s
     """Return the groups above a criterion, the nearest first."""
     found: list[str] = []
     parent = criterion.parent
-    while parent in criteria and parent not in found:
+    while parent and parent in criteria and parent not in found:
         found.append(parent)
         parent = criteria[parent].parent
     return found

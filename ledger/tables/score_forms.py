@@ -310,10 +310,8 @@ class _Form:
         head = self.sheet.rows[: self.header.first]
         above = [row for row in head if total_in_words(row) and "tự chấm" in row_words(row).lower()]
         found = [SumRow(SheetRow(row.number, [row_words(row)]), "", [lines]) for row in above]
-        last = max(
-            (row.number for row, *_ in (*lines, *(one for one in self.sums if not one[1]))),
-            default=0,
-        )
+        totals = [row for row, group, _ in self.sums if not group]
+        last = max((row.number for row in (*totals, *(line.row for line in lines))), default=0)
         for row, group, sure in self.sums:
             if group:
                 own = [self.lines[group]] if group in self.lines else []

@@ -6,6 +6,7 @@ Rows of groups and totals may stand between the lines. They are compared, never 
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from decimal import Decimal
 from functools import cache
 
 from ledger.aggregates.criteria import Criterion
@@ -21,6 +22,7 @@ from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.table import TablePart, TableReading, cell_at, fault_at
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong)\b")
+_NONE = Decimal(0)
 _BESIDE = {plain(heading): name for name in FORM for heading in FORM[name] if name != "points"}
 """Columns of printed forms that may also stand beside the lines."""
 
@@ -111,11 +113,13 @@ def _check_beside(scores: ScoreSheet, kind: str, at: int) -> None:
     part = TablePart(scores.sheet.name, places, {kind: scores.header.heading(places[kind])})
     for row, criterion in scores.lines:
         own, more, less = (
-            abs(figure(cell_at(row, n), reading.answers.decimal) or 0)
+            abs(figure(cell_at(row, n), reading.answers.decimal) or _NONE)
             for n in (at, places.get("bonus"), places.get("penalty"))
         )
         given, text = more if kind == "bonus" else less, words(cell_at(row, places[kind]))
-        counted = own == (given if criterion.type == kind else (criterion.max or 0) + more - less)
+        counted = own == (
+            given if criterion.type == kind else (criterion.max or _NONE) + more - less
+        )
         if (given and not counted) or no_value(text):
             says = "chưa có trong điểm tự chấm của dòng này"
             accepts = "điểm thưởng, điểm trừ ghi ở cột điểm tự chấm, trên dòng riêng của nó"

@@ -315,8 +315,8 @@ class TableReading:
         line = sheet.rows[header.first].number
         for name in header.twice:
             self.faults.append(fault_at(self.file, part, line, name, "cột ghi hai lần"))
-        for says in around_left_out(sheet, header):
-            self.remark(says)
+        for unread in around_left_out(sheet, header):
+            self.remark(unread)
         columns = [(c, header.places[c.name]) for c in self.layout.columns if c.name in part.places]
         rows = sheet.rows[header.last + 1 :]
         widths = Counter(len(row.cells) for row in rows if row.cells is not None)

@@ -24,7 +24,7 @@ from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, points
 from ledger.tables.damage import no_value
 from ledger.tables.headings import is_figure, is_total, plain
 from ledger.tables.printed_sums import differs, figure
-from ledger.tables.score_forms import FORM
+from ledger.tables.self_scores import FORM
 from ledger.values import viet
 
 ACT = "criteria.issue"

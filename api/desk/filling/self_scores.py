@@ -14,7 +14,8 @@ from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.meant_points import meant
-from ledger.tables.score_forms import FORM, Issued, find_self_scores
+from ledger.tables.score_forms import Issued, find_self_scores
+from ledger.tables.self_scores import FORM
 from ledger.values import viet, with_point
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
