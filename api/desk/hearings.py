@@ -73,7 +73,6 @@ def hearing_page(
         steps=_steps(ledger, caller.person, answer) if now else (),
         voting=hats[BALLOT],
         deciding=hats[DECISION],
-        sitting=next((one for one in answer.sessions if one.held_on == ledger.today()), None),
         motion_fields=_motion(),
         ballot_fields=tuple(f.within("ballot") for f in _fields(BALLOT, "document", "dissent")),
         decision_fields=_fields(DECISION, "reasons", "document"),

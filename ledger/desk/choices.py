@@ -288,7 +288,7 @@ class Choices(KnownPlace):
             if self._place.get("unit") in units
             else self._place.get("cluster")
         )
-        if here in allowed and self._is_on_members:
+        if here and here in allowed and self._is_on_members:
             members = {u: one.name for u, one in units.items() if here in one.clusters}
             return [ChoiceGroup(clusters[here][0], members)]
         order = sorted(allowed, key=lambda c: c != here)

@@ -248,6 +248,7 @@ def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decisi
     page.click("text=YK-01: UBND phường Mẫu A")
     for n, opinion in enumerate(("FOR", "FOR", "AGAINST", "FOR", "FOR")):
         page.check(f"input[name='votes.{n}.opinion'][value={opinion}]")
+    page.check("section[aria-labelledby=ballot] input[name=meeting][value=HD-2312]")
     page.fill("[id='motion.points']", "73")
     page.click("text=Kiểm tra biểu quyết")
     assert "4 đồng ý, 1 không đồng ý" in page.inner_text("main")

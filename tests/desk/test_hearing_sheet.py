@@ -9,6 +9,9 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.documents.drawing import Drawing, WantedPaper
+from ledger.documents.kinds import PaperKind
+from ledger.documents.office import OfficeSettings
 from ledger.evidence.bundle import score_result
 from ledger.questions.dispute import dispute
 from ledger.questions.dossier import Upto
@@ -36,6 +39,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.desk.test_recording import confirm
+from tests.documents.test_papers import texts
 
 B = UNITS[3]
 YK = {"season": "2024", "dispute": "YK-01"}
@@ -95,6 +99,9 @@ def test_a_ballot_says_what_was_voted_on_wherever_it_is_shown(heard, at_desk):
     confirm(council, check)
     for page in (check, council.read(SHEET), council.read("/desk/HD:COUNCIL/seasons/2024/session")):
         assert "«tính 73,00 điểm» được quá nửa số thành viên đồng ý" in page.main.text
+    drawing = Drawing(heard.stand.ledger, "2024", lambda _: OfficeSettings())
+    paper = drawing.paper(WantedPaper(PaperKind.HEARING_PAPER, "YK-01"))
+    assert "«tính 73,00 điểm» được quá nửa" in " ".join(texts(paper))
 
 
 def test_a_ballot_without_a_motion_is_stored_as_before_and_its_author_is_told(heard):
