@@ -14,7 +14,7 @@ from ledger.actors import Actor, Role
 from ledger.aggregates.cluster import Cluster
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, made, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.calendar import dossiers_of_season
 from ledger.questions.duties import Duty, duties
 from ledger.rulebook.leadership import Leads
@@ -196,8 +196,7 @@ def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
         first = rows[0][1]
         of_cluster = first.unit is not None or first.owed.code is not None
         reminders = [max(duty.reminded_by, default=0) for _, duty in rows]
-        yield made(
-            WorkView,
+        yield WorkView(
             name=first.name, clause=first.clause, cluster=rows[0][0] if of_cluster else None,
             units=tuple(dict.fromkeys(d.unit for _, d in rows if d.unit)),
             owed_by=first.owed.role.viet, due=first.due.last if first.due else None,
