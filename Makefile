@@ -7,6 +7,9 @@ PYTHON := .venv/bin/python
 PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench)
 
+# The tests start the program hundreds of times; without saved bytecode, each start compiles it.
+unexport PYTHONDONTWRITEBYTECODE
+
 .PHONY: help setup run test check slow seasons bench regold verify lock
 .DEFAULT_GOAL := help
 

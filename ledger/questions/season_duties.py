@@ -81,16 +81,16 @@ def season_duties(
     if not ledger.journal.history(f"season/{season}", Cut(cut.position)):
         raise unknown_season(ledger, season)
     until = before or on
-    found: dict[tuple[object, ...], list[tuple[str, DutyView]]] = defaultdict(list)
+    found: dict[tuple[date, object], list[tuple[str, DutyView]]] = defaultdict(list)
     regulation = ""
     for cluster, regulation, duties in duties_by_cluster(ledger, season, cut, on):  # noqa: B007
         for duty in duties:
             lateness = _OF_STATE.get(duty.state)
             if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
                 own = None if duty.unit is None and duty.owed_by.code is None else cluster
-                key = (duty.name, duty.due, duty.state_name, duty.owed_by.role, own)
+                key = (duty.due, (duty.name, duty.state_name, duty.owed_by.role, own))
                 found[key].append((cluster, duty))
-    rows = [_together(same) for same in found.values()]
+    rows = [_together(same, due) for (due, _), same in found.items()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
     rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
     still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
@@ -100,7 +100,7 @@ def season_duties(
     )  # fmt: skip
 
 
-def _together(same: list[tuple[str, DutyView]]) -> DutyOfMany:
+def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
     """Return equal duties as one."""
     cluster, first = same[0]
     owed = {duty.owed_by for _, duty in same}
@@ -110,6 +110,6 @@ def _together(same: list[tuple[str, DutyView]]) -> DutyOfMany:
         units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),
         owed_by=first.owed_by if len(owed) == 1 else
         OwedBy(role=first.owed_by.role, role_name=first.owed_by.role_name),
-        due=first.due, days=first.days, state_name=first.state_name,
+        due=due, days=first.days, state_name=first.state_name,
         done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
     )  # fmt: skip
