@@ -86,6 +86,7 @@ class MailServer(NamedTuple):
         try:
             if self.scheme == "smtp":
                 smtp.starttls(context=context)
+            smtp.ehlo_or_helo_if_needed()  # here, so that its refusal is laid to no letter
             if self.user:
                 smtp.login(self.user, self.password or "")
             yield _SmtpLine(smtp, self.sender)
@@ -100,7 +101,6 @@ class _SmtpLine:
         self._smtp, self._sender = smtp, sender
 
     def begin(self, to: str) -> None:
-        self._smtp.ehlo_or_helo_if_needed()
         code, says = self._smtp.rset()
         if code != _CLOSING:
             code, says = self._smtp.mail(self._sender)

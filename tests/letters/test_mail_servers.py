@@ -155,6 +155,15 @@ def test_a_refusal_of_the_sender_gives_up_no_letter_and_is_shown(
     assert letters.unsent(ledger, waiting=True) == []
 
 
+def test_a_refused_greeting_costs_no_letter_a_try(office, ledger, unit, mail, server):
+    many_letters(ledger, 3)
+    server.answers |= {"EHLO": "550 Access denied", "HELO": "550 Access denied"}
+    with pytest.raises(smtplib.SMTPHeloError):
+        deliver(ledger, mail)
+    assert (letters.unsent(ledger), tries(office)) == ([], [0, 0, 0])
+    assert letters.unsent(ledger, waiting=True)[0].why.endswith("550: Access denied")
+
+
 @pytest.mark.parametrize(
     ("reply", "again"),
     [
