@@ -14,12 +14,11 @@ from typing import Any, NamedTuple
 
 from psycopg.errors import UniqueViolation
 
-from ledger.actors import Actor, Role
+from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
-from ledger.questions.directory import roles_of
 from ledger.refusals import Faults
 
 LOCAL = "urn:thidua:local"
@@ -98,11 +97,12 @@ def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
     """
     first, earlier = not ever_linked(ledger), own(ledger, person)
     id = secrets.token_hex(16)  # noqa: A001 — the word that fits
-    steps = [*([("account.unlink", earlier.id)] if earlier else []), ("account.link", id)]
-    if any(held.role is Role.ADMIN for held in roles_of(ledger, person).held(ledger.today())):
-        steps.reverse()  # the last administrator is never without an account
-    for act, account in steps:
-        _put(ledger, act, person, by, account=account)
+    # The link comes first, so that the last administrator is never without an account. One that an
+    # interrupted invitation left behind ends with the others.
+    ending = _ids_of(ledger, person)
+    _put(ledger, "account.link", person, by, account=id)
+    for account in ending:
+        _put(ledger, "account.unlink", person, by, account=account)
     secret = secrets.token_urlsafe(32)
     with ledger.glancing() as connection:
         row = connection.execute(
@@ -190,9 +190,12 @@ def in_use(ledger: Ledger) -> bool:
 
 def own(ledger: Ledger, person: str) -> LocalAccount | None:
     """Return a person's local account."""
-    ids = [account.subject for account in accounts_of(ledger, person) if account.issuer == LOCAL]
-    found = _accounts(ledger, ids)
+    found = _accounts(ledger, _ids_of(ledger, person))
     return found[0] if found else None
+
+
+def _ids_of(ledger: Ledger, person: str) -> list[str]:
+    return [account.subject for account in accounts_of(ledger, person) if account.issuer == LOCAL]
 
 
 def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:

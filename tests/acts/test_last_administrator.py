@@ -90,6 +90,23 @@ def test_the_last_administrator_can_be_invited_again(office):
     assert len(accounts_of(office.stand.ledger, ADMIN.person)) == 1
 
 
+def test_a_successor_can_be_invited_again_before_their_first_day(office):
+    ledger = office.stand.ledger
+    second(office, from_day="2025-01-01")
+    local_accounts.invite(ledger, SECOND.person, by=ADMIN)
+    office.put("role.end", ADMIN, person=ADMIN.person, to_day="2024-12-31", **ROLE)
+    again = local_accounts.invite(ledger, SECOND.person, by=ADMIN)
+    assert local_accounts.invited(ledger, again.secret)
+
+
+def test_the_link_of_an_interrupted_invitation_ends_with_the_next(office):
+    left = {"identity_issuer": local_accounts.LOCAL, "account": "0" * 32}
+    office.put("account.link", ADMIN, person=ADMIN.person, **left)
+    local_accounts.invite(office.stand.ledger, ADMIN.person, by=ADMIN)
+    (linked,) = accounts_of(office.stand.ledger, ADMIN.person)
+    assert linked.subject != left["account"]
+
+
 def test_the_owner_appoints_an_administrator_and_the_ledger_says_so(office, thidua):  # noqa: F811
     status, said, _ = thidua(office, "role", "appoint-admin", "q-20:PNV", "--reason", "đã nghỉ")
     assert (status, "account invite q-20" in said) == (0, True)

@@ -92,7 +92,7 @@ def test_a_new_invitation_ends_the_password_and_the_sessions_before_it_and_the_l
     assert sessions.person_of(ledger, session) is None
     assert local_accounts.invited(ledger, again.secret).name == "van.an"
     told = [e.facts.topic for e in ledger.journal.history("account/p-donvi")]
-    assert told == ["account.linked.v1", "account.unlinked.v1", "account.linked.v1"]
+    assert told == ["account.linked.v1", "account.linked.v1", "account.unlinked.v1"]
 
 
 def test_two_people_cannot_have_one_name(ledger):
