@@ -27,6 +27,9 @@ from ledger.values import position_written
 BODY_BYTES = 2 * 1024 * 1024
 """The largest request body that is read."""
 
+FORM_CHARACTERS = 5_000_000
+"""The most text in a form, without its files. A page that shows it again is many times as large."""
+
 _LIGHT_BYTES = 64 * 1024
 _NAME_LENGTH, _NAME_DOTS = 200, 10
 """Limits on the name of a form's field, which is a path such as `lines.12.documents.0.printed`."""
@@ -67,14 +70,23 @@ class LimitedRequest(Request):
         """Return the form; `form` of Starlette comes here, whether it is awaited or entered."""
         form = await super()._get_form(**limits)
         try:
-            for name, value in form.multi_items():
-                if len(name) > _NAME_LENGTH or name.count(".") > _NAME_DOTS:
-                    raise NotServed(422, f"không có trường «{shown(name)}»")  # noqa: TRY301
-                must_be_text("body", name, value if isinstance(value, str) else value.filename)
+            _check_texts(form)
         except NotServed:
             await form.close()
             raise
         return form
+
+
+def _check_texts(form: FormData) -> None:
+    length = 0
+    for name, value in form.multi_items():
+        text = value if isinstance(value, str) else value.filename or ""
+        length += len(name) + len(text)
+        if length > FORM_CHARACTERS:
+            raise NotServed(413, "biểu mẫu có quá nhiều chữ; hãy chia làm nhiều lần gửi")
+        if len(name) > _NAME_LENGTH or name.count(".") > _NAME_DOTS:
+            raise NotServed(422, f"không có trường «{shown(name)}»")
+        must_be_text("body", name, text)
 
 
 async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value

@@ -55,7 +55,7 @@ FILES = WorkQueue(at_once=2, waiting=20)
 PASSWORDS = WorkQueue(at_once=2, waiting=100)
 """Hashing passwords. Anybody can ask for it, so it has a queue of its own; the next likewise."""
 LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
-"""Checking the form of large JSON bodies."""
+"""Checking the form of large JSON bodies, and giving back a form that came without a session."""
 
 _QUEUES = {
     r"GET .*\.(xlsx|csv|zip)": FILES,
@@ -67,6 +67,7 @@ _QUEUES = {
     r"(GET|POST) /desk/.*/(season-files|loads/\{act\})/.*": FILES,
     r"POST /desk/.*/(season-files|loads/\{act\})": FILES,
     r"POST /(sign-in/(password|invitations/.*)|account/(password|email|codes))": PASSWORDS,
+    r"POST /sign-in/unsent": LARGE_BODIES,
 }
 """The heavy routes, by method and path as they are declared."""
 

@@ -3,6 +3,7 @@
 They post the whole form like every button, so they work without a script and lose nothing.
 """
 
+import re
 from collections.abc import Sequence
 
 from api.desk.fields import GIVEN, Filled
@@ -38,11 +39,11 @@ def with_rows(typed: Typed, do: str) -> Typed:
     if do.startswith(DROP):
         row = do.removeprefix(DROP) + "."
         return [(name, value) for name, value in typed if not name.startswith(row)]
-    if do.startswith(AFTER):
-        rows, _, number = do.removeprefix(AFTER).rpartition(".")
+    if after := re.fullmatch(rf"{AFTER}(.+)\.(\d+)", do):
+        rows, number = after.groups()
         return [*typed, (f"{rows}.{_below(Filled(typed).rows(rows), int(number))}.{GIVEN}", "")]
-    if do.startswith(FILL):
-        rows, part, value = do.removeprefix(FILL).split(":", 2)
+    if fill := re.fullmatch(rf"{FILL}([^:]+):([^:]+):(.*)", do):
+        rows, part, value = fill.groups()
         filled = Filled(typed)
         empty = [name for n in filled.rows(rows) if not filled.value(name := f"{rows}.{n}.{part}")]
         replaced = set(empty)

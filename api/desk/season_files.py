@@ -17,6 +17,7 @@ from typing import Annotated, NamedTuple
 from urllib.parse import quote
 
 from fastapi import APIRouter, Depends, Path
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
@@ -95,7 +96,7 @@ async def _sent(request: Request) -> SentFiles:
                 for file in form.getlist("files"):
                     if not isinstance(file, str) and file.filename:
                         names.append(PurePath(file.filename).name)
-                        archive.writestr(names[-1], await file.read())
+                        await run_in_threadpool(archive.writestr, names[-1], await file.read())
     except NotServed as refused:
         if refused.status_code != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
             raise

@@ -5,6 +5,7 @@ stored nowhere, because nobody knows yet whose it is.
 """
 
 from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -29,7 +30,8 @@ async def hold(request: Request) -> Response:
     request = LimitedRequest(request, SENT_BYTES)
     async with request.form(max_files=100, max_fields=FIELDS) as form:
         sent = form.multi_items()
-    response = render(
+    response = await run_in_threadpool(
+        render,
         request,
         "sign_in/unsent.html",
         Page("Chưa gửi được: phiên làm việc đã hết"),

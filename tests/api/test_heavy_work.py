@@ -35,6 +35,7 @@ def test_routes_that_make_or_read_files_or_hash_passwords_wait_for_a_turn_and_ac
     heavy = [f"api.{module}.{name}" for module, names in HEAVY.items() for name in names]
     assert [name for name in heavy if queues[name] is not FILES] == []
     assert queues["api.sign_in.passwords.sign_in"] is PASSWORDS
+    assert queues["api.sign_in.unsent.hold"] is heavy_work.LARGE_BODIES
     acts = [name for name, queue in queues.items() if name.startswith("api.acts.") and queue]
     assert acts == ["api.acts.evidence-bundle.make"]
 
