@@ -448,9 +448,15 @@ class _Drawing:
         named = [f for f in fields if f.name in known and f.choices]
         if self._choices and self._choices.one_unit:  # the page's heading names it
             named = [f for f in named if f.name != f"{begins}unit"]
-        title = ": ".join(f.choices.get(f.value, f.value) for f in named)
+        title = ": ".join(self._said(f, self._filled.value(f"{begins}unit")) for f in named)
         unit = next((f.choices.get(f.value, "") for f in named if f.name == f"{begins}unit"), "")
         return FormRow(number, shown, given, title, self._faults_of(begins), unit)
+
+    def _said(self, field: FormField, unit: str) -> str:
+        """Return the name of what a field holds; a criterion as the card of a unit has it."""
+        if self._choices and field.name.endswith(".criterion") and field.value in field.choices:
+            return self._choices.criterion_said(field.value, unit)
+        return field.choices.get(field.value, field.value)
 
     def _faults_of(self, begins: str) -> tuple[str, ...]:
         return tuple(self._filled.faults.get(begins.removesuffix("."), ()))

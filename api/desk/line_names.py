@@ -6,6 +6,7 @@ is about, and a line that was typed before keeps the number that it has.
 
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
+from itertools import count
 
 _EACH = 10**9
 """So many numbers belong to one place in the order."""
@@ -17,6 +18,7 @@ class LineNames:
     def __init__(self, known: Mapping[tuple[str, str], str], order: Sequence[str]) -> None:
         """Take the lines typed before, by what each is about, and the order of the second."""
         self._known = known
+        self._taken = frozenset(known.values())  # also by lines that followed their criterion
         self._order = {code: n for n, code in enumerate(order)}
 
     def __call__(self, first: str, second: str) -> str:
@@ -24,4 +26,5 @@ class LineNames:
         if known := self._known.get((first, second)):
             return known
         own = int(sha256(f"{first} {second}".encode()).hexdigest()[:12], 16) % _EACH
-        return f"lines.{self._order.get(second, 0) * _EACH + own}."
+        names = (f"lines.{n}." for n in count(self._order.get(second, 0) * _EACH + own))
+        return next(name for name in names if name not in self._taken)

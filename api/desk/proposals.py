@@ -129,6 +129,7 @@ def _rows(
     about = item.model_fields.keys()
     if not ({"criterion", "points"} <= about or item is LineNote) or not choices.one_unit:
         return
+    sent_as = choices.sent_as(choices.one_unit)
     for n, (criterion, leaf) in enumerate(choices.asked_leaves.items()):
         row = f"{name}.{n}"
         given = {"criterion": criterion}
@@ -141,7 +142,7 @@ def _rows(
             points = leaf.max if leaf.full_marks else sent
             if points is not None:
                 yield f"{row}.points", _written(points)
-        yield from _as_sent(item, row, criterion, choices)
+        yield from _as_sent(item, row, sent_as.get(criterion, ""), choices)
 
 
 def _as_sent(

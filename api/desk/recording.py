@@ -43,7 +43,7 @@ from ledger.questions.foreseen import (
 from ledger.questions.foreseen_findings import findings_caused
 from ledger.refusals import LedgerError, Unknown
 from ledger.rulebook.leadership import leaders_called
-from ledger.values import viet
+from ledger.values import position_written, viet
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -131,13 +131,13 @@ def _kept(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
             opened=opened,
         )
     id_ = sent.own.get("_form") or None
-    return forms.keep(
+    return shared.keep_own(
         ledger, by=hat.actor, act=act, place=place, typed=typed, id=id_, opened=opened
     )
 
 
 def _number(written: str) -> int:
-    return int(written) if written.isdecimal() else 0
+    return position_written(written) or 0
 
 
 @router.get("/forms/{id}")

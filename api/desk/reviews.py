@@ -20,12 +20,13 @@ from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
-from ledger.desk import shared, uploads
+from ledger.desk import reissues, shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed, kept_until
 from ledger.ledger import Ledger
 from ledger.questions.cluster_review import Awaited, ClusterReview, cluster_review
 from ledger.questions.directory import names_in_season
+from ledger.refusals import Unknown
 from ledger.values import Code, with_point
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
@@ -64,9 +65,10 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     wrong = [change for change in changes if change.faults]
     criterion = request.query_params.get("criterion") or (wrong[0].criterion if wrong else None)
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
-    if criterion not in choices.leaves and any(one.criterion == criterion for one in changes):
-        criterion = None  # it has left the table; its line can still be dropped from the draft
-    answer = cluster_review(ledger, season, cluster, criterion)
+    try:
+        answer = cluster_review(ledger, season, cluster, criterion)
+    except Unknown:  # the criterion may have left the table; its line can still be dropped
+        answer = cluster_review(ledger, season, cluster)
     lines = LineNames(
         {(change.unit, change.criterion): change.name for change in changes},
         [row.criterion.code for row in answer.rows],
@@ -99,7 +101,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
             )
         ],
         fields=list(fields.values()),
-        parts=" ".join([*_names_on(answer, lines), *_WHOLE]),
+        parts=" ".join([*_names_on(answer, lines), *_WHOLE, reissues.REMARK]),
         address_of=lambda awaited: _address(hat, form, awaited),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()),
         twice=shared.typed_twice(ledger, form) if form.id else [],

@@ -18,7 +18,7 @@ from api.pages.rendering import Page, render
 from api.workbooks import given_form
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
-from ledger.desk import reissues, shared, uploads
+from ledger.desk import shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, kept_until
 from ledger.ledger import Ledger
@@ -116,7 +116,6 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         others=[field for name, field in fields.items() if name not in {"lines", "notes"}],
         wrong=[*_wrong([*fields.values()], filled, rows)],
         lacking=lacking,
-        reissued=filled.typed.get(reissues.REMARK, ()),
         blank=[row.criterion.code for row in scored if row.points and not row.points.value.strip()],
         most=_ADVICE,
         total=sum((row.counted for row in scored if row.counted is not None), Decimal(0)),

@@ -411,9 +411,10 @@ class Choices(KnownPlace):
     def _criteria(self) -> Names:
         return {code: self.criterion_said(code) for code in self.leaves}
 
-    def criterion_said(self, code: str) -> str:
+    def criterion_said(self, code: str, unit: str = "") -> str:
         """Return a criterion with its name, its maximum and the unit's present points."""
-        leaf, figure = self.leaves[code], self.figures.get(code)
+        leaf = (self.leaves_of(unit).get(code) if unit else None) or self.leaves[code]
+        figure = self.figures.get(code)
         most = f"{'trừ ' if leaf.type == 'penalty' else ''}tối đa {viet(leaf.max)}"
         now = "" if figure is None else f", đang có {viet(figure)}"
         return f"{code}. {leaf.name} ({most}{now})"

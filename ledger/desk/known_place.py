@@ -4,7 +4,7 @@ Forms begin with it, so that nobody types what was recorded. The lists to choose
 `ledger.desk.choices`.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
@@ -16,6 +16,7 @@ from ledger.acts.policy import LEADS
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
+from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -34,6 +35,7 @@ from ledger.questions.season_names import season_names
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import AWARDS
 
+_Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
 """Names by code, in the order in which they are offered."""
 STREAMS: Mapping[str, str] = {
@@ -45,6 +47,12 @@ STREAMS: Mapping[str, str] = {
 """Things with a stream of their own, which is told by its first event."""
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
 """Acts on what happens in a season, by the first part of their names."""
+_ON_LATEST = frozenset({"scorecard.submit", "cluster.submit-scores", "evidence.provide"})
+"""These acts and those on criteria mean the latest issue; others the one that a card has."""
+
+
+def _all(_: AnyRecorded) -> bool:
+    return True
 
 
 class _Unit(NamedTuple):
@@ -61,6 +69,8 @@ class KnownPlace:
         self._by = by
         self._action = action
         self._place = {name: code for name, code in place.items() if code}
+        self._read: dict[str, Sequence[AnyRecorded]] = {}
+        self._below: dict[str, Mapping[str, Sequence[AnyRecorded]]] = {}
 
     def takes(self, unit: str) -> bool:
         """Tell whether the act is possible at the present stage of a unit's scorecard."""
@@ -393,27 +403,70 @@ class KnownPlace:
     @cached_property
     def _sets(self) -> list[CriteriaSet]:
         """Return the criteria sets of the season that cover the place."""
-        return self._sets_after(lambda _: True)
+        return self._sets_of(self._scored)
 
-    def titles(self, counts: Callable[[AnyRecorded], bool]) -> dict[str, tuple[str, str]]:
-        """Return the name and the heading of each of `leaves`, as some of the events have them."""
-        return {
-            code: (leaf.name, getattr(rows.get(rows[code].parent or ""), "name", ""))
-            for one in self._sets_after(counts)
-            for rows in [{row.code: row for row in one.sets[one.latest].criteria}]
-            for code, leaf in one.leaves(self._scored).items()
-        }
-
-    def _sets_after(self, counts: Callable[[AnyRecorded], bool]) -> list[CriteriaSet]:
+    def _sets_of(self, unit: str | None, counts: _Counts = _all) -> list[CriteriaSet]:
+        """Return the sets that cover a unit, or else the place, as some of the events have them."""
         _, units = self._members
-        unit = self._scored
         cluster = self._place.get("cluster")
         if cluster is None and unit in units:
-            cluster = next(iter(units[unit].clusters), None)
+            clusters = units[unit].clusters
+            joined = (c for c in clusters if counts is _all or self._has_had(c, unit, counts))
+            cluster = next(joined, None)
         prefix = f"criteria/{self.season}/{cluster}/" if cluster else f"criteria/{self.season}/"
-        found = self._ledger.journal.below(prefix).items()
+        if prefix not in self._below:
+            self._below[prefix] = self._ledger.journal.below(prefix)
+        found = self._below[prefix].items()
         sets = [CriteriaSet.folded(stream, [*filter(counts, history)]) for stream, history in found]
         return [s for s in sets if s.latest and (unit is None or s.covers(unit))]
+
+    def _has_had(self, cluster: str, unit: str, counts: _Counts) -> bool:
+        history = filter(counts, self._histories(f"cluster/{cluster}")[0])
+        return any(getattr(r.facts, "unit", None) == unit for r in history)
+
+    def _histories(self, *streams: str) -> list[Sequence[AnyRecorded]]:
+        if new := [stream for stream in streams if stream not in self._read]:
+            self._read |= self._ledger.journal.histories(new)
+        return [self._read[stream] for stream in streams]
+
+    def _sent_under(self, *units: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
+        """Return the sets and issues under which units sent their cards last, each once."""
+        last = []
+        for card in self._histories(*(f"scorecard/{self.season}/{unit}" for unit in units)):
+            sent = [r.facts for r in card if isinstance(r.facts, SelfScoreSubmitted) and counts(r)]
+            last += [(one.criteria, one.criteria_version) for one in sent[-1:]]
+        issues = [*dict.fromkeys(reversed(last))][::-1]  # the last unit's stays last
+        return [(CriteriaSet.folded(s, self._histories(s)[0]), n) for s, n in issues]
+
+    def _issues(self, unit: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
+        """Return the sets and their issues whose codes the act means, for a unit or for none."""
+        sent = self._sent_under(unit, counts=counts) if unit and self._is_on_cards else []
+        return sent or [(one, one.latest) for one in self._sets_of(unit or None, counts)]
+
+    @property
+    def _is_on_cards(self) -> bool:
+        act = self._action.name
+        return act not in _ON_LATEST and not act.startswith("criteria.")
+
+    @property
+    def unit_meant(self) -> str:
+        """Return whose criteria a form means where it names no unit; empty if nobody's."""
+        return self._scored or (self._by.body if self._by.role is Role.MEMBER else "")
+
+    @property
+    def units_meant(self) -> tuple[str, ...]:
+        """Return the units whose criteria a form can be about, as far as its place tells."""
+        return (self._scored,) if self._scored else (*self._cluster_units, self.unit_meant)
+
+    @property
+    def _cluster_units(self) -> list[str]:
+        _, units = self._members
+        return [unit for unit, one in units.items() if self._place.get("cluster") in one.clusters]
+
+    def titles(self, unit: str, counts: _Counts = _all) -> Titles:
+        """Return what each code means for a unit in this act, as some of the events have it."""
+        issues = self._issues(unit, counts)
+        return {c: title for one, n in issues for c, title in one.titles(unit or None, n).items()}
 
     @property
     def criteria(self) -> tuple[Criterion, ...]:
@@ -423,8 +476,13 @@ class KnownPlace:
     @cached_property
     def leaves(self) -> Mapping[str, Leaf]:
         """Return the criteria on which the unit or the cluster of the place is scored."""
-        unit = self._scored
-        return {c: leaf for one in self._sets for c, leaf in one.leaves(unit).items()}
+        if self._scored:
+            return self.leaves_of(self._scored)
+        units = (*self._cluster_units, self.unit_meant) if self._is_on_cards else ()
+        sent = self._sent_under(*filter(None, units))
+        used = {one.stream for one, _ in sent}
+        issues = [*((one, one.latest) for one in self._sets if one.stream not in used), *sent]
+        return {c: leaf for one, n in issues for c, leaf in one.leaves(None, n).items()}
 
     @cached_property
     def names_of_units(self) -> Names:
@@ -455,23 +513,35 @@ class KnownPlace:
 
     def leaves_of(self, unit: str) -> dict[str, Leaf]:
         """Return what a unit is scored on."""
-        return {c: x for one in self._sets if one.covers(unit) for c, x in one.leaves(unit).items()}
+        return {c: leaf for one, n in self._issues(unit) for c, leaf in one.leaves(unit, n).items()}
 
     def sent_by(self, unit: str) -> Mapping[str, Decimal]:
-        """Return what a unit gave itself last, by criterion; empty before that."""
+        """Return what a unit gave itself last, by the present codes; empty before that."""
         stream = f"scorecard/{self.season}/{unit}"
-        card = Scorecard.folded(stream, self._ledger.journal.history(stream))
-        return card.figures(Layer.SELF) if card.own else {}
+        card = Scorecard.folded(stream, self._histories(stream)[0])
+        sent = card.figures(Layer.SELF) if card.own else {}
+        return {now: sent[then] for now, then in self.sent_as(unit).items() if then in sent}
+
+    def sent_as(self, unit: str) -> dict[str, str]:
+        """Return the code under which a unit sent each criterion last, if it has the same name."""
+        now = self.titles(unit)
+        return {
+            new: old
+            for one, n in self._sent_under(unit)
+            for then in [one.titles(unit, n)]
+            for old, new in successors(then, now).items()
+            if then[old][0] == now[new][0]
+        }
 
     @cached_property
     def figures(self) -> Mapping[str, Decimal]:
         """Return the present points of the unit of the place, by criterion."""
         return self._card.figures(Layer.COUNCIL) if self._scored else {}
 
-    @property
+    @cached_property
     def self_scored(self) -> Mapping[str, Decimal]:
         """Return what the unit of the place gave itself last, by criterion; empty before that."""
-        return self._card.figures(Layer.SELF) if self._scored else {}
+        return self.sent_by(self._scored) if self._scored else {}
 
     @cached_property
     def last_self_score(self) -> SelfScoreSubmitted | None:

@@ -174,7 +174,7 @@ def opened_by(ledger: Ledger, by: Actor, id: str) -> Form | None:  # noqa: A002 
         return form
     if not is_open_to(ledger, form, by):
         return None
-    return _up_to_date(ledger, form)._replace(by=by) if form.owner else form
+    return _up_to_date(ledger, form)._replace(by=by) if form.recorded is None else form
 
 
 def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
@@ -185,11 +185,17 @@ def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> F
 
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
-    """Return a shared form after it has followed the criteria that were issued since it began."""
+    """Return a form after it has followed what became of its criteria since it began."""
     issued = reissues.last_issue(ledger, form.act, form.place)
     if issued <= form.opened:
         return form
-    typed = reissues.followed(ledger, form.by, form.place, form.typed, form.opened, form.changed)
+    typed = reissues.followed(
+        ledger, form.by, form.act, form.place, form.typed, opened=form.opened, saved=form.changed
+    )
+    if typed is None:
+        return form
+    if form.owner is None:
+        return _own(ledger, form, typed, issued)
     before, after = _by_field(form.typed), _by_field(typed)
     changes: _Changes = {
         field: (after.get(field, []), None)
@@ -200,6 +206,38 @@ def _up_to_date(ledger: Ledger, form: Form) -> Form:
         if connection.execute(_FOLLOWED, (issued, form.id, form.opened, form.version)).rowcount:
             return _stored(connection, form._replace(opened=issued), changes, form.by, _REISSUE)
     return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
+
+
+def keep_own(
+    ledger: Ledger,
+    *,
+    by: Actor,
+    act: str,
+    place: Mapping[str, str],
+    typed: Typed,
+    id: str | None,  # noqa: A002 — the word that fits
+    opened: int,
+) -> Form:
+    """Store what somebody typed in a form of their own, on a page that showed `opened`."""
+    form = Form(id or "", by, act, place, typed, 0, datetime.min, None, opened)  # noqa: DTZ901
+    issued = reissues.last_issue(ledger, act, place)
+    now = (
+        reissues.followed(ledger, by, act, place, typed, opened=opened)
+        if 0 < opened < issued
+        else None
+    )
+    return _own(ledger, form, typed, opened) if now is None else _own(ledger, form, now, issued)
+
+
+def _own(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
+    """Return a form of one person with other content; the files of a row go with it."""
+    kept = forms.keep(
+        ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
+    )
+    if gone := [*subjects(form.typed).keys() - subjects(typed).keys()]:
+        with ledger.glancing() as connection:
+            connection.execute(_FILES_GONE, (kept.id, gone))
+    return kept
 
 
 def save(  # noqa: PLR0913 — each is a part of what was sent
@@ -222,10 +260,11 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     if issued := reissues.last_issue(ledger, act, place):
         waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
         if 0 < opened < issued:
-            typed = reissues.followed(ledger, by, place, typed, opened)
+            now = reissues.followed(ledger, by, act, place, typed, opened=opened)
+            typed, opened = (typed, opened) if now is None else (now, issued)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(CLEAR)
-        form = _begun(connection, by, owner, act, place, max(opened, issued), begun_with)
+        form = _begun(connection, by, owner, act, place, opened or issued, begun_with)
         moves = renumbering(typed, form.typed)
         typed = [(renamed(name, moves), value) for name, value in typed]
         page = page._replace(parts=[renamed(part, moves) for part in page.parts])
@@ -234,12 +273,13 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
 
 def stored_name(ledger: Ledger, form: Form, typed: Typed, opened: int, name: str) -> str:
     """Return what a page's field is called in the form that it saved; empty if its row has gone."""
+    if 0 < opened < reissues.last_issue(ledger, form.act, form.place):
+        now = reissues.followed(ledger, form.by, form.act, form.place, typed, opened=opened)
+        if now is not None and row_of(name) in subjects(typed).keys() - subjects(now).keys():
+            return ""
+        typed = typed if now is None else now
     if form.owner is None:
         return name
-    if 0 < opened < reissues.last_issue(ledger, form.act, form.place):
-        typed = reissues.followed(ledger, form.by, form.place, typed, opened)
-        if row_of(name) not in {"", *subjects(typed)}:
-            return ""
     return renamed(name, renumbering(typed, form.typed))
 
 

@@ -36,6 +36,7 @@ from ledger.rulebook.leadership import VIET_LEADS
 from ledger.values import DocumentRef, Points
 
 _NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
+_Table = Mapping[str, Criterion]
 _OPEN = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
 
 
@@ -54,6 +55,8 @@ class ReviewedFigure(NamedTuple):
 
     own: Points | None
     now: Points | None
+    instead: Criterion | None = None
+    """What the code means on the unit's card, if that is not the criterion of the row."""
 
     @property
     def moved(self) -> bool:
@@ -137,7 +140,7 @@ def cluster_review(
     state = Cluster.folded(own[1], histories[own[1]])
     members = [m.unit for m in places(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
-    table = _table(ledger, season, cluster, cut)
+    table, on_cards = _tables(ledger, season, cluster, cards, cut)
     chosen = table.get(criterion or "")
     if criterion and (chosen is None or chosen.type is None):
         raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
@@ -154,10 +157,12 @@ def cluster_review(
             )
             for unit, card in cards.items()
         ),
-        rows=tuple(_row(one, cards) for one in table.values()),
+        rows=tuple(_row(one, cards, on_cards) for one in table.values()),
         awaited=tuple(_awaited(ledger, season, cluster, cards)),
         criterion=chosen,
-        open=tuple(_opened(ledger, season, cards, chosen.code, cut)) if chosen else (),
+        open=tuple(_opened(ledger, season, cards, _row(chosen, cards, on_cards), cut))
+        if chosen
+        else (),
     )
 
 
@@ -167,15 +172,31 @@ def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dic
     return {s.rpartition("/")[2]: Scorecard.folded(s, h) for s, h in histories.items()}
 
 
-def _table(ledger: Ledger, season: str, cluster: str, cut: Cut) -> dict[str, Criterion]:
-    """Return the criteria on which any of the cluster's units is scored, in the sets' order."""
-    below = ledger.journal.below(f"criteria/{season}/{cluster}/", until=cut)
-    sets = [CriteriaSet.folded(stream, history) for stream, history in below.items()]
+def _tables(
+    ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard], cut: Cut
+) -> tuple[_Table, dict[str, _Table]]:
+    """Return the criteria on which any unit is scored, and by unit those of each card.
+
+    A card keeps the issue under which it was sent, and a later issue may give its codes to other
+    criteria. Where cards differ, a code has the meaning of the latest issue that a card has.
+    """
+    histories = ledger.journal.below(f"criteria/{season}/{cluster}/", until=cut)
+    if elsewhere := {card.criteria for card in cards.values() if card.criteria} - histories.keys():
+        histories = {**histories, **ledger.journal.histories(sorted(elsewhere), cut)}
+    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
     found: dict[str, Criterion] = {}
+    on_cards: dict[str, _Table] = {}
     for one in sets:
-        if one.latest:
-            found |= {c.code: c for c in one.sets[one.latest].criteria if c.code not in found}
-    return found
+        sent = {
+            u: card.criteria_version for u, card in cards.items() if card.criteria == one.stream
+        }
+        tables = {n: {c.code: c for c in issued.criteria} for n, issued in one.sets.items()}
+        on_cards |= {unit: tables.get(n, {}) for unit, n in sent.items()}
+        for n in sorted({*sent.values()}, reverse=True) or [one.latest]:
+            for code, row in tables.get(n, {}).items():
+                if code not in found or (found[code].type is None and row.type is not None):
+                    found[code] = row
+    return found, on_cards
 
 
 def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
@@ -185,10 +206,17 @@ def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
     )
 
 
-def _row(criterion: Criterion, cards: Mapping[str, Scorecard]) -> ReviewedRow:
+def _row(
+    criterion: Criterion, cards: Mapping[str, Scorecard], on_cards: Mapping[str, _Table]
+) -> ReviewedRow:
     code = criterion.code
+    others = {
+        unit: own
+        for unit, table in on_cards.items()
+        if (own := table.get(code)) and (own.name, own.max) != (criterion.name, criterion.max)
+    }
     figures = {
-        unit: ReviewedFigure(card.own.get(code), card.figure(code, Layer.COUNCIL))
+        unit: ReviewedFigure(card.own.get(code), card.figure(code, Layer.COUNCIL), others.get(unit))
         for unit, card in cards.items()
         if criterion.type is not None and code in card.leaves
     }
@@ -299,9 +327,10 @@ def _ready(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
 
 
 def _opened(
-    ledger: Ledger, season: str, cards: Mapping[str, Scorecard], criterion: str, cut: Cut
+    ledger: Ledger, season: str, cards: Mapping[str, Scorecard], row: ReviewedRow, cut: Cut
 ) -> Iterator[UnitOnCriterion]:
     """Yield what every unit says about a criterion, with its notes, which may have been erased."""
+    criterion = row.criterion.code
     handed = ledger.journal.histories([f"evidence/{season}/{unit}" for unit in cards], cut)
     sent = {unit: _submission(card) for unit, card in cards.items()}
     whole = ledger.journal.chosen([r.position for r in sent.values() if r is not None])
@@ -315,7 +344,7 @@ def _opened(
             unit=unit,
             stage=card.stage,
             scored_by=leaf.scored_by if leaf else None,
-            figure=ReviewedFigure(card.own.get(criterion), card.figure(criterion, Layer.COUNCIL)),
+            figure=row.figures.get(unit, ReviewedFigure(None, None)),
             measured=card.entered.get(criterion) or (line.measured if line else None),
             note=next((n.note for n in notes.get(unit, ()) if n.criterion == criterion), None),
             evidence=line.evidence if line else (),

@@ -87,7 +87,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     card = Scorecard.folded(own, histories[own])
     about = [row for row in disputes(ledger, season).disputes if unit in {row.raised_by, row.unit}]
     cluster = next(iter(clusters_of(ledger, season, unit)), None)
-    lines = _lines(card, about, _names(ledger, season, cluster))
+    lines = _lines(card, about, _names(ledger, card))
     total, lacking = card.sum(Layer.COUNCIL)
     return OwnCard(
         as_of=cut_view(at),
@@ -109,11 +109,12 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     )
 
 
-def _names(ledger: Ledger, season: str, cluster: str | None) -> Mapping[str, str]:
-    """Return the names of the cluster's criteria."""
-    below = ledger.journal.below(f"criteria/{season}/{cluster}/")
-    sets = [CriteriaSet.folded(stream, history) for stream, history in below.items()]
-    return {c.code: c.name for one in sets if one.latest for c in one.sets[one.latest].criteria}
+def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
+    """Return the names of the criteria, in the issue under which a card was sent."""
+    if not card.criteria:
+        return {}
+    issued = CriteriaSet.folded(card.criteria, ledger.journal.history(card.criteria))
+    return {code: leaf.name for code, leaf in issued.leaves(version=card.criteria_version).items()}
 
 
 def _lines(card: Scorecard, about: Sequence[DisputeRow], names: Mapping[str, str]) -> list[OwnLine]:

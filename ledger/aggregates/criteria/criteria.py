@@ -28,6 +28,7 @@ from ledger.aggregates.criteria.events import (
     Treatment,
     WhenNotApplicable,
 )
+from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Fault, Faults, Path, Refused
 from ledger.rulebook.formulas import rule_problems
@@ -93,6 +94,15 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
             elif spared[c.code] == "FULL_MARKS":
                 found[c.code] = Leaf(c.type, c.max, "SELF", c.name, full_marks=True)
         return found
+
+    def titles(self, unit: str | None = None, version: int | None = None) -> Titles:
+        """Return the name of each of these leaves, and that of the heading above it."""
+        issued = self.sets.get(version or self.latest)
+        rows = {row.code: row for row in issued.criteria} if issued else {}
+        return {
+            code: (leaf.name, getattr(rows.get(rows[code].parent or ""), "name", ""))
+            for code, leaf in self.leaves(unit, version).items()
+        }
 
     def applicable(self, unit: str, version: int | None = None) -> Decimal:
         """Return how many points a unit can reach: the scale without criteria to be rescaled."""
@@ -247,14 +257,15 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
         """Return the marks «does not apply» that the next version takes over from the latest.
 
         `marks` are those recorded so far. A mark is kept if its criterion is still a leaf within
-        the scale and its unit still in the group. The next version must then say how such criteria
-        are treated (R-10); otherwise it is refused.
+        the scale, under whatever code, and its unit still in the group. The next version must then
+        say how such criteria are treated (R-10); otherwise it is refused.
         """
         latest, state = self.latest, replace(self, sets={**self.sets, issued.version: issued})
         leaves = state.leaves(version=issued.version)
+        became = successors(self.titles(), state.titles(version=issued.version))
         found = []
         for mark in {(m.unit, m.criterion): m for m in marks if m.version == latest}.values():
-            leaf = leaves.get(mark.criterion)
+            leaf = leaves.get(became.get(mark.criterion, ""))
             spared = mark.criterion in self.spared.get((latest, mark.unit), {})
             if not spared or leaf is None or leaf.type in OUTSIDE_BASE:
                 continue
@@ -270,7 +281,7 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
                 )
             again = state.mark_not_applicable(
                 mark.unit,
-                mark.criterion,
+                became[mark.criterion],
                 reason=mark.reason or f"giữ như bộ tiêu chí lần {latest}",
                 document=mark.document,
             )
