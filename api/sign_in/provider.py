@@ -193,8 +193,8 @@ class Provider:
             encoded = tuple(map(quote_plus, plain))
             try:
                 return exchange(auth=encoded)
-            except OAuthError as error:
-                if encoded == plain or error.error not in {"invalid_client", "unauthorized_client"}:
+            except (OAuthError, httpx2.HTTPStatusError) as error:
+                if encoded == plain or not _refuses_client(error):
                     raise
             return exchange(auth=plain)
 
@@ -269,6 +269,14 @@ class Provider:
 
 _NEEDED = {"authorization_endpoint", "token_endpoint", "jwks_uri"}
 _AWAY = "chưa liên lạc được với nơi cấp danh tính của cơ quan; hãy thử lại sau ít phút"
+
+
+def _refuses_client(error: Exception) -> bool:
+    """Tell whether the client was refused, also by a web server in front that knows no OAuth."""
+    if isinstance(error, httpx2.HTTPStatusError):
+        return error.response.status_code == httpx2.codes.UNAUTHORIZED
+    says = str(getattr(error, "error", "")).lower()
+    return says in {"invalid_client", "unauthorized_client", "unauthorized"}
 
 
 def _description(content: bytes, issuer: str) -> Mapping[str, Any]:

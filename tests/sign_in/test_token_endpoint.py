@@ -91,6 +91,15 @@ def test_id_and_secret_are_form_encoded_and_sent_raw_only_if_that_is_refused(kno
     assert len(server.clients) == asked
 
 
+@pytest.mark.parametrize("refusal", ["Unauthorized", {"error": "Unauthorized"}])
+def test_a_provider_that_refuses_the_encoded_secret_in_other_words_gets_it_raw(refusal):
+    with (
+        small_provider(lambda client: EXPIRED if client.endswith("+") else (401, refusal)) as at,
+        pytest.raises(NotSignedIn, match="hết hạn"),
+    ):
+        exchange(at, secret="a+")
+
+
 @pytest.mark.parametrize(
     ("answer", "logged"),
     [
