@@ -121,7 +121,7 @@ def boards(
     ]
     found = [_divided(ledger, season, by, years, on) for by in roles]
     return tuple(
-        Board.model_construct(
+        Board(
             as_of=cut_view(at), valid_on=valid_on, season=season, on=on,
             own=tuple(_together(part.own)), others=tuple(_together(part.others)),
             unnamed=tuple(part.unnamed),
