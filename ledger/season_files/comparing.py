@@ -1,18 +1,23 @@
 """Compare a cluster's summary (bảng tổng hợp) with the ledger; nothing is recorded."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.ledger import Ledger
 from ledger.questions.scorecard import LineView, ScorecardView, scorecard
-from ledger.questions.season_names import season_names
+from ledger.questions.season_names import season_names, season_years
 from ledger.questions.standings import Standing, standings
 from ledger.refusals import Invalid, Unknown
+from ledger.tables.cells import words
+from ledger.tables.faults import shown
 from ledger.tables.headings import plain
+from ledger.tables.meant_rows import other_year, years_in
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
+from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
+from ledger.tables.sheets import Sheets
 from ledger.tables.summaries import LAYERS, SummaryFigure, SummaryRank, cluster_summary
 from ledger.values import viet
 
@@ -84,7 +89,8 @@ def compare_summary(
 
     Invalid: the file is no summary. Unknown: there is no such season or cluster.
     """
-    summary = cluster_summary(open_sheets(file, raw), answers)
+    sheets = open_sheets(file, raw)
+    summary = cluster_summary(sheets, answers)
     if summary is None:
         raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
     places = {row.unit: row for row in standings(ledger, season, cluster).rows}
@@ -117,10 +123,21 @@ def compare_summary(
             differences.append(FigureDifference(cell.place, f"{cell.unit}, {what}", figure, held))
     if absent := [name for unit, name in names.items() if unit not in units.values()]:
         summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
+    summary.remarks += _other_years(sheets, season_years(ledger, season))
     strangers = tuple(name for name, unit in units.items() if unit is None)
     return ComparedFigures(
         equal, missing, tuple(differences), strangers, summary.unread, tuple(summary.remarks)
     )
+
+
+def _other_years(sheets: Sheets, years: Sequence[int]) -> Iterator[str]:
+    """Yield a remark for each title or heading that names another year than the season's."""
+    for sheet in sheets.visible if years else ():
+        for row in sheet.rows:
+            for cell in row.cells or ():
+                if other := other_year(years_in(words(cell)), years):
+                    says = f"«{shown(words(cell))}» ghi năm {other}; {LOOK_AGAIN}"
+                    yield on_line(sheet.name, row.number, says)
 
 
 def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:

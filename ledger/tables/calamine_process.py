@@ -7,9 +7,11 @@ ledger, so that it starts quickly.
 The first line lists the sheets, or is a word for why there are none. Each further line is a row
 that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
 with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
+After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
 
 The library gives no formats, and returns errors and formulas without a value as empty text. So
 these are read here: of .xlsx, .ods, .xls and .xlsb (ECMA-376, ODF, MS-CFB, MS-XLS, MS-XLSB).
+What is struck out or hidden is not read of .xlsb, and merged cells only of .xlsx and .xls.
 """
 
 import io
@@ -19,7 +21,7 @@ import resource
 import struct
 import sys
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date, time, timedelta
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cache
@@ -33,6 +35,13 @@ _Look = tuple[str, str]
 """A cell's number format, and the text that it shows for want of a value; one of them is empty."""
 _Looks = Iterator[tuple[int, int, _Look]]
 """Row, column and look of the cells of a sheet that have one, counted from 0."""
+
+_STRUCK: _Look = ("struck", "struck")
+"""Marks a cell that is struck out; it may have another look too."""
+_ROWS: _Look = ("hidden", "rows")
+_COLUMNS: _Look = ("hidden", "columns")
+"""These two come with the first and the last that is hidden, in place of row and column."""
+_OFF = frozenset({"0", "false"})
 
 _UNCOMPUTED = "=…"
 _ERRORS = {
@@ -148,44 +157,66 @@ def _targets(package: ZipFile, book: str) -> dict[str, str]:
 def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
     formats: dict[int, str] = {}
     used: list[int] = []
-    for tag, listed in _elements(package, "xl/styles.xml", "numFmts", "cellXfs"):
+    fonts: set[int] = set()
+    struck: set[int] = set()
+    for tag, listed in _elements(package, "xl/styles.xml", "numFmts", "fonts", "cellXfs"):
         ids = [int(one.get("numFmtId") or 0) for one in listed]
-        if tag == "cellXfs":
+        if tag == "fonts":
+            parts = ((n, part) for n, font in enumerate(listed) for part in font)
+            fonts = {n for n, p in parts if _local(p.tag) == "strike" and p.get("val") not in _OFF}
+        elif tag == "cellXfs":
             used = ids
+            struck = {n for n, one in enumerate(listed) if int(one.get("fontId") or 0) in fonts}
         else:
             formats = dict(zip(ids, (one.get("formatCode", "") for one in listed), strict=True))
     looks, targets = _telling(formats, used), _targets(package, "workbook.xml")
     sheets = (_attributes(sheet) for _, sheet in _elements(package, "xl/workbook.xml", "sheet"))
     return {
-        s["name"]: _xlsx_sheet(package, targets.get(s.get("id", ""), ""), looks) for s in sheets
+        s["name"]: _xlsx_sheet(package, targets.get(s.get("id", ""), ""), looks, struck)
+        for s in sheets
     }
 
 
-_FORMULA_OR_ERROR = re.compile(rb"""[<:]f[\s/>]|t=["']e["']""")
+_NOT_PLAIN = re.compile(rb"""[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""")
 
 
-def _xlsx_sheet(package: ZipFile, name: str, looks: Mapping[int, _Look]) -> _Looks:
+def _xlsx_sheet(
+    package: ZipFile, name: str, looks: Mapping[int, _Look], struck: Collection[int]
+) -> _Looks:
     part = _part(package, name)
     small = part and package.getinfo(part).file_size <= _LARGEST
-    if part and small and not looks and not _FORMULA_OR_ERROR.search(package.read(part)):
+    if part and small and not (looks or struck) and not _NOT_PLAIN.search(package.read(part)):
         return
     row = 0
-    for _, cells in _elements(package, name, "row"):
+    for tag, cells in _elements(package, name, "col", "row"):
+        hidden = cells.get("hidden", "0") not in _OFF
+        if tag == "col":
+            if hidden:
+                yield int(cells.get("min", 0)) - 1, int(cells.get("max", 0)) - 1, _COLUMNS
+            continue
         row, column = int(cells.get("r") or row + 1), 0
+        if hidden:
+            yield row - 1, row - 1, _ROWS
         for cell in cells:
             if place := cell.get("r"):
                 letters = place.rstrip("0123456789")
                 row, column = int(place[len(letters) :]), _column(letters)
-            within = {_local(child.tag): child.text for child in cell}
-            kind, value = cell.get("t"), within.get("v") or ""
-            is_text = "is" in within or (kind == "str" and "v" in within)
-            if kind == "e":
-                yield row - 1, column, ("", value if _ERROR.fullmatch(value) else _OTHER_ERROR)
-            elif "f" in within and not value and not is_text:
-                yield row - 1, column, ("", _UNCOMPUTED)
-            elif value and (look := looks.get(int(cell.get("s") or 0))):
+            if look := _xlsx_look(cell, looks):
                 yield row - 1, column, look
+            if int(cell.get("s") or 0) in struck:
+                yield row - 1, column, _STRUCK
             column += 1
+
+
+def _xlsx_look(cell: Element, looks: Mapping[int, _Look]) -> _Look | None:
+    within = {_local(child.tag): child.text for child in cell}
+    kind, value = cell.get("t"), within.get("v") or ""
+    if kind == "e":
+        return "", value if _ERROR.fullmatch(value) else _OTHER_ERROR
+    is_text = "is" in within or (kind == "str" and "v" in within)
+    if "f" in within and not value and not is_text:
+        return "", _UNCOMPUTED
+    return looks.get(int(cell.get("s") or 0)) if value else None
 
 
 @cache
@@ -203,20 +234,37 @@ def _column(letters: str) -> int:
 def _in_ods(package: ZipFile) -> dict[str, _Looks]:
     sheets: dict[str, _Looks] = {}
     looks: list[tuple[int, int, _Look]] = []
-    row = 0
-    for tag, element in _elements(package, "content.xml", "table", "table-row"):
+    struck: set[str] = set()
+    done = {"row": 0, "column": 0}
+    tags = ("style", "table", "table-column", "table-row")
+    for tag, element in _elements(package, "content.xml", *tags):
         given = _attributes(element)
-        if tag == "table":
-            sheets[given.get("name", "")], looks, row = iter(looks), [], 0
-            continue
-        rows, column = range(row, row + int(given.get("number-rows-repeated", 1))), 0
-        for cell in element:
-            after = column + int(_attributes(cell).get("number-columns-repeated", 1))
-            if look := _ods_look(cell):
-                looks += ((r, c, look) for r, c in product(rows, range(column, after)))
-            column = after
-        row = rows.stop
+        if tag == "style":
+            if any(
+                _attributes(p).get("text-line-through-style", "none") != "none" for p in element
+            ):
+                struck.add(given.get("name", ""))
+        elif tag == "table":
+            sheets[given.get("name", "")], looks, done = iter(looks), [], dict.fromkeys(done, 0)
+        else:
+            kind = tag.removeprefix("table-")
+            span = range(done[kind], done[kind] + int(given.get(f"number-{kind}s-repeated", 1)))
+            if given.get("visibility", "visible") != "visible":
+                looks.append((span.start, span.stop - 1, _ROWS if kind == "row" else _COLUMNS))
+            looks += _ods_cells(element, span, struck)
+            done[kind] = span.stop
     return sheets
+
+
+def _ods_cells(cells: Element, rows: range, struck: Collection[str]) -> _Looks:
+    column = 0
+    for cell in cells:
+        given = _attributes(cell)
+        after = column + int(given.get("number-columns-repeated", 1))
+        is_struck = len(cell) and given.get("style-name") in struck
+        for look in filter(None, (_ods_look(cell), _STRUCK if is_struck else None)):
+            yield from ((r, c, look) for r, c in product(rows, range(column, after)))
+        column = after
 
 
 def _ods_look(cell: Element) -> _Look | None:
@@ -291,7 +339,8 @@ def _xlsb_records(package: ZipFile, name: str) -> Iterator[tuple[int, bytes]]:
 
 _SHEET, _FORMAT, _LOOK, _BEGIN, _END, _LOCKED = 0x85, 0x41E, 0xE0, 0x809, 0x0A, 0x2F
 _FORMULA, _TRUTH_OR_ERROR, _ROW_OF_NUMBERS = 0x06, 0x205, 0xBD
-_NUMBERS = {0x203, 0x27E, _FORMULA}
+_NUMBERS, _TEXTS = {0x203, 0x27E, _FORMULA}, {0xFD, 0x204}
+_FONT, _ROW, _COLUMN = 0x31, 0x208, 0x7D
 
 
 def _in_xls(book: bytes) -> list[_Looks]:
@@ -307,17 +356,32 @@ def _in_xls(book: bytes) -> list[_Looks]:
     used = (struct.unpack_from("<H", data, 2)[0] for kind, data in records if kind == _LOOK)
     looks = _telling(formats, used)
     sheets = (struct.unpack_from("<I", data)[0] for kind, data in records if kind == _SHEET)
-    return [_xls_sheet(book, begins, looks) for begins in sheets]
+    fonts = [bool(data[2] & 8) for kind, data in records if kind == _FONT]
+    fonts.insert(4, False)  # no font has the number 4
+    worn = (struct.unpack_from("<H", data)[0] for kind, data in records if kind == _LOOK)
+    struck = {n for n, font in enumerate(worn) if any(fonts[font : font + 1])}
+    return [_xls_sheet(book, begins, looks, struck) for begins in sheets]
 
 
-def _xls_sheet(book: bytes, begins: int, looks: Mapping[int, _Look]) -> _Looks:
+def _xls_sheet(
+    book: bytes, begins: int, looks: Mapping[int, _Look], struck: Collection[int]
+) -> _Looks:
     for kind, data in _records(book, begins):
-        if kind == _ROW_OF_NUMBERS:
+        if kind == _ROW and data[12] & 0x20:
+            (row,) = struct.unpack_from("<H", data)
+            yield row, row, _ROWS
+        elif kind == _COLUMN and data[8] & 1:
+            first, last = struct.unpack_from("<2H", data)
+            yield first, last, _COLUMNS
+        elif kind == _ROW_OF_NUMBERS:
             row, first = struct.unpack_from("<2H", data)
-            styles = enumerate(struct.iter_unpack("<HI", data[4:-2]), start=first)
+            styles = [*enumerate(struct.iter_unpack("<HI", data[4:-2]), start=first)]
+            yield from ((row, n, _STRUCK) for n, (style, _) in styles if style in struck)
             yield from ((row, n, looks[style]) for n, (style, _) in styles if style in looks)
-        elif kind in _NUMBERS or kind == _TRUTH_OR_ERROR:
+        elif kind in _NUMBERS or kind in _TEXTS or kind == _TRUTH_OR_ERROR:
             row, column, style = struct.unpack_from("<3H", data)
+            if style in struck:
+                yield row, column, _STRUCK
             if kind == _TRUTH_OR_ERROR and data[7]:
                 yield row, column, _error(data[6])
             elif kind == _FORMULA and (data[6:7], data[12:14]) == (b"\x02", b"\xff\xff"):
@@ -427,16 +491,24 @@ def main(memory: int, seconds: int) -> None:
     for nth, known in enumerate(listed):
         sheet = book.get_sheet_by_name(known.name)
         rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
-        _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
+        marks = _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
+        _say([nth, 0, [*marks, sheet.merged_cell_ranges or []]])
 
 
 def _write(
     nth: int, rows: Sequence[Sequence[object]], first_row: int, first_column: int, looks: _Looks
-) -> None:
-    """Write a sheet; cells without a value may lie outside the rows that the library found."""
+) -> list[list[tuple[int, int]]]:
+    """Write a sheet; return its struck cells, and the spans of its hidden rows and columns.
+
+    Cells without a value may lie outside the rows that the library found.
+    """
+    marks: dict[_Look, list[tuple[int, int]]] = {_STRUCK: [], _ROWS: [], _COLUMNS: []}
     by_row: dict[int, dict[int, _Look]] = defaultdict(dict)
     for row, column, look in looks:
-        by_row[row][column] = look
+        if look in marks:
+            marks[look].append((row, column))
+        else:
+            by_row[row][column] = look
     found = range(first_row, first_row + len(rows))
     for row in sorted({*found, *by_row}):
         cells = [*[""] * first_column, *rows[row - first_row]] if row in found else []
@@ -447,6 +519,7 @@ def _write(
             cells.pop()
         if cells:
             _say([nth, row + 1, cells])
+    return [*marks.values()]
 
 
 def _say(line: object) -> None:

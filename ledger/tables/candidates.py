@@ -4,26 +4,20 @@ Every importer asks through `choose`. An open question is an error of the file, 
 recorded until a person has answered it, on a page or with `--choose`.
 """
 
-import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from datetime import date
 from hashlib import sha256
 from typing import Protocol
 
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault, shown
-from ledger.tables.headings import Header, plain
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import Header
+from ledger.tables.names import near_names, suggestion
 from ledger.tables.questions import CHOICE, Answers, FileQuestion
 from ledger.tables.sheets import Sheet, letters
 
 YES, NO = "co", "khong"
 """The answers to a question with one candidate, which must be confirmed."""
-NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
-
-_DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
-_YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
-_ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
-_CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
 
 
 class FileReading(Protocol):
@@ -55,17 +49,50 @@ def choose(
     same question in several sheets or files is answered once.
     """
     choices = tuple(candidates.items())
-    key = CHOICE + sha256(repr((asks, choices)).encode()).hexdigest()[:6]
+    key = _key(asks, candidates)
     answer = dict(reading.answers.chosen).get(key, "")
     if answer in candidates:
         remark(reading, f"{asks} Đã chọn: {candidates[answer]}")
         return answer
     option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
     question = FileQuestion(key, asks, choices, option)
-    fault = at._replace(accepts=f"ghi rõ trong tệp, hoặc chọn {option}", question=key)
+    accepts = f"{at.accepts or 'ghi rõ trong tệp'}, hoặc chọn {option}"
+    fault = at._replace(accepts=accepts, question=key)
     if (fault := fault._replace(asked=question)) not in reading.faults:
         reading.faults.append(fault)
     return None
+
+
+def _key(asks: str, candidates: Mapping[str, str]) -> str:
+    return CHOICE + sha256(repr((asks, tuple(candidates.items()))).encode()).hexdigest()[:6]
+
+
+def confirmed_unit(
+    reading: FileReading, at: FileFault, name: str, units: Mapping[str, str]
+) -> str | None:
+    """Return the unit that a person said a near name means; or add the error `at`, and return None.
+
+    The error is a question as long as nobody has judged the names that are alike.
+    """
+    asks, candidates = _which_unit(name, units)
+    if candidates.keys() != {NO}:
+        chosen = choose(reading, at._replace(accepts=suggestion(name, units)), asks, candidates)
+        if chosen != NO:
+            return chosen
+    reading.faults.append(at)
+    return None
+
+
+def unit_answered(answers: Answers, name: str, units: Mapping[str, str]) -> str | None:
+    """Return what `confirmed_unit` would, without asking."""
+    asks, candidates = _which_unit(name, units)
+    chosen = dict(answers.chosen).get(_key(asks, candidates))
+    return chosen if chosen in candidates and chosen != NO else None
+
+
+def _which_unit(name: str, units: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+    candidates = {**dict(near_names(name, units)), NO: "không phải đơn vị nào ở đây"}
+    return f"«{' '.join(name.split())}» là đơn vị nào?", candidates
 
 
 def remark(reading: FileReading, says: str) -> None:
@@ -115,44 +142,3 @@ def with_chosen_columns(
 def years_of(starts_on: date | None, ends_on: date | None) -> tuple[int, ...]:
     """Return the years of a season; none if its days are not known."""
     return tuple(range(starts_on.year, ends_on.year + 1)) if starts_on and ends_on else ()
-
-
-def is_of_season(reading: FileReading, sheet: Sheet, header: Header, years: Sequence[int]) -> bool:
-    """Tell whether a sheet is to be read; ask if its title or name has a year outside `years`.
-
-    While the question is open the sheet is read, so that its other errors are found too.
-    """
-    found = _other_year(sheet, header, years) if years else None
-    if found is None:
-        return True
-    line, at, title, other = found
-    own = "-".join(map(str, years))
-    says, cell = f"ghi năm {other}, không phải năm {own}", f"{letters(at)}{line}" if line else ""
-    fault = FileFault(reading.file, line, "", says, title, sheet=sheet.name, cell=cell)
-    which = f"Trang «{shown(sheet.name)}»" if sheet.name else f"Tệp {reading.file}"
-    asks = f"{which} ghi năm {other}. Có dùng cho năm thi đua {own} không?"
-    candidates = {YES: f"dùng cho năm {own}", NO: "không đọc bảng này"}
-    return choose(reading, fault, asks, candidates) != NO
-
-
-def _other_year(
-    sheet: Sheet, header: Header, years: Sequence[int]
-) -> tuple[int, int, str, str] | None:
-    """Return line, column, words and year of the first title that names other years only.
-
-    The day on which a paper was signed and the papers that it cites are no titles.
-    """
-    titles = [
-        (row.number, at, words(cell), _YEARS)
-        for row in sheet.rows[: header.first]
-        for at, cell in enumerate(row.cells or ())
-    ]
-    for line, at, title, pattern in (*titles, (0, 0, sheet.name, _ONLY_YEARS)):
-        text = plain(title.replace("(", " ").replace(")", " "))
-        named = [
-            [int(year) for year in span if year]
-            for span in pattern.findall(_DAY.sub("", _CITES.sub("", text)))
-        ]
-        if named and not any({*span} <= {*years} for span in named):
-            return line, at, title, "-".join(map(str, named[0]))
-    return None

@@ -59,6 +59,15 @@ class BadCell(Invalid):
         self.accepts = accepts
 
 
+class NearName(BadCell):
+    """A name that is none of `units`, but like some of them: a person may say which is meant."""
+
+    def __init__(self, units: Mapping[str, str], accepts: str) -> None:
+        """Take the names by code, and the suggestion."""
+        super().__init__("không đúng tên nào trong danh sách", accepts)
+        self.units = units
+
+
 class Unclear(BadCell):
     """A cell with two meanings; the answer to a question decides which."""
 

@@ -24,6 +24,9 @@ _TOTAL = re.compile(
     r"(?!cong diem$)(?:tong|cong|total)(?: (?:cong|so|diem|chung|toan|bo|bang|tu|cham|danh|gia|don"
     r"|vi|dat|duoc|chuan|toi|da|cua|cac|tieu|chi|thi|dua|muc|phan|[ivx]+|[a-e]|[0-9]+))*"
 )
+_OF_A_YEAR = re.compile(r"(?: nam(?: hoc)?)? 20\d\d(?: 20\d\d)?$")
+YEARLY = ("points", "max", "level", "award")
+"""Columns whose headings may end in a year, as in «Điểm tự chấm năm 2024»."""
 _IN_BRACKETS = re.compile(r"\([^()]*\)")
 
 
@@ -55,6 +58,15 @@ def is_figure(cell: Cell) -> bool:
     (True, True, True, False)
     """
     return _FIGURE.fullmatch(words(cell)) is not None
+
+
+def numbered(cell: Cell) -> str:
+    """Return the number of a row. Spreadsheets keep 1.2 as a figure, and may save it as 1,2.
+
+    >>> numbered(1.2), numbered("1,2"), numbered("I.1."), numbered("a)")
+    ('1.2', '1.2', 'I.1', 'a')
+    """
+    return words(cell).replace(",", ".").strip(".) ")
 
 
 def is_total(cell: Cell) -> bool:
@@ -163,8 +175,10 @@ def _header(
     ranks: dict[str, int] = {}
     twice: list[str] = []
     fitting: dict[str, list[int]] = {}
+    rank, column = 0, ""
     for n, heading in enumerate(headings):
-        rank, column = accepted.get(plain(heading), (0, ""))
+        if not (column in YEARLY and _OF_A_YEAR.fullmatch(f" {plain(heading)}")):
+            rank, column = _meaning(heading, accepted)  # a bare year is the last column once more
         if not heading or not column:
             continue
         fitting.setdefault(column, []).append(n)
@@ -174,6 +188,13 @@ def _header(
             places[column], ranks[column] = n, rank
     rivals = {column: tuple(found) for column, found in fitting.items() if len(found) > 1}
     return Header(at, max(at, last), places, headings, tuple(twice), rivals)
+
+
+def _meaning(heading: str, accepted: Mapping[str, tuple[int, str]]) -> tuple[int, str]:
+    """Return the rank of a heading and the column that it names; no column if it is unknown."""
+    text = plain(heading)
+    rank, column = accepted.get(_OF_A_YEAR.sub("", text), (0, ""))
+    return accepted.get(text) or ((rank, column) if column in YEARLY else (0, ""))
 
 
 def _with_numbers(header: Header, rows: Sequence[SheetRow]) -> Header:
@@ -200,7 +221,7 @@ def _with_second_row(
     above = [*header.headings, *[""] * (len(under) - len(header.headings))]
     parts = {n for n, heading in enumerate(under) if heading}
     merged = {n for n in parts if not above[n] or (n + 1 < len(above) and not above[n + 1])}
-    if not parts or merged != parts or not any(plain(under[n]) in accepted for n in parts):
+    if not parts or merged != parts or not any(_meaning(under[n], accepted)[1] for n in parts):
         return header
     both = [under[n] if n in parts else heading for n, heading in enumerate(above)]
     blocks = {n: next(filter(None, above[n::-1]), "") for n in parts}

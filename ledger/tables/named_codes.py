@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from ledger.tables.cells import BadCell, Reader, a_code, words
+from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
@@ -21,7 +21,7 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
                 if found := unit_named(words(cell), names):
                     return found
                 if alike := suggestion(words(cell), names):
-                    raise BadCell("không đúng tên nào trong danh sách", alike) from None
+                    raise NearName(names, alike) from None
                 raise
 
         return code_or_name

@@ -85,6 +85,12 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
     >>> suggestion("Mẫu Thạnh", {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Hưng"})
     '«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này'
     """
+    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called in near_names(name, units))
+    return f"{names}, nếu đúng là đơn vị này" if names else None
+
+
+def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Return code and name of the few units that a name may be meant for."""
     given = _unmarked(_without_kind(_without_body(spelling(name))))
     proper = [(code, called, _unmarked(_forms(called)[-1])) for code, called in _borne(units)]
     alike = [one for one in proper if one[2] == given]
@@ -92,8 +98,7 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
     if not alike:
         close = get_close_matches(given, [one[2] for one in proper], _SUGGESTED, _ALIKE)
         alike = [one for one in proper if one[2] in close]
-    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called, _ in alike[:_SUGGESTED])
-    return f"{names}, nếu đúng là đơn vị này" if given and names else None
+    return [one[:2] for one in alike[:_SUGGESTED]] if given else []
 
 
 def is_collective(name: str) -> bool:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS, AwardCode
+from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
@@ -17,6 +18,7 @@ from ledger.tables.headings import Header, find_header, plain
 from ledger.tables.left_out import rows_left_out
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
+from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import TablePart, fault_at, split_by_comma
 
@@ -28,6 +30,7 @@ HEADINGS: Mapping[str, Sequence[str]] = {
     "award": (
         "Danh hiệu, hình thức đề nghị", "Hình thức khen thưởng", "Danh hiệu thi đua", "Danh hiệu",
         "Danh hiệu, hình thức khen thưởng", "Đề nghị khen thưởng", "Hình thức, danh hiệu",
+        "Đề nghị",
     ),
     "position": ("Chức vụ, đơn vị công tác", "Chức vụ", "Phân loại cán bộ", "Đơn vị công tác"),
     "kind": ("Phân loại khen thưởng", "Đối tượng", "Loại đối tượng", "Phân loại đối tượng"),
@@ -45,6 +48,8 @@ _SECTION = re.compile(
     r"(?:\w{1,3} )?(?:(?:doi voi|khen thuong|danh sach|ve|cac) )*(tap the|ca nhan)\b"
 )
 _AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|huan chuong)\b")
+_DENIED = re.compile(r"\b(?:khong|chua) (?:duoc |de nghi|xet|tang|dat|du )")
+_GIVER = re.compile(r"\b(?:khen|thi dua) cua\b")
 _COUNTED = re.compile(r"tong (?:cong |so )?([0-9]{1,4}) tap the")
 _SMALL = frozenset({"cua", "ubnd", "chu", "tich", "tang", "uy", "ban", "nhan", "dan"})
 
@@ -69,7 +74,9 @@ class ProposalList:
     remarks: list[str] = field(default_factory=list)
 
 
-def read_proposals(sheets: Sheets, units: Mapping[str, str]) -> ProposalList | None:
+def read_proposals(
+    sheets: Sheets, units: Mapping[str, str], answers: Answers = NOTHING_ANSWERED
+) -> ProposalList | None:
     """Return the proposals in a list; None if the file is none. `units` has their names by code."""
     found = [(sheet, find_header(sheet.rows, HEADINGS, _NEEDED)) for sheet in sheets.visible]
     lists = [(sheet, h) for sheet, h in found if h and h.places.keys() >= _NEEDED]
@@ -77,7 +84,7 @@ def read_proposals(sheets: Sheets, units: Mapping[str, str]) -> ProposalList | N
         return None
     result = ProposalList()
     for sheet, header in lists:
-        reading = _List(sheets.file, sheet, units, result, header)
+        reading = _List(sheets.file, sheet, units, result, header, answers)
         for row in sheet.rows[header.last + 1 :]:
             reading.read(row)
         result.remarks += rows_left_out(sheet, reading.passed_over, "không phải là một đề nghị")
@@ -93,11 +100,22 @@ class _List:
     units: Mapping[str, str]
     result: ProposalList
     header: Header
+    answers: Answers
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
     passed_over: list[SheetRow] = field(default_factory=list)
     collectives: set[str] = field(default_factory=set)
+
+    @property
+    def faults(self) -> list[FileFault]:
+        """Return the errors and open questions of the whole list."""
+        return self.result.faults
+
+    @property
+    def remarks(self) -> list[str]:
+        """Return the remarks on the whole list."""
+        return self.result.remarks
 
     def read(self, row: SheetRow) -> None:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
@@ -161,9 +179,12 @@ class _List:
             return
         self.collectives.add(unit or name)
         level = award_named(award or self.award_above, self.award_above)
-        if unit is None or in_doubt:  # wards and schools are named after persons
-            says = "tập thể hay cá nhân" if unit else "đơn vị nào trong sổ cái"
-            self._fault(row, "name", f"không rõ là {says}", suggestion(name, self.units))
+        if unit is None:
+            fault = self._at(row, "name", "không rõ là đơn vị nào trong sổ cái")
+            unit = confirmed_unit(self, fault, name, self.units)
+        elif in_doubt:  # wards and schools are named after persons
+            says = "không rõ là tập thể hay cá nhân"
+            self._fault(row, "name", says, suggestion(name, self.units))
         if level is None:
             says = "không rõ là hình thức khen thưởng nào"
             self._fault(row, "award", says, ", ".join(AWARDS.values()))
@@ -187,14 +208,15 @@ class _List:
         return f"dòng {row.number}" + (f" của trang «{self.sheet.name}»" if self.sheet.name else "")
 
     def _fault(self, row: SheetRow, column: str, says: str, accepts: str | None = None) -> None:
+        self.faults.append(self._at(row, column, says)._replace(accepts=accepts))
+
+    def _at(self, row: SheetRow, column: str, says: str) -> FileFault:
         places = self.header.places
         part = TablePart(
             self.sheet.name, places, {c: self.header.headings[n] for c, n in places.items()}
         )
         found = self._text(row, column) or None
-        self.result.faults.append(
-            fault_at(self.file, part, row.number, column, says, found, accepts)
-        )
+        return fault_at(self.file, part, row.number, column, says, found)
 
 
 def _cell(cells: Sequence[Cell], places: Mapping[str, int], column: str) -> str:
@@ -218,7 +240,17 @@ def award_named(award: str, above: str = "") -> AwardCode | None:
     ('CITY_FLAG', 'CITY_MERIT')
     >>> award_named("Cờ thi đua") is None
     True
+    >>> award_named("Không đề nghị Giấy khen"), award_named("Bằng khen, Giấy khen")
+    (None, None)
+    >>> award_named("Bằng khen", "Bằng khen của Thủ tướng Chính phủ") is None
+    True
     """
+    text = plain(award.replace("(", " "))
+    kinds = {*_AN_AWARD.findall(text)} - {"danh hieu"}
+    if _DENIED.search(text) or len(kinds) > 1:
+        return None
+    if _telling(award) <= _telling(above) and _GIVER.search(plain(above)):
+        award = above  # the heading says whose award it is
     own, both = _telling(award), _telling(f"{award} {above}")
     named = {code: _telling(name) for code, name in AWARDS.items()}
     whole = [code for code, telling in named.items() if telling <= own]

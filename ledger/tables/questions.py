@@ -25,6 +25,8 @@ class Answers(NamedTuple):
     """The code of the unit whose self-score the file is."""
     chosen: tuple[tuple[str, str], ...] = ()
     """The key of each question between candidates, with the chosen one."""
+    previewed: bool = False
+    """The person sees warnings, and checks each line in a form, before anything is recorded."""
 
 
 NOTHING_ANSWERED = Answers()

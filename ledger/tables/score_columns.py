@@ -1,8 +1,8 @@
 """Judge by arithmetic which column has the self-scores (cột điểm tự chấm), in every layout.
 
 A heading only proposes a column. It is taken without a question if no other column could be the
-score. If its heading does not say «tự chấm», its figures must also differ from the maxima and
-agree with the printed sums.
+score, and if its figures differ from the maxima and agree with the printed sums. Otherwise a person
+confirms it, unless its heading says «tự chấm» and a page shows the warning before the form.
 """
 
 import re
@@ -117,8 +117,7 @@ class ScoreSheet:
     def _column(self) -> int | None:
         header, taken = self.header, self.header.places["points"]
         at_most, adds_up = self._is_maximum(taken), self._adds_up(taken, taken)
-        doubt = "bằng điểm tối đa ở mọi tiêu chí" if at_most else ""
-        doubt = doubt or ("" if adds_up else "không khớp các dòng tổng của bảng")
+        doubt = self._doubt(taken, at_most=at_most, adds_up=adds_up)
         others = [*self._others(taken, at_most=at_most, adds_up=adds_up)]
         if others:
             places = sorted((taken, *others))
@@ -129,15 +128,51 @@ class ScoreSheet:
             candidates = {letters(at): header.label(at) for at in places}
             chosen = choose(self.reading, fault, "Cột nào là điểm tự chấm?", candidates)
             return next((at for at in places if letters(at) == chosen), None)
-        if not doubt or self._says_own(taken):
+        is_own = self._says_own(taken)
+        if not doubt or (is_own and self.reading.answers.previewed):
             return taken
         fault = at_header(self.reading, self.sheet, header, taken, f"{header.label(taken)} {doubt}")
         where = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
-        asks = f"Ở {where}tệp {self.reading.file}, {header.label(taken)} có phải điểm tự chấm?"
+        asks = f"Ở {where}tệp {self.reading.file}, {header.label(taken)} "
+        asks += "có đúng ở từng dòng không?" if is_own else "có phải điểm tự chấm?"
         chosen = choose(self.reading, fault, asks, {YES: "đúng", NO: "không phải"})
         if chosen == NO:
-            self.reading.faults.append(fault._replace(says="bảng không có cột điểm tự chấm"))
-        return taken if chosen == YES else None
+            says = "điểm tự chấm chưa đúng" if is_own else "bảng không có cột điểm tự chấm"
+            self.reading.faults.append(fault._replace(says=says))
+        return taken if chosen == YES or (is_own and chosen is None) else None
+
+    def _doubt(self, at: int, *, at_most: bool, adds_up: bool) -> str:
+        """Return why a column must be confirmed; nothing if it need not.
+
+        In our own files nobody can have mistaken the column, so full marks are only remarked on.
+        Under «tự chấm», a total that agrees with the lines outweighs a group's sum that does not.
+        """
+        if at_most and not (self.is_ours or self.header.heading(at) == "points"):
+            return "bằng điểm tối đa ở mọi tiêu chí"
+        if at in self.sheet.marks.hidden_columns:
+            return "đang bị ẩn"
+        most = [(self._figure(row, self.places.get("max")), c.max) for row, c in self.lines]
+        if 2 * sum(printed not in {None, issued} for printed, issued in most) > len(most):
+            return "chấm theo điểm tối đa khác với bộ tiêu chí đã ban hành"
+        if adds_up:
+            return ""
+        sure = [printed for printed in self.sums if printed.sure]
+        totals = [one for one in sure if not one.group and self._figure(one.row, at) is not None]
+        agreed = {
+            line.row.number
+            for one in totals
+            if self._says_own(at)
+            and not any(self._differences(one._replace(scopes=one.scopes[:1]), at, at))
+            for line in one.scopes[0]
+        }
+        differing = (
+            says
+            for one in sure
+            if not (one.group and agreed.issuperset(line.row.number for line in one.scopes[0]))
+            for says in self._differences(one, at, at)
+        )
+        first = next(differing, "")
+        return first and f"không khớp các dòng tổng của bảng ({first})"
 
     def _others(self, taken: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
         """Yield the other columns that could be the score."""
@@ -148,13 +183,14 @@ class ScoreSheet:
         width = max((len(line.row.cells or ()) for line in self.lines), default=0)
         if self.sheet.delimiter == ",":  # further cells come from commas, and are errors
             width = len(header.headings)
+        unsure = at_most or not self._says_own(taken) or taken in self.sheet.marks.hidden_columns
         for at in range(width):
             merged = at > taken and not any(map(header.heading, range(taken + 1, at + 1)))
             if at == taken or at in known or not (merged or plain(header.heading(at))):
                 continue
             if merged or at in header.rivals.get("points", ()) or self._says_own(at):
                 fits = self._says_own(at) or not self._is_maximum(at)
-            elif at_most or not self._says_own(taken) or (not adds_up and self._adds_up(at, taken)):
+            elif unsure or (not adds_up and self._adds_up(at, taken)):
                 fits = self._has_scores(at) and not self._is_maximum(at)
             else:
                 fits = False

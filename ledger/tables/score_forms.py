@@ -24,7 +24,16 @@ from ledger.tables.candidates import at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
-from ledger.tables.headings import MOVED, Header, find_header, is_figure, is_foot, is_total, plain
+from ledger.tables.headings import (
+    MOVED,
+    Header,
+    find_header,
+    is_figure,
+    is_foot,
+    is_total,
+    numbered,
+    plain,
+)
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, sheets_left_out
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_in_head
@@ -100,7 +109,7 @@ def find_self_scores(
     if issued.season and season != issued.season:
         says = f"là phiếu của năm thi đua {season}, không phải năm {issued.season}"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts="phiếu của đúng năm"))
-    kept = reading.of_season(forms, issued.years)
+    kept = reading.meant(forms, issued.years)
     for sheet, header in kept:
         _Form(reading, sheet, header, issued, marks, alone=len(kept) == 1).read()
     taken = {MARKS, *(sheet.name for sheet, _ in forms)}
@@ -254,7 +263,7 @@ class _Form:
             self._fault(row, "", row.fault)
             return
         name, number = self._cell(row, "name"), self._cell(row, "number")
-        criterion = self._criterion(row, words(number).rstrip("."), plain(name))
+        criterion = self._criterion(row, numbered(number), plain(name))
         if criterion is None:
             label = name or number or row_words(row)
             if is_total(label) or _BEGINS_A_TOTAL.match(plain(label)):
@@ -291,6 +300,9 @@ class _Form:
             return both[0]
         within = [c for c in alike if c.parent == self.group] or alike
         if len(within) == 1:
+            if "." in number and number in self.criteria:
+                says = f"ghi mục {number}, đọc theo tên là tiêu chí {within[0].code}; {LOOK_AGAIN}"
+                self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
             return within[0]
         most = self._figure(row, "max")
         if not alike and (same := [c for c in by_number if most and c.max == most]):

@@ -11,8 +11,8 @@ from functools import cache
 
 from ledger.aggregates.criteria import Criterion
 from ledger.refusals import Invalid
-from ledger.tables.candidates import with_chosen_columns
-from ledger.tables.cells import words
+from ledger.tables.candidates import unit_answered, with_chosen_columns
+from ledger.tables.cells import NearName, words
 from ledger.tables.damage import no_value
 from ledger.tables.headings import Header, is_total, plain
 from ledger.tables.printed_sums import figure
@@ -65,6 +65,8 @@ def _sorted(
     def unit_of(cell: Cell) -> str:
         try:
             return str(read_unit(cell, reading.answers)) if words(cell) else ""
+        except NearName as near:
+            return unit_answered(reading.answers, words(cell), near.units) or ""
         except Invalid:
             return ""
 

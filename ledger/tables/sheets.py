@@ -22,6 +22,17 @@ class SheetRow(NamedTuple):
     fault: str = ""
 
 
+class SheetMarks(NamedTuple):
+    """What a sheet shows beside its values. Rows have their numbers; columns count from 0."""
+
+    struck_rows: frozenset[int] = frozenset()
+    """Rows in which a filled cell is struck out."""
+    hidden_rows: frozenset[int] = frozenset()
+    hidden_columns: frozenset[int] = frozenset()
+    merged: Sequence[tuple[int, int, int]] = ()
+    """Column, first and last row of each cell that is merged downwards."""
+
+
 @dataclass(frozen=True, slots=True)
 class Sheet:
     """A sheet and its rows. Text files have one sheet without a name, but with a delimiter."""
@@ -30,6 +41,7 @@ class Sheet:
     rows: Sequence[SheetRow]
     hidden: bool = False
     delimiter: str = ""
+    marks: SheetMarks = SheetMarks()  # noqa: RUF009 — it cannot be changed
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,9 +11,10 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ledger.tables.candidates import NONE_OF_SEASON, is_of_season, remark, with_chosen_columns
+from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns
 from ledger.tables.cells import (
     BadCell,
+    NearName,
     Reader,
     Unclear,
     a_code,
@@ -27,6 +28,7 @@ from ledger.tables.damage import damage, no_value
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.headings import Header, find_header, is_figure, is_foot, is_total
 from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
+from ledger.tables.meant_rows import NONE_OF_SEASON, meant_rows
 from ledger.tables.opening import open_sheets
 from ledger.tables.printed_sums import figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
@@ -246,7 +248,7 @@ def find_table(
         return _no_table(layout, sheets, *(partly or found or [(Sheet("", ()), None)])[0])
     reading = TableReading(layout, sheets.file, answers)
     reading.remarks.extend(sheets.remarks)
-    for sheet, header in reading.of_season(whole, years):
+    for sheet, header in reading.meant(whole, years):
         (read or TableReading.read)(reading, sheet, header)
     taken = {sheet.name for sheet, _ in whole}
     reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
@@ -292,11 +294,11 @@ class TableReading:
         self._every = frozenset(column.name for column in layout.columns)
         self._filled = [c.name for c in layout.columns if not (c.optional or c.blank)]
 
-    def of_season(
+    def meant(
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
     ) -> list[tuple[Sheet, Header]]:
-        """Return the tables without those that a person said are of another year."""
-        kept = [(s, header) for s, header in tables if is_of_season(self, s, header, years)]
+        """Return the tables without the sheets and rows that a person said are not meant."""
+        kept = [(rows, h) for sheet, h in tables if (rows := meant_rows(self, sheet, h, years))]
         if not kept:
             self.whole = False
             self.faults.append(FileFault(self.file, 0, "", NONE_OF_SEASON))
@@ -374,6 +376,12 @@ class TableReading:
                 if key not in self._values:
                     self._values[key] = _value(column, cell, self.answers)
                 values[column.name] = self._values[key]
+            except NearName as near:
+                fault = fault_at(self.file, part, line, column.name, near.says, words(cell))
+                if unit := confirmed_unit(self, fault, words(cell), near.units):
+                    values[column.name] = self._values[key] = unit
+                else:
+                    broken.append(column.name)
             except BadCell as bad:
                 broken.append(column.name)
                 self._add(bad, part, line, column.name, words(cell) or None)

@@ -10,12 +10,13 @@ import sys
 import threading
 import zipfile
 import zlib
+from bisect import bisect_left, bisect_right
 from datetime import date, datetime, time
 from pathlib import Path
 from typing import IO, Any
 
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets, check_unpacked
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
+from ledger.tables.sheets import Cell, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile, letters
 
 KINDS = "sổ tính .xlsx, .xls, .ods, hoặc văn bản .csv, .txt"
 MEMORY, SECONDS = 1_500 * MEGABYTE, 60
@@ -111,12 +112,16 @@ def _sheets(file: str, lines: IO[bytes]) -> Sheets:
     check_sheets(len(listed))
     rows: list[list[SheetRow]] = [[] for _ in listed]
     rounded: list[list[str]] = [[] for _ in listed]
+    marks = [SheetMarks() for _ in listed]
     counting = Counting()
     for line in lines:
         try:
             nth, number, cells = json.loads(line)
         except ValueError:
             raise _damaged() from None  # the process ended in the middle of a line
+        if not number:
+            marks[nth] = _marks(rows[nth], *cells)
+            continue
         counting.add(len(cells), len(line))
         for n, cell in enumerate(cells):
             if isinstance(cell, list) and len(cell) > 1:
@@ -125,13 +130,32 @@ def _sheets(file: str, lines: IO[bytes]) -> Sheets:
                 rounded[nth].append(says.replace(".", ","))
         rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
     sheets = tuple(
-        Sheet(name, tuple(found), hidden)
-        for (name, hidden), found in zip(listed, rows, strict=True)
+        Sheet(name, tuple(found), hidden, marks=marked)
+        for (name, hidden), found, marked in zip(listed, rows, marks, strict=True)
     )
     remarks = (
         _as_shown(s, of) for s, of in zip(sheets, rounded, strict=True) if of and not s.hidden
     )
     return Sheets(file, sheets, tuple(remarks))
+
+
+def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
+    """Return the marks of a sheet, as far as they concern its filled rows and columns."""
+    struck, hidden_rows, hidden_columns, merged = marks
+    cells = {row.number: row.cells or () for row in rows}
+    numbers, width = [*cells], max(map(len, cells.values()), default=0)
+    return SheetMarks(
+        frozenset(
+            r + 1 for r, c in struck if any(x != "" for x in cells.get(r + 1, ())[c : c + 1])
+        ),
+        frozenset(
+            number
+            for first, last in hidden_rows
+            for number in numbers[bisect_left(numbers, first + 1) : bisect_right(numbers, last + 1)]
+        ),
+        frozenset(n for first, last in hidden_columns for n in range(first, min(last + 1, width))),
+        tuple((at, first + 1, last + 1) for (first, at), (last, _) in merged if last > first),
+    )
 
 
 def _as_shown(sheet: Sheet, cells: list[str]) -> str:

@@ -108,8 +108,8 @@ def test_the_only_column_of_points_is_confirmed_if_it_has_the_maxima():
     assert points(read(rows, "co"))["I.1"] == "250.00"
 
 
-def test_a_self_score_of_full_marks_is_taken_with_a_warning():
-    table = read(form(("Điểm tự chấm",), MOST))
+def test_a_self_score_of_full_marks_is_confirmed_and_taken_with_a_warning():
+    table = read(form(("Điểm tự chấm",), MOST), "co")
     assert points(table)["I.1"] == "250.00"
     assert any("bằng điểm tối đa ở mọi tiêu chí" in says for says in table.remarks)
 
@@ -136,7 +136,7 @@ def test_the_day_of_a_signature_in_the_column_of_points_is_named_as_left_out():
 def test_a_heading_of_deductions_above_its_criterion_is_a_check():
     rows = form(("Điểm tự chấm",), OWN | {"P.1": -5})
     rows.insert(-1, ("V", "Điểm trừ", -10))
-    table = read(rows)
+    table = read(rows, "co")
     assert points(table) == POINTS | {"P.1": "-5.00"}
     assert "dòng 11: mục P.1 in -10,00, các dòng cộng lại là -5,00" in table.remarks[-1].replace(
         "−", "-"
@@ -146,9 +146,9 @@ def test_a_heading_of_deductions_above_its_criterion_is_a_check():
 def test_sums_of_groups_called_total_and_a_total_over_a_thousand_are_checks():
     rows = [*form(("Điểm tự chấm",), OWN), (None, "Tổng cộng", 1028.5)]
     rows.insert(6, (None, "Cộng", 575.5))
-    table = read(rows)
+    table = read(rows, "co")
     assert points(table) == POINTS
-    assert table.remarks[1:] == [
+    assert table.remarks[2:] == [
         "trang «Bảng», dòng 13: tổng cộng in 1.028,50, các dòng cộng lại là 928,50"
     ]
 
@@ -216,9 +216,9 @@ def test_groups_and_totals_between_lines_are_checks():
         ("F00-B", "Tổng cộng", 900),
         ("Tổng cộng", None, 1843),
     ]
-    table = read(rows)
+    table = read(rows, "co")
     assert points(table) == POINTS
-    assert table.remarks == [
+    assert table.remarks[1:] == [
         "trang «Bảng», dòng 11: mục II in 240,00, các dòng cộng lại là 245,00",
         "trang «Bảng», dòng 21: tổng cộng in 900,00, các dòng cộng lại là 914,50",
     ]

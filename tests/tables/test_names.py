@@ -77,7 +77,7 @@ def test_the_head_of_a_form_names_a_unit_by_its_whole_name(head, title, code):
 def test_rows_of_a_name_with_other_marks_are_refused_with_a_suggestion():
     sheets = open_sheets("diem.csv", "unit;code;points\nUBND phường Mẫu Thạnh;I.1;200\n".encode())
     table = find_self_scores(sheets, Issued(UNITS, lambda _: []))
-    assert [fault.message for fault in table.faults] == [
+    assert [fault.message.partition(", hoặc chọn --choose")[0] for fault in table.faults] == [
         "«UBND phường Mẫu Thạnh» không đúng tên nào trong danh sách; chấp nhận: "
         "«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này"
     ]

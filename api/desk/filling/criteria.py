@@ -22,7 +22,7 @@ from ledger.tables import Column
 from ledger.tables.candidates import at_header, choose
 from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, points
 from ledger.tables.damage import no_value
-from ledger.tables.headings import is_figure, is_total, plain
+from ledger.tables.headings import is_figure, is_total, numbered, plain
 from ledger.tables.printed_sums import differs, figure
 from ledger.tables.self_scores import FORM
 from ledger.values import viet
@@ -107,7 +107,7 @@ def _rows(table: OfficeTable) -> dict[str, _Read]:
     totals: list[tuple[OfficeRow, str]] = []
     numbering, last = _Numbering(), ""
     for row in (row for part in table.parts for row in table.rows(part)):
-        name, number, most = row.text("name"), row.text("code").strip(".) "), row.text("max")
+        name, number, most = row.text("name"), numbered(row.text("code")), row.text("max")
         has_points = is_figure(most) or no_value(most)
         if is_total(name or number) and is_figure(most):
             totals.append((row, last))
@@ -167,7 +167,7 @@ def _read(row: OfficeRow, code: str, rows: Mapping[str, _Read]) -> _Read:
     kind = next((k for word, k in _KINDS.items() if plain(name).startswith(word)), "")
     if not kind and parent in rows and rows[parent].type in _KINDS.values():
         kind = rows[parent].type
-    kind = row.value("type") or kind or ("penalty" if most and most < 0 else "graded")
+    kind = row.value("type") or ("penalty" if most and most < 0 else kind or "graded")
     return _Read(
         code=code,
         parent=parent,

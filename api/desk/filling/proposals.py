@@ -28,7 +28,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     table.name_ignored()
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
-    read = read_proposals(table.sheets, names)
+    read = read_proposals(table.sheets, names, table.answers)
     if read is None:
         return form
     table.faults += read.faults

@@ -19,7 +19,7 @@ from ledger.tables.candidates import NO, at_header, choose, column_of
 from ledger.tables.cells import a_text
 from ledger.tables.damage import no_value
 from ledger.tables.headings import Header, is_total, plain
-from ledger.tables.names import suggestion, unit_named
+from ledger.tables.names import unit_named
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import letters
 
@@ -46,6 +46,7 @@ _SHORT: dict[str, PartyLevel] = {
     "httnv": "GOOD",
     "htnv": "COMPLETED",
     "khtnv": "NOT_COMPLETED",
+    "khonghtnv": "NOT_COMPLETED",
 }
 _BY_WORDS: dict[str, PartyLevel] = _SHORT | {
     plain(says).replace(" ", ""): level
@@ -56,6 +57,7 @@ _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "0", "-", "–", "—", "không", "☐", "false"})
 _OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
 
+_UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
 _NAMED = 10
 """How many of the organisations that a file lacks are named."""
 
@@ -165,9 +167,8 @@ def _read(table: OfficeTable, names: Mapping[str, str]) -> dict[str, PartyLevel]
                 totals.append(row)
             elif not filled or (not code and not any(_level(row, c) for c in filled)):
                 table.leave_out(row, "không ghi mức xếp loại")
-            elif not code:
-                says = "không rõ là tổ chức đảng nào trong sổ"
-                table.fault(row, "organisation", says, suggestion(name, names))
+            elif not (code := code or table.near_unit(row, "organisation", _UNKNOWN, name, names)):
+                continue
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
             elif level := _only_level(row, filled):

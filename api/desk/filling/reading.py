@@ -10,12 +10,13 @@ from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 from ledger.tables import Answers, Column, FileFault, FileQuestion, Sheet, Sheets
-from ledger.tables.candidates import NONE_OF_SEASON, is_of_season, remark, with_chosen_columns
+from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
 from ledger.tables.faults import questions_of
 from ledger.tables.headings import LOOKED_AT, MOVED, Header, find_header, plain
 from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
+from ledger.tables.meant_rows import NONE_OF_SEASON, meant_rows
 from ledger.tables.sheets import Cell, SheetRow, letters
 from ledger.tables.table import split_by_comma
 
@@ -143,6 +144,13 @@ class OfficeTable:
         found = row.text(column) or None
         self.faults.append(self._fault(row.part, row.number, column, says, found, accepts))
 
+    def near_unit(
+        self, row: "OfficeRow", column: str, says: str, name: str, names: Mapping[str, str]
+    ) -> str | None:
+        """Return the unit that a person said an unknown name means; until then it is an error."""
+        fault = self._fault(row.part, row.number, column, says, row.text(column))
+        return confirmed_unit(self, fault, name, names)
+
     def _fault(
         self,
         part: SheetLayout,
@@ -234,16 +242,16 @@ def _settle(table: OfficeTable, years: Sequence[int]) -> None:
     parts: list[SheetLayout] = []
     sheets = {sheet.name: sheet for sheet in table.sheets.sheets}
     for part in table.parts:
-        sheet, before = part.sheet, part.header
-        is_read = is_of_season(table, sheet, before, years)
-        header = with_chosen_columns(table, sheet, before, asked) if is_read else None
-        if header is None:
-            sheets[sheet.name] = replace(sheet, hidden=True)
+        before = part.header
+        sheet = meant_rows(table, part.sheet, before, years)
+        header = with_chosen_columns(table, sheet, before, asked) if sheet else None
+        if sheet is None or header is None:
+            sheets[part.sheet.name] = replace(part.sheet, hidden=True)
             continue
         unread = {at for name in asked for at in before.rivals.get(name, ())}
         unread -= {*header.places.values()}
         sheets[sheet.name] = _without_headings(sheet, header, unread)
-        parts.append(part.with_header(header))
+        parts.append(replace(part, sheet=sheet).with_header(header))
     table.parts, table.sheets = tuple(parts), replace(table.sheets, sheets=tuple(sheets.values()))
     if not parts and not table.faults:
         table.faults.append(FileFault(table.file, 0, "", NONE_OF_SEASON))

@@ -13,7 +13,7 @@ from ledger.tables import Column
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.damage import damage
 from ledger.tables.headings import is_foot, is_total, plain
-from ledger.tables.names import suggestion, unit_named
+from ledger.tables.names import unit_named
 from ledger.values import viet_day
 
 ACT = "reprimand.forward"
@@ -41,6 +41,8 @@ COLUMNS = (
 )  # fmt: skip
 _NUMBER = re.compile(r"[0-9]\s*[/-]\s*[^\W\d]|^[0-9]+$")
 """The number of a document, as in 45/UBND-VP."""
+_SEVERAL = re.compile(r"^(UBND )?các ", re.IGNORECASE)
+"""Begins a list such as «Các phường Mẫu A, Mẫu B»."""
 
 
 @dataclass
@@ -103,9 +105,9 @@ def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
                 printed = ""
             elif other:
                 table.fault(row, other[0], f"khác với dòng {paper.row.number} của cùng văn bản")
-            else:
-                paper.units |= dict.fromkeys(code for _, code in units if code)
-            _check_units(row, units, names)
+            codes = dict.fromkeys(_codes(row, units, names))
+            if paper and not other:
+                paper.units |= codes
     return papers
 
 
@@ -126,15 +128,21 @@ def _said(row: OfficeRow, column: str) -> object:
     return (column == "date" and row.value(column)) or plain(row.text(column))
 
 
-def _check_units(
+def _codes(
     row: OfficeRow, units: Sequence[tuple[str, str | None]], names: Mapping[str, str]
-) -> None:
+) -> Iterator[str]:
+    """Yield the units of a row; an unknown name is a question or an error."""
     if not units:
         row.table.fault(row, "units", "để trống")
     for name, code in units:
-        if code is None and not damage(name):  # the table has named that already
+        if code:
+            yield code
+        elif not damage(name):  # the table has named that already
             which = "" if name == row.text("units") else f"«{name}» "
-            row.table.fault(row, "units", f"không rõ {which}là đơn vị nào", suggestion(name, names))
+            if near := row.table.near_unit(
+                row, "units", f"không rõ {which}là đơn vị nào", name, names
+            ):
+                yield near
 
 
 def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices) -> None:
@@ -159,7 +167,7 @@ def _units(
     [('Phòng Tài chính và Kế hoạch', 'A'), ('phường Mẫu', 'B')]
     """
     text = text.strip().rstrip(".,")
-    code = unit_named(text, names) if text else None
+    code = unit_named(_SEVERAL.sub("", text), names) if text else None
     if code or (text and not marks):
         yield text, code
     elif text:

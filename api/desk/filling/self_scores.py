@@ -145,9 +145,10 @@ def _read(table: OfficeTable, choices: Choices, unit: str) -> dict[str, ReadCard
     issued = Issued(
         choices.names_of_units, choices.criteria_of, choices.season, choices.criteria_version
     )
-    found = find_self_scores(table.sheets, issued, table.answers)
+    answers = table.answers._replace(previewed=True)
+    found = find_self_scores(table.sheets, issued, answers)
     if unit and any(question.key == "unit" for question in found.questions):
-        found = find_self_scores(table.sheets, issued, table.answers._replace(unit=unit))
+        found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
     table.remarks += [says for says in found.remarks if says not in table.remarks]
     alone = len(table.parts) == 1
     table.faults += [

@@ -1,0 +1,174 @@
+"""Settle which rows of a table are meant: not all that a sheet stores is to be recorded.
+
+A table or a column of another year, and rows that are struck out or hidden, are questions. While
+one is open its rows are read, so that their other errors are found too.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
+from ledger.tables.cells import words
+from ledger.tables.faults import FileFault, shown
+from ledger.tables.headings import YEARLY, Header, plain
+from ledger.tables.left_out import row_words, rows_left_out
+from ledger.tables.printed_sums import LOOK_AGAIN, on_line
+from ledger.tables.sheets import Sheet, SheetRow, letters
+
+NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
+
+_SHARED = ("unit", "units", "cluster", "level", "award")
+"""Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
+_A_YEAR = re.compile(r"(?:\w{1,3} )?nam(?: hoc)? 20\d\d(?: 20\d\d)?")
+_DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
+_YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
+_ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
+_CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
+_TITLE_CELLS, _TITLE_ROWS, _NAMED = 2, 3, 12
+
+
+def meant_rows(
+    reading: FileReading, sheet: Sheet, header: Header, years: Sequence[int]
+) -> Sheet | None:
+    """Return a sheet without the rows that a person ruled out; None if the whole table is.
+
+    `years` are those of the season, if they are known.
+    """
+    head, rows = sheet.rows[: header.last + 1], _with_merged(sheet, header)
+    if years:
+        tables = enumerate(_tables(head[: header.first], rows, header))
+        kept = [own for n, (top, own) in tables if _is_of(years, reading, sheet, top, first=not n)]
+        if not kept or not _are_columns_of(years, reading, sheet, header):
+            return None
+        rows = [row for own in kept for row in own]
+    marks = sheet.marks
+    for numbers, how in ((marks.struck_rows, "bị gạch ngang"), (marks.hidden_rows, "đang bị ẩn")):
+        marked = [row for row in rows if row.number in numbers]
+        if marked and not _are_read(reading, sheet, marked, how):
+            reading.remarks.extend(rows_left_out(sheet, marked, how))
+            rows = [row for row in rows if row.number not in numbers]
+    for at in sorted(marks.hidden_columns.intersection(header.places.values())):
+        if any(column_of(sheet, header, at)):
+            says = f"{header.label(at)} đang bị ẩn; {LOOK_AGAIN}"
+            remark(reading, on_line(sheet.name, head[header.first].number, says))
+    unsettled = marks._replace(struck_rows=frozenset(), hidden_rows=frozenset())
+    return replace(sheet, rows=[*head, *rows], marks=unsettled)
+
+
+def _with_merged(sheet: Sheet, header: Header) -> Sequence[SheetRow]:
+    """Return the rows below a header, each with the names that are merged down over it."""
+    rows = sheet.rows[header.last + 1 :]
+    shared = {header.places.get(column) for column in _SHARED}
+    merged = [one for one in sheet.marks.merged if one[0] in shared]
+    if not merged:
+        return rows
+    cells = {row.number: [*(row.cells or ())] for row in rows}
+    for at, first, last in merged:
+        if name := cells.get(first, [])[at : at + 1]:
+            for number in range(first + 1, min(last, rows[-1].number) + 1):
+                if (own := cells.get(number)) is not None:
+                    own += [""] * (at + 1 - len(own))
+                    own[at : at + 1] = name
+    return [SheetRow(number, own) for number, own in cells.items()]
+
+
+def _tables(
+    titles: Sequence[SheetRow], rows: Sequence[SheetRow], header: Header
+) -> Iterator[tuple[Sequence[SheetRow], Sequence[SheetRow]]]:
+    """Yield titles and rows of each table on a sheet; a title with a year begins a further one."""
+    begins = 0
+    for n, row in enumerate(rows):
+        texts = [cell for cell in row.cells or () if cell != ""]
+        if len(texts) > _TITLE_CELLS or not years_in(title := row_words(row)):
+            continue
+        below = (header.again(one.cells or ()) for one in rows[n + 1 : n + 1 + _TITLE_ROWS])
+        if _A_YEAR.fullmatch(plain(title)) or (len(texts) == 1 and any(below)):
+            yield titles, rows[begins:n]
+            titles, begins = [row], n
+    yield titles, rows[begins:]
+
+
+def _is_of(
+    years: Sequence[int],
+    reading: FileReading,
+    sheet: Sheet,
+    titles: Sequence[SheetRow],
+    *,
+    first: bool,
+) -> bool:
+    """Tell whether a table is to be read; ask if its title or sheet's name has another year."""
+    places = [
+        (row.number, f"{letters(at)}{row.number}", words(cell), years_in(words(cell)))
+        for row in titles
+        for at, cell in enumerate(row.cells or ())
+    ]
+    if first:
+        places.append((0, "", sheet.name, years_in(sheet.name, bare=True)))
+    for line, cell, title, named in places:
+        if other := other_year(named, years):
+            fault = FileFault(reading.file, line, "", "", title, sheet=sheet.name, cell=cell)
+            what = _where(reading, sheet) + ("" if first else f", dòng {line}")
+            return _is_used(years, other, reading, fault, what)
+    return True
+
+
+def _are_columns_of(
+    years: Sequence[int], reading: FileReading, sheet: Sheet, header: Header
+) -> bool:
+    """Tell whether a table is to be read; ask if only columns of other years have its figures."""
+    for name in filter(header.places.__contains__, YEARLY):
+        places = header.rivals.get(name, (header.places[name],))
+        headings = {at: f"{header.blocks.get(at, '')} {header.heading(at)}" for at in places}
+        others = {at: other_year(years_in(text, bare=True), years) for at, text in headings.items()}
+        filled = [at for at in places if any(others.values()) and any(column_of(sheet, header, at))]
+        if filled and all(others[at] for at in filled):
+            at = filled[0]
+            fault = at_header(reading, sheet, header, at, "")._replace(found=header.heading(at))
+            what = f"{_where(reading, sheet)}, {header.label(at)}"
+            return _is_used(years, others[at], reading, fault, what)
+    return True
+
+
+def _is_used(
+    years: Sequence[int], other: str, reading: FileReading, at: FileFault, what: str
+) -> bool:
+    own = "-".join(map(str, years))
+    fault = at._replace(says=f"ghi năm {other}, không phải năm {own}")
+    asks = f"{what} ghi năm {other}. Có dùng cho năm thi đua {own} không?"
+    candidates = {YES: f"dùng cho năm {own}", NO: "không đọc bảng này"}
+    return choose(reading, fault, asks, candidates) != NO
+
+
+def _are_read(reading: FileReading, sheet: Sheet, rows: Sequence[SheetRow], how: str) -> bool:
+    """Ask whether rows that are struck out or hidden count."""
+    first, numbers = rows[0], ", ".join(str(row.number) for row in rows[:_NAMED])
+    numbers += f" và {len(rows) - _NAMED} dòng khác" if len(rows) > _NAMED else ""
+    fault = FileFault(reading.file, first.number, "", how, row_words(first), sheet=sheet.name)
+    asks = f"{_where(reading, sheet)} của tệp {reading.file}: dòng {numbers} {how}. Có đọc không?"
+    return choose(reading, fault, asks, {YES: "vẫn đọc", NO: "không đọc"}) != NO
+
+
+def _where(reading: FileReading, sheet: Sheet) -> str:
+    return f"Trang «{shown(sheet.name)}»" if sheet.name else f"Tệp {reading.file}"
+
+
+def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
+    """Return the years that a title names; `bare`: also those without «năm» before them.
+
+    The day on which a paper was signed and the papers that it cites are not its year.
+
+    >>> years_in("Năm học 2023-2024 (kèm theo Kế hoạch năm 2022)"), years_in("Số 2023")
+    ([[2023, 2024]], [])
+    """
+    if "20" not in title:
+        return []
+    text = _DAY.sub("", _CITES.sub("", plain(title.replace("(", " ").replace(")", " "))))
+    spans = (_ONLY_YEARS if bare else _YEARS).findall(text)
+    return [[int(year) for year in span if year] for span in spans]
+
+
+def other_year(named: Sequence[Sequence[int]], years: Sequence[int]) -> str:
+    """Return the first of some named years if none of them is the season's; otherwise nothing."""
+    is_other = named and not any({*span} <= {*years} for span in named)
+    return "-".join(map(str, named[0])) if is_other else ""
