@@ -104,7 +104,11 @@ def chosen(
         if proposed:
             place.codes[name] = proposed
         if proposed and not part.is_batch:  # the form's month decides which batch it becomes
-            place.named.append((part.label, names.get(proposed) or batch_named(proposed)))
+            said = names.get(proposed) or batch_named(proposed)
+            # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
+            place.named.append(
+                (part.label, said.removeprefix(f"{part.label} ") if name == "season" else said)
+            )
     return place
 
 

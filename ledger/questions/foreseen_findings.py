@@ -4,17 +4,20 @@ It has no rules of its own. It asks for the findings and the award register twic
 it is and of the journal with those events, and returns what is new.
 """
 
+import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from copy import copy
 from typing import Any, NamedTuple, TypeVar
 
-from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import UnitRegistered
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.award_words import AWARDS
+from ledger.questions.directory import NamesView
 from ledger.questions.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.findings import Finding, findings
 from ledger.questions.foreseen import unit_of
@@ -31,13 +34,15 @@ _OF_A_CLUSTER = ("year/", "criteria/")
 """Begins the streams whose second code is the only cluster that they concern."""
 _OF_AWARDS = ("award/", "guidance/", "cluster/")
 """Begins the streams on which the breaches in the award register depend."""
+_NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE", "DECISION_NOT_TOLD"}
+"""What only says that a step is not recorded yet; it is listed after the rest."""
 
 
 class ForeseenFinding(NamedTuple):
-    """A finding, or the same breach of several units' awards, as it would stand after an act.
+    """A finding or a breach as it would stand after an act, once for all units that have it.
 
     `is_new` is false for a breach that awards have already, and with which the act takes them a
-    step further.
+    step further. `awards` has a line for each award that a breach concerns, with its units.
     """
 
     code: str
@@ -48,6 +53,7 @@ class ForeseenFinding(NamedTuple):
     clusters: tuple[str, ...]
     units: tuple[str, ...]
     is_new: bool = True
+    awards: tuple[str, ...] = ()
 
 
 class _Supposing(Journal):
@@ -92,7 +98,10 @@ class _Supposing(Journal):
 
 
 def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[ForeseenFinding, ...]:
-    """Return what the events of a rehearsal would cause today: by season, breaches first."""
+    """Return what the events of a rehearsal would cause today: by season, the gravest first.
+
+    Units and clusters that the events themselves register are given by name, all others by code.
+    """
     if not events:
         return ()
     cut = Cut(events[0].position - 1)
@@ -108,9 +117,31 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
         listed = {(b.code, about) for b in breaches for about in (*b.units, *b.clusters)}
         clusters = _clusters(after.journal, season, events, cut)
         others = _findings(before, after, season, clusters, cut)
-        caused += breaches
-        caused += [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
-    return tuple(caused)
+        others = [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
+        caused += sorted([*breaches, *_joined(others)], key=lambda f: f.code in _NOT_RECORDED)
+    names = NamesView(
+        {
+            event.stream.partition("/")[2]: event.facts.name
+            for event in events
+            if isinstance(event.facts, UnitRegistered | ClusterEstablished)
+        },
+        {},
+    )
+    return tuple(
+        f._replace(says=names.within(f.says), clusters=tuple(names.get(c, c) for c in f.clusters))
+        for f in caused
+    )
+
+
+def _joined(caused: Sequence[ForeseenFinding]) -> Iterator[ForeseenFinding]:
+    """Yield as one the findings of a cluster that differ only in the unit that they name."""
+    alike: dict[tuple[ForeseenFinding, tuple[str, ...]], list[str]] = {}
+    for one in caused:
+        around = re.split(rf"(?<=\(){re.escape(one.units[0])}(?=\))", one.says) if one.units else []
+        key = (one._replace(says="", units=()), (*around,)) if around[1:] else (one, (one.says,))
+        alike.setdefault(key, []).extend(one.units)
+    for (one, words), units in alike.items():
+        yield one._replace(says="; ".join(units).join(words), units=(*units,))
 
 
 def _seasons(journal: Journal, events: Sequence[AnyRecorded], cut: Cut) -> Iterator[Season]:
@@ -152,21 +183,25 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
     except Unknown:
         awards = ()  # the act itself opens the season
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
-    alike: dict[tuple[str, str, str, str, bool], list[AwardProgress]] = {}
+    alike: dict[tuple[str, str, str, bool], list[AwardProgress]] = {}
     for award in register.awards:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
             is_new = (award.unit, award.level, breach) not in known
             if is_new or advances:
-                key = (breach.code, breach.clause, breach.says, award.level, is_new)
+                key = (breach.code, breach.clause, breach.says, is_new)
                 alike.setdefault(key, []).append(award)
-    for (code, clause, says, level, is_new), same in alike.items():
+    for (code, clause, says, is_new), same in alike.items():
         units = tuple(award.unit for award in same)
+        lines = tuple(
+            f"{name}: {'; '.join(award.unit for award in same if award.level == level)}"
+            for level, name in AWARDS.items()
+            if any(award.level == level for award in same)
+        )
         clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
         yield ForeseenFinding(
-            code, clause, f"{says}, khi xét {AWARDS[level]} cho {'; '.join(units)}",
-            season, register.regulation, clusters, units, is_new,
-        )  # fmt: skip
+            code, clause, says, season, register.regulation, clusters, units, is_new, lines
+        )
 
 
 def _findings(

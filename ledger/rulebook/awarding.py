@@ -103,7 +103,7 @@ def contradictions(case: AwardCase) -> tuple[Contradiction, ...]:
     elif case.file_late:
         found.append(Contradiction("FILE_LATE", DOSSIER, "Hồ sơ gửi muộn so với hướng dẫn"))
     if case.over and (case.nominated or case.proposed or case.granted):
-        says = f"Cụm, khối có nhiều hơn số lượng được giao {case.over} đơn vị"
+        says = f"Cụm, khối vượt {case.over} đơn vị so với số lượng được giao"
         found.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
     return tuple(found)
 

@@ -66,7 +66,7 @@ def test_the_council_sees_what_would_be_proposed_before_anybody_signs(open_page,
     page.click("nav >> text=Hội đồng")
     page.click(".rooms >> text=Đề nghị khen thưởng")
     assert (
-        "Cụm, khối có nhiều hơn số lượng được giao 2 đơn vị"
+        "Cụm, khối vượt 2 đơn vị so với số lượng được giao"
         in row(page, "UBND phường Mẫu 01").inner_text()
     )
     lowered = row(page, "phường Mẫu E").locator("select")

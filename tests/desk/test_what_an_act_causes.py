@@ -17,7 +17,7 @@ def caused(page) -> list[str]:
     """What a check page warns of."""
     assert page.main.one("h1").text == "Kiểm tra trước khi ghi vào sổ", page.main.text
     boxes = page.main.all("section", **{"aria-labelledby": "caused"})
-    return [item.text for box in boxes for item in box.all("li")]
+    return [item.text for box in boxes for item in box.all("li", **{"class": "caused"})]
 
 
 def deserving(office, *units: str) -> None:
@@ -49,10 +49,13 @@ def test_a_sheet_of_proposals_shows_the_breaches_that_the_register_lists_afterwa
     assert "Đã ghi vào sổ" in confirm(council, check).main.text
     awards = award_register(council.ledger, "2024").awards
     listed = [(award.unit, breach.says) for award in awards for breach in award.contradictions]
-    assert len(shown) == len(listed) == 7
-    for says, (unit, breach) in zip(shown, listed, strict=True):
-        assert unit in says
-        assert breach in says
+    assert (len(listed), len(shown)) == (7, 4)  # each breach once, whatever the award
+    told = [
+        (u, breach) for u in (A, B) for _, breach in listed for s in shown if u in s and breach in s
+    ]
+    assert {*told} == {*listed}
+    assert shown[0].startswith("Cụm, khối không suy tôn")  # before what is only not recorded yet
+    assert f"Cờ thi đua Thành phố: {A} Bằng khen Thành phố: {B}" in shown[0]
 
 
 def test_each_flag_beyond_the_quota_is_warned_of_and_none_within_it(office, at_desk):
@@ -67,7 +70,7 @@ def test_each_flag_beyond_the_quota_is_warned_of_and_none_within_it(office, at_d
         check = head.send(f"{AT_HEAD}/award.nominate", **SEASON, **typed)
         shown = caused(check)
         assert len(shown) == bool(over)
-        assert all(f"số lượng được giao {over} đơn vị" in says and unit in says for says in shown)
+        assert all(f"vượt {over} đơn vị" in says and unit in says for says in shown)
         assert "Đã ghi vào sổ" in confirm(head, check).main.text
 
 
