@@ -68,11 +68,13 @@ def dispute_options(
     matter = dispute.matter
     if matter is None or matter.unit is None or matter.criterion is None or standing is None:
         return DisputeOptions()
+    motion = dispute.ballot.motion if dispute.ballot else None
     reasons: dict[Decimal, list[str]] = {}
     for figure, why in (
         (standing, "mức đang có giá trị"),
         (dispute.figure, "mức khi nêu ý kiến"),
         (dispute.claimed, "mức đơn vị đề nghị"),
+        (motion.points if motion else None, "mức đã đưa ra biểu quyết"),
         (tried, "mức thử thêm"),
     ):
         if figure is not None:

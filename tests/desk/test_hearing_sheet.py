@@ -142,6 +142,20 @@ def test_the_check_page_warns_of_a_decision_that_differs_from_what_was_carried(h
     assert "khác với kết quả biểu quyết: phương án «tính 73,00 điểm»" in check.main.text
 
 
+def test_the_figure_that_was_voted_on_is_offered_for_the_decision(heard, at_desk):
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED, motion={"points": "73"})
+    offered = at_desk(COUNCIL.person).read(SHEET).main.all("input", name="effects.0.points")
+    assert [one.attributes.get("value") for one in offered] == [None, "70,00", "73,00", "75,00"]
+
+
+def test_a_warning_is_no_task_on_the_receipt(heard, at_desk):
+    council, typed = at_desk(COUNCIL.person), {"ballot.members": "4", "ballot.votes_for": "3"}
+    receipt = confirm(
+        council, council.send(f"{AT_COUNCIL}/dispute.record-ballot", **PLACE, **typed)
+    )
+    assert "Lưu ý Chưa ghi phương án biểu quyết" in receipt.main.text
+
+
 def test_a_motion_that_no_decision_could_adopt_is_refused(heard):
     for motion, path in (
         ({"points": "75.01"}, ("motion", "points")),
@@ -232,8 +246,8 @@ def test_the_pages_of_verification_show_the_scores_that_are_verified(heard, at_d
     for form in ("cluster.verify-scores?cluster=C1", f"scorecard.verify?unit={A}"):
         page = clerk.read(f"/desk/PNV:STANDING_BODY/acts/{form}&season=2024")
         rows = [row.text for row in page.main.all("tr")]
-        assert f"Phường {A} 947,50 947,50 947,50 945,50 Hội đồng đã quyết định" in rows
-        assert "I.3 Tiêu chí I.3 75,00 75,00 75,00 73,00 Hội đồng đã quyết định" in rows
+        assert f"Phường {A} 945,50 Hội đồng đã quyết định 947,50 947,50 947,50" in rows
+        assert "I.3 Tiêu chí I.3 73,00 Hội đồng đã quyết định 75,00 75,00 75,00" in rows
 
 
 def test_files_that_call_a_card_with_a_decided_line_verified_still_agree_with_the_journal(heard):
