@@ -33,6 +33,7 @@ from api.sign_in.identity import Caller
 from ledger.actors import Role
 from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.paper import paper_code
+from ledger.aggregates.reprimand import batch_named
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.cuts import IsoDay, WrittenMoment
@@ -396,6 +397,7 @@ def _environment() -> Environment:
         instant=instant,
         signed=signed,
         said=said,
+        batch=batch_named,
         called=called,
         clause_said=clause_said,
         role=role_said,

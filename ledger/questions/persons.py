@@ -69,6 +69,16 @@ def names_of(ledger: Ledger, events: Iterable[AnyRecorded], to: Seer) -> dict[in
     return found
 
 
+def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
+    """Return the names that a council's register holds, by reference, if they may be seen."""
+    if not to.sees(council):
+        return {}
+    stream = f"name-register/{council}"
+    persons = {p for r in ledger.journal.histories([stream])[stream] if (p := reference(r))}
+    held = ledger.names(council, [*persons])
+    return {person: one.name for person, one in sorted(held.items()) if one.name}
+
+
 def _councils(ledger: Ledger, streams: Iterable[str]) -> dict[str, str | None]:
     """Return the council whose facts each stream holds: a season's, or the register's own."""
     found: dict[str, str | None] = {}
