@@ -2,7 +2,8 @@
 
 import gc
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import date
 
@@ -65,16 +66,38 @@ def _prepared(owner: str, settings: Settings) -> None:
     prepare(owner, settings.model_copy(update={"database_url": None, "app_url": None}))
 
 
+def built(postgres: str, of: str, name: str, build: Callable[[Stand], object]) -> str:
+    """Return the name of a checked template with what `build` records; it is built once a run."""
+
+    def record(owner: str) -> None:
+        stand = _stand(owner)
+        with closing(stand.ledger):
+            build(stand)
+        stand.check()
+
+    return server.template(postgres, record, name, of)
+
+
+@contextmanager
+def standing(postgres: str, of: str) -> Iterator[Stand]:
+    """Yield a ledger on a copy of a template, checked at the end unless nothing was written."""
+    with server.database(postgres, of) as owner:
+        stand = _stand(owner)
+        with closing(stand.ledger):
+            yield stand
+        if not server.untouched(postgres, owner):
+            stand.check()
+
+
+def _stand(owner: str) -> Stand:
+    service = make_conninfo(owner, user="thidua_app")
+    ledger = open_ledger(service, pool=8)
+    ledger.today = lambda: date(2024, 12, 20)
+    return Stand(owner, service, ledger)
+
+
 @pytest.fixture
 def stand(postgres: str, template: str) -> Iterator[Stand]:
     """An empty ledger, checked at the end."""
-    with server.database(postgres, template) as owner:
-        service = make_conninfo(owner, user="thidua_app")
-        ledger = open_ledger(service, pool=8)
-        ledger.today = lambda: date(2024, 12, 20)
-        stand = Stand(owner, service, ledger)
-        try:
-            yield stand
-            stand.check()
-        finally:
-            ledger.close()
+    with standing(postgres, template) as stand:
+        yield stand

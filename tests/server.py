@@ -5,12 +5,13 @@ import hashlib
 import os
 import shutil
 import tempfile
+import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from uuid import uuid4
 
 import psycopg
-from psycopg.conninfo import make_conninfo
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from ledger.journal.embedded import embedded
@@ -38,7 +39,8 @@ def server() -> Iterator[str]:
     for left in directory.parent.glob(f"{directory.name.rpartition('-')[0]}-*"):
         if not Path("/proc", left.name.rpartition("-")[2]).exists():
             shutil.rmtree(left, ignore_errors=True)
-    with embedded(directory, fsync=False, settings={"max_connections": "300"}) as conninfo:
+    settings = {"max_connections": "300", "autovacuum": "off"}
+    with embedded(directory, fsync=False, settings=settings) as conninfo:
         yield conninfo
 
 
@@ -48,29 +50,42 @@ def clear() -> None:
         shutil.rmtree(_directory_of_run(), ignore_errors=True)
 
 
-def template(conninfo: str, migrate: Callable[[str], None]) -> str:
-    """Return the name of the migrated template, made by whichever worker comes first.
+def template(
+    conninfo: str, build: Callable[[str], None], name: str = TEMPLATE, of: str = "template0"
+) -> str:
+    """Return the name of a template, built on a copy of another by whichever worker comes first.
 
-    It gets its name when it is whole, so a failed migration leaves nothing that looks like one.
+    It gets its name when it is whole, so a failed build leaves nothing that looks like one.
     """
     with psycopg.connect(conninfo, autocommit=True) as owner:
-        owner.execute("SELECT pg_advisory_lock(hashtext(%s))", [TEMPLATE])
-        found = owner.execute("SELECT FROM pg_database WHERE datname = %s", [TEMPLATE])
+        owner.execute("SELECT pg_advisory_lock(hashtext(%s))", [name])
+        found = owner.execute("SELECT FROM pg_database WHERE datname = %s", [name])
         if found.rowcount == 0:
-            draft = f"{TEMPLATE}_draft"
-            owner.execute(SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(Identifier(draft)))
+            draft = Identifier(f"{name}_draft")
+            owner.execute(SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(draft))
             owner.execute(
-                SQL("CREATE DATABASE {} TEMPLATE template0 ENCODING 'UTF8'").format(
-                    Identifier(draft)
-                )
+                SQL("CREATE DATABASE {} TEMPLATE {} ENCODING 'UTF8'").format(draft, Identifier(of))
             )
-            migrate(make_conninfo(conninfo, dbname=draft))
-            owner.execute(
-                SQL("ALTER DATABASE {} RENAME TO {}").format(
-                    Identifier(draft), Identifier(TEMPLATE)
-                )
-            )
-    return TEMPLATE
+            build(make_conninfo(conninfo, dbname=f"{name}_draft"))
+            owner.execute(SQL("ALTER DATABASE {} RENAME TO {}").format(draft, Identifier(name)))
+    return name
+
+
+def untouched(conninfo: str, database: str) -> bool:
+    """Tell whether no row of a database was written since it was copied, catalogues included.
+
+    A connection reports what it wrote when it ends, so the answer is no while one stays open.
+    """
+    name = conninfo_to_dict(database)["dbname"]
+    with psycopg.connect(conninfo, autocommit=True) as owner:
+        for _ in range(20):
+            if not owner.execute(
+                "SELECT FROM pg_stat_activity WHERE datname = %s", [name]
+            ).rowcount:
+                counted = "SELECT tup_inserted + tup_updated + tup_deleted FROM pg_stat_database"
+                return owner.execute(f"{counted} WHERE datname = %s", [name]).fetchone() == (0,)
+            time.sleep(0.002)
+    return False
 
 
 @contextlib.contextmanager

@@ -1,14 +1,13 @@
 """An office in being: council, bodies, persons, seven units in a cluster, criteria; all by acts."""
 
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from typing import Any
 
 import pytest
-from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
@@ -20,9 +19,7 @@ from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.projections.eligibility import case, known_now, verdicts
 from ledger.projections.scores import SCORE
 from ledger.refusals import LedgerError
-from tests import server
-from tests.conftest import Stand
-from tests.opening import open_ledger
+from tests.conftest import Stand, built
 
 FIRST = date(2024, 1, 1)
 UNITS = tuple(f"PX{n:02d}" for n in range(1, 8))
@@ -313,17 +310,15 @@ def second_council(office: Office) -> None:
     )  # fmt: skip
 
 
+def with_office(postgres: str, empty: str) -> str:
+    """Return the name of a template with the office in it."""
+    return built(postgres, empty, "with_office", lambda stand: peopled(founded(stand)))
+
+
 @pytest.fixture(scope="session")
-def template(postgres: str, template: str) -> Iterator[str]:
-    """The name of a database with the office in it: built once a run, copied for each test."""
-    with server.database(postgres, template) as owner:
-        service = make_conninfo(owner, user="thidua_app")
-        ledger = open_ledger(service, pool=4)
-        try:
-            peopled(founded(Stand(owner, service, ledger)))
-        finally:
-            ledger.close()
-        yield conninfo_to_dict(owner)["dbname"]
+def template(postgres: str, template: str) -> str:
+    """Every test here begins with the office."""
+    return with_office(postgres, template)
 
 
 @pytest.fixture

@@ -4,12 +4,9 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 
 import pytest
-from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
-from tests import server
 from tests.api.office import TODAY, People, Web, application, furnish
-from tests.conftest import Stand
-from tests.opening import open_ledger
+from tests.conftest import built, standing
 
 Opening = Callable[[], AbstractContextManager[Web]]
 
@@ -25,29 +22,18 @@ def app(people):
 
 
 @pytest.fixture(scope="session")
-def furnished(postgres, template) -> Iterator[str]:
+def furnished(postgres, template) -> str:
     """The name of a database with a furnished ledger to copy."""
-    with server.database(postgres, template) as owner:
-        ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=1)
-        furnish(ledger)
-        ledger.close()
-        yield str(conninfo_to_dict(owner)["dbname"])
+    return built(postgres, template, "furnished", lambda stand: furnish(stand.ledger))
 
 
 @pytest.fixture(scope="session")
 def opening(postgres, furnished, app, people) -> Opening:
     @contextmanager
     def opened() -> Iterator[Web]:
-        with server.database(postgres, furnished) as owner:
-            service = make_conninfo(owner, user="thidua_app")
-            ledger = open_ledger(service, pool=8)
-            ledger.today = lambda: TODAY
-            stand = Stand(owner, service, ledger)
-            try:
-                yield Web(stand, people, app)
-                stand.check()
-            finally:
-                ledger.close()
+        with standing(postgres, furnished) as stand:
+            stand.ledger.today = lambda: TODAY
+            yield Web(stand, people, app)
 
     return opened
 

@@ -4,14 +4,23 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.desk import sessions
-from tests.acts.conftest import founded, peopled
+from tests.acts.conftest import Office, with_office
+from tests.conftest import standing
 from tests.desk.test_recording import Browser
 from tests.pages.conftest import application
 
 
 @pytest.fixture
+def stand(request, postgres, template):
+    """A ledger with the office in it if the test asks for `office`, else an empty one."""
+    of = with_office(postgres, template) if "office" in request.fixturenames else template
+    with standing(postgres, of) as stand:
+        yield stand
+
+
+@pytest.fixture
 def office(stand):
-    return peopled(founded(stand))
+    return Office(stand)
 
 
 @pytest.fixture

@@ -12,9 +12,7 @@ from tests.acts.conftest import (
     UNITS,
     A,
     Office,
-    founded,
     member,
-    peopled,
 )
 from tests.conftest import Stand
 from tests.desk.test_own_card import confirm_twice
@@ -29,7 +27,7 @@ CONFERENCE = SHEET.replace("preparatory-meeting", "year-end-conference")
 
 @pytest.fixture
 def office(stand: Stand) -> Office:
-    office = peopled(founded(stand))
+    office = Office(stand)
     stand.ledger.today = lambda: DAY
     for unit in (A, B):
         office.reviewed(unit)

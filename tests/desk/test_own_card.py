@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from tests.acts.conftest import HEAD, PAPER, A, Office, founded, member, peopled
+from tests.acts.conftest import HEAD, PAPER, A, Office, member
 from tests.conftest import Stand
 from tests.desk.test_recording import Browser, confirm
 from tests.pages.reading import Read
@@ -14,7 +14,7 @@ CARD = f"/desk/{A}:MEMBER/own-card"
 
 @pytest.fixture
 def office(stand: Stand) -> Office:
-    office = peopled(founded(stand))
+    office = Office(stand)
     stand.ledger.today = lambda: date(2024, 12, 16)
     return office
 

@@ -6,7 +6,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from tests.acts.conftest import HEAD, UNITS, A, Office, founded, member, peopled
+from tests.acts.conftest import HEAD, UNITS, A, Office, member
 from tests.conftest import Stand
 from tests.desk.test_office_files import into_form, load
 
@@ -17,7 +17,7 @@ SHEET = f"/desk/{A}:MEMBER/seasons/2024/units/{A}/self-score"
 @pytest.fixture
 def office(stand: Stand) -> Office:
     stand.ledger.today = lambda: date(2024, 11, 25)
-    return peopled(founded(stand))
+    return Office(stand)
 
 
 def test_what_is_filled_in_so_far_stands_in_the_workbook(office, at_desk):

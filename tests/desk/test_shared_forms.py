@@ -9,7 +9,7 @@ from api.desk.trying import body_from, tried
 from ledger.acts.rehearsal import record_as_seen
 from ledger.desk import forms, shared, uploads
 from ledger.refusals import Conflict
-from tests.acts.conftest import Office, founded, lines, member, peopled
+from tests.acts.conftest import lines, member
 
 A = "PX01"
 ME = member(A)
@@ -18,11 +18,6 @@ PLACE = {"season": "2024", "unit": A}
 TYPED = [
     (f"lines.{n}.{name}", value) for n, one in enumerate(lines()) for name, value in one.items()
 ]
-
-
-@pytest.fixture
-def office(stand) -> Office:
-    return peopled(founded(stand))
 
 
 @pytest.fixture

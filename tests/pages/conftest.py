@@ -2,12 +2,10 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import date
 
 import pytest
 from fastapi import FastAPI
 from joserfc.jwk import OKPKey
-from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
 from api.app import create_app
@@ -15,9 +13,7 @@ from api.sign_in.demo_issuer import DemoIssuer
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.ledger import Ledger
-from tests import server
-from tests.conftest import Stand
-from tests.opening import open_ledger
+from tests.conftest import Stand, built, standing
 from tests.pages.reading import Read
 from tests.pages.story import Story
 
@@ -48,20 +44,16 @@ def application(ledger: Ledger, *, demo: bool = True) -> FastAPI:
     return create_app(ledger, Identity([], BrowserSessions(), issuer))
 
 
+def with_story(postgres: str, empty: str) -> str:
+    """Return the name of a template with the season in it."""
+    return built(postgres, empty, "with_story", lambda stand: Story(stand.ledger).tell())
+
+
 @pytest.fixture(scope="session")
 def told(postgres, template) -> Iterator[Stand]:
     """The season, recorded once for all tests, which only read it; checked at the end."""
-    with server.database(postgres, template) as owner:
-        service = make_conninfo(owner, user="thidua_app")
-        ledger = open_ledger(service, pool=8)
-        ledger.today = lambda: date(2024, 12, 20)
-        stand = Stand(owner, service, ledger)
-        try:
-            Story(ledger).tell()
-            yield stand
-            stand.check()
-        finally:
-            ledger.close()
+    with standing(postgres, with_story(postgres, template)) as stand:
+        yield stand
 
 
 @pytest.fixture(scope="session")
