@@ -18,6 +18,7 @@ from ledger.desk.papers import with_outdated
 from ledger.evidence.findings import BundleFindings
 from ledger.evidence.verifier import VerifierInput, check_bundle
 from ledger.journal.journal import Receipt
+from ledger.journal.programs import ServerUnavailable
 from ledger.json_input import judged
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
@@ -42,6 +43,7 @@ from ledger.questions.standings import standings
 from ledger.questions.what_if import what_if
 from ledger.refusals import Conflict, Invalid, LedgerError, NotAllowed, Refused, Stale, Unknown
 from ledger.settings import Settings
+from ledger.signing.keys import KeyUnusable
 from ledger.verification import VerificationResult, verify_ledger
 
 __all__ = [
@@ -50,6 +52,7 @@ __all__ = [
     "CannotRun",
     "Conflict",
     "Invalid",
+    "KeyUnusable",
     "Ledger",
     "LedgerError",
     "NotAllowed",
@@ -57,6 +60,7 @@ __all__ = [
     "Refused",
     "Role",
     "Scenario",
+    "ServerUnavailable",
     "Settings",
     "Stale",
     "Unknown",

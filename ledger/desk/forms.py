@@ -11,7 +11,7 @@ import json
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
-from typing import Any, NamedTuple, Self
+from typing import Any, Literal, NamedTuple, Self
 
 from ledger.actors import Actor, Role
 from ledger.journal.statements import Write
@@ -74,6 +74,12 @@ _RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
 _SAVES_GONE = "delete from desk.saves where form = %s"
 
 
+class _ErasedAuthor(Actor):
+    """The last author of a shared form, whose code an erasure has removed."""
+
+    person: Literal[""]
+
+
 class Form(NamedTuple):
     """A form of one person, in one role."""
 
@@ -104,7 +110,7 @@ class Form(NamedTuple):
     def of(cls, row: Sequence[Any]) -> Self:
         """Return the form in a row."""
         id, person, body, role, act, place, typed, *rest = row  # noqa: A001 — the word that fits
-        by = Actor.model_construct(person=person, body=body, role=Role(role))
+        by = (Actor if person else _ErasedAuthor)(person=person, body=body, role=Role(role))
         return cls(id, by, act, place, [(n, v) for n, v in typed], *rest)
 
 

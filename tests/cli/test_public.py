@@ -42,6 +42,7 @@ SIGNATURES = {
 CLASSES = {
     "Actor", "BundleFindings", "CannotRun", "Conflict", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
     "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
+    "KeyUnusable", "ServerUnavailable",
 }  # fmt: skip
 
 
