@@ -130,8 +130,9 @@ def season_load(
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
     day = on or ledger.today()
     found = find_files(directory)
-    *of_cells, chosen = answers  # without choices, files loaded before keep their digest
-    digest = found.digest(*of_cells, correcting, *chosen)
+    of_cells = (answers.decimal, answers.dates, answers.year, answers.unit)
+    # Without choices, files loaded before keep their digest.
+    digest = found.digest(*of_cells, correcting, *answers.chosen)
     of_season, _ = found.season()
     season = of_season["id"]
     mandate = Mandate(
