@@ -142,7 +142,7 @@ def concerned(
 ) -> list[tuple[str, str]]:
     """Return what an act concerns as (label, name), also if it can no longer be chosen."""
     return [
-        (_label(name, action), _named(name, place[name], names, choices))
+        (_label(name, action), _named(name, place[name], action, names, choices))
         for name in action.parameters
     ]
 
@@ -157,17 +157,17 @@ def about(
     action = ACTIONS[form.act]
     choices = Choices(ledger, by, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
-    parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
+    parts = [_named(n, place[n], action, names, choices) for n in action.parameters if n in place]
     if season and form.place.get("season", season) != season:
         parts.append(f"năm {form.place['season']}")
     return "; ".join(parts)
 
 
-def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
+def _named(name: str, code: str, action: Action, names: Mapping[str, str], choices: Choices) -> str:
     """Return what people call a part of a place: its name, or what was recorded of it first."""
     if name == "batch":
         return batch_named(code)
-    if name in WITHIN_UNIT:
+    if name in WITHIN_UNIT or (name, action.name) == ("person", "person.erase"):
         return next((g.names[code] for g in choices.of(name) if code in g.names), code)
     return called(code, names)
 

@@ -73,8 +73,8 @@ def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
     """Return the names that a council's register holds, by reference, if they may be seen."""
     if not to.sees(council):
         return {}
-    stream = f"name-register/{council}"
-    persons = {p for r in ledger.journal.histories([stream])[stream] if (p := reference(r))}
+    history = ledger.journal.history(f"name-register/{council}")
+    persons = {person for recorded in history if (person := reference(recorded))}
     held = ledger.names(council, [*persons])
     return {person: one.name for person, one in sorted(held.items()) if one.name}
 
