@@ -417,7 +417,11 @@ class Choices(KnownPlace):
         figure = self.figures.get(code)
         most = f"{'trừ ' if leaf.type == 'penalty' else ''}tối đa {viet(leaf.max)}"
         now = "" if figure is None else f", đang có {viet(figure)}"
-        return f"{code}. {leaf.name} ({most}{now})"
+        others = "".join(
+            f"; với {', '.join(self.names_of_units.get(u, u) for u in units)} là «{name}»"
+            for name, units in ({} if unit else self.other_meanings.get(code, {})).items()
+        )
+        return f"{code}. {leaf.name} ({most}{now}){others}"
 
     def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
         """Return a free code for what an act creates, such as TT-02 after TT-01; `nth` in a list.

@@ -485,6 +485,18 @@ class KnownPlace:
         return {c: leaf for one, n in issues for c, leaf in one.leaves(None, n).items()}
 
     @cached_property
+    def other_meanings(self) -> Mapping[str, Mapping[str, Sequence[str]]]:
+        """Return, by code, what it is called on cards that differ from `leaves`, and on whose."""
+        found: dict[str, dict[str, list[str]]] = {}
+        units = () if self._scored or not self._is_on_cards else self._cluster_units
+        if len(self._sent_under(*units)) > 1:
+            for unit in filter(self._sent_under, units):
+                for code, leaf in self.leaves_of(unit).items():
+                    if leaf.name != self.leaves[code].name:
+                        found.setdefault(code, {}).setdefault(leaf.name, []).append(unit)
+        return found
+
+    @cached_property
     def names_of_units(self) -> Names:
         """Return the units of the place's cluster, also where the act is about one of them."""
         _, units = self._members

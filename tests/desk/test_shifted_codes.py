@@ -118,6 +118,9 @@ def test_each_row_of_the_scoring_form_is_named_as_its_own_card_has_it(office, he
     page = head.read(f"{AT_HEAD}/acts/cluster.score?season=2024&cluster=C1").main.text
     assert f"{A}: I.2. Tiêu chí I.2" in page
     assert f"{B}: I.2. Tiêu chí I.3" in page
+    page = head.read(f"{AT_HEAD}{OF_CLUSTER}/preparatory-meeting").main.text
+    assert f"I.2. Tiêu chí I.3 (tối đa 75,00); với Phường {A} là «Tiêu chí I.2»" in page
+    assert "phiếu chưa có phiếu" not in page
 
 
 @pytest.mark.parametrize("saved_first", [True, False], ids=["saved", "still open"])
@@ -183,6 +186,11 @@ def test_what_does_not_apply_to_a_unit_stays_with_its_criterion(office, criteria
     history = office.stand.ledger.journal.history("criteria/2024/C1/CHUNG")
     marks = [r.facts for r in history if hasattr(r.facts, "treatment")]
     assert [mark.criterion for mark in marks[1:]] == spared
+
+
+def test_a_unit_without_a_card_is_told_so_once(at_desk):
+    page = at_desk(member(A).person).read(f"/desk/{A}:MEMBER/seasons/2024/own-card")
+    assert "năm 2024. Đơn vị chưa gửi điểm tự chấm" in page.main.text
 
 
 def test_a_page_that_names_an_impossible_position_is_saved_all_the_same(at_desk):
