@@ -32,7 +32,7 @@ def _rows(answer: SeasonDuties, names: Mapping[str, str]) -> Iterator[tuple[Cell
     for row in answer.disputes:
         unit = row.unit or row.raised_by
         yield (
-            "chưa giải quyết xong", f"Ý kiến khác nhau {row.dispute}: {row.next_step}", row.due,
+            f"ý kiến khác nhau {row.dispute} chưa giải quyết xong", row.next_step, row.due,
             None, row.turn.role_name if row.turn else None,
             names.get(row.cluster, row.cluster) if row.cluster else None,
             names.get(unit, unit), unit, COLLECTIVE, None,
