@@ -14,7 +14,10 @@ from ledger.tables import Answers, open_sheets
 from ledger.tables.proposals import read_proposals
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.sheets import SheetMarks
-from tests.acts.conftest import OFFICE
+from tests.acts.conftest import CRITERIA as ISSUED
+from tests.acts.conftest import OFFICE, member
+from tests.acts.conftest import OWN as SENT
+from tests.desk.test_lasting_drafts import reissue
 from tests.desk.test_lists_accounted_for import UNITS, reprimands
 from tests.desk.test_misleading_files import (  # noqa: F401 — `fill` is a fixture
     CRITERIA,
@@ -24,7 +27,7 @@ from tests.desk.test_misleading_files import (  # noqa: F401 — `fill` is a fix
     fill,
     ratings,
 )
-from tests.desk.test_office_files import into_form, workbook
+from tests.desk.test_office_files import into_form, score, workbook
 from tests.desk.test_recording import confirm
 from tests.tables.test_layouts import POINTS
 from tests.tables.test_misleading import LOWER, OF_2024, OWN, form, lines, offered, points, read
@@ -175,3 +178,14 @@ def test_lists_take_figures_as_numbers_a_minus_as_a_penalty_and_say_their_year(f
     assert ratings(fields) == ["NOT_COMPLETED"]
     book = workbook(("TỔNG HỢP NĂM 2023",), ("Đơn vị", "Tự chấm", "Hạng"), ("PX01", 900, 1))
     assert "ghi năm 2023" in compare_summary(office.stand.ledger, "2024", "C1", "a", book).words()
+
+
+def test_a_file_with_a_line_that_was_issued_after_the_card_was_sent_is_not_called_known(
+    office, at_desk
+):
+    office.submitted("PX01")
+    reissue(office, [*ISSUED, ISSUED[-1] | {"code": "P.2", "name": "Nộp muộn"}])
+    rows = [(code, float(points)) for code, points in (SENT | {"P.2": "-5"}).items()]
+    page = score(at_desk(member("PX01").person), workbook(("Mã", SCORE), *rows))
+    assert "không phải ghi lại" not in page.main.text
+    assert "cộng lại 942,50" in page.main.text

@@ -90,7 +90,8 @@ def fill_one(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         line.figure is not None for line in card.lines.values()
     )
     form.is_empty = not card.lines
-    form.is_known = bool(sent) and whole and not changed and not table.faults
+    is_sent = bool(sent) and card.lines.keys() <= sent.keys()
+    form.is_known = is_sent and whole and not changed and not table.faults
     form.reason_in = [fields.name("notes", code, "note") for code in changed]
     form.typed = fields.typed
     return form
