@@ -71,7 +71,7 @@ def _sampled(hint: Any, name: str) -> Any:  # noqa: PLR0911 — one return for e
     special = _special(marks)
     if special is values.points:
         return Decimal("12.50")
-    if special is values.text:
+    if special in {values.text, values.line}:
         return f"Nội dung {name} bằng tiếng Việt: «đã được»"
     if special is values.code:
         return f"{name[:12].replace('_', '-').upper()}-1"
@@ -161,6 +161,7 @@ def _strategy(hint: Any) -> st.SearchStrategy[Any]:  # noqa: PLR0911 — one ret
 
 _SPECIAL: dict[Any, st.SearchStrategy[Any]] = {
     values.points: POINTS, values.text: TEXTS, values.code: CODES,
+    values.line: TEXTS.map(values.on_one_line),
 }  # fmt: skip
 _ANY: dict[Any, st.SearchStrategy[Any]] = {
     bool: st.booleans(), int: st.integers(2, 40), date: DAYS, str: TEXTS, NoneType: st.none(),

@@ -16,7 +16,6 @@ import psycopg
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
-from psycopg.conninfo import make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from ledger.aggregates import KINDS
@@ -111,7 +110,7 @@ def put(journal, step, recorded):
 )  # fmt: skip
 def test_written_rebuilt_and_in_memory_are_the_same(postgres, template, steps):
     with server.database(postgres, template) as owner:
-        ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=2)
+        ledger = open_ledger(owner, pool=2)  # some events only the owner may record
         recorded, then = [], {}
         for step in steps:
             put(ledger.journal, step, recorded)
@@ -132,7 +131,7 @@ def test_written_rebuilt_and_in_memory_are_the_same(postgres, template, steps):
 def everything(postgres, template):
     """A ledger in which everything that can happen has happened, each once, in no sensible order."""
     with server.database(postgres, template) as owner:
-        ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=2)
+        ledger = open_ledger(owner, pool=2)  # some events only the owner may record
         for kind in FOLDED:
             events = tuple(sample(happened) for happened in kinds_in(kind))
             ledger.journal.decide(KINDS[kind], STREAMS[kind], lambda _, e=events: e, under=UNDER)
