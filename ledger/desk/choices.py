@@ -38,6 +38,7 @@ from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
 from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
+from ledger.questions.persons import seer, stored_names
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
 from ledger.terms import CouncilOrDistrict
@@ -249,7 +250,7 @@ class Choices(KnownPlace):
             "body": lambda: self._registers["body"],
             "behalf": self._others,
             "organisation": self._organisations,
-            "person": self._persons,
+            "person": self._named if self._action.name == "person.erase" else self._persons,
             "criterion": self._criteria,
             "group": self._criteria_groups,
             "dossier-item": self._dossier_items,
@@ -323,6 +324,12 @@ class Choices(KnownPlace):
     @property
     def _councils_named(self) -> dict[str, str]:
         return {**self._own(self._registers["council"], self._councils)}
+
+    def _named(self) -> Names:
+        """Return the persons whose names the council's register holds, with or without a role."""
+        to = seer(self._ledger, self._by.person, self._ledger.today())
+        held = stored_names(self._ledger, self._place.get("council", ""), to)
+        return {person: f"{name} ({person})" for person, name in held.items()}
 
     def _persons(self, role: Role | None = None) -> Names:
         """Return the persons by the roles that they have or had."""

@@ -111,6 +111,13 @@ def test_the_check_page_and_the_receipt_list_what_the_erasure_touches(named, at_
     typed = {"o.council": "HD", "o.person": "n-777", "document.printed": "QĐ 1"}
     path = "/desk/PNV:STANDING_BODY/acts/person.erase"
     check = clerk.send(path, law=LAW["law"], reason="yêu cầu", **typed)
+    assert f"{NAME} (n-777)" in check.main.text
     for page in (check, confirm(clerk, check, _sure="1")):
         assert "1 ô nêu người này bị để trống" in page.main.text
     assert named.stand.ledger.names("HD", ["n-777"])["n-777"].name is None
+
+
+def test_the_form_offers_the_stored_names_also_of_persons_without_a_role(named, at_desk):
+    page = at_desk(STANDING.person).read("/desk/PNV:STANDING_BODY/acts/person.erase?council=HD")
+    offered = [one.text for one in page.main.one("select", name="person").all("option")]
+    assert offered[1:] == [f"{NAME} (n-777)", "Lê Nguyễn Văn An (n-778)"]
