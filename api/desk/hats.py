@@ -74,6 +74,11 @@ class Hat(NamedTuple):
         """Return the address of a page of the desk in this role."""
         return address(f"/desk/{self.written}{path}")
 
+    def about(self, season: str | None) -> "Hat":
+        """Return the hat for a page that is about a season, or about none."""
+        is_one_of_several = season in self.seasons and len(self.seasons) > 1
+        return self._replace(season=season if is_one_of_several else None)
+
     def in_season(self, path: str) -> str:
         """Return the address of a season's page: of the same season, or else of the running one."""
         season = self.season or next(iter(self.seasons), None)
@@ -115,8 +120,7 @@ def _hat(
     own = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
     seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
     named = request.path_params.get("season") or request.query_params.get("season")
-    season = named if named in seasons and len(seasons) > 1 else None
-    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons, season)
+    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons).about(named)
     request.state.hat = worn
     return worn
 

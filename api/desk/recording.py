@@ -57,7 +57,7 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
     form = _kept_with_files(ledger, hat, act, sent)
     if refused := {file.field: [file.fault] for file in sent.files if file.fault}:
         filled = Filled(form.typed, refused, uploads.listed(ledger, form))
-        return slip(request, ledger, hat, form, filled)
+        return slip(request, ledger, hat.about(form.place.get("season")), form, filled)
     if unwanted := sent.own.get("_remove"):
         uploads.remove(ledger, form, _stored_name(ledger, form, sent, unwanted))
     for kept in uploads.listed(ledger, form) if do.startswith(DROP) else ():
@@ -146,7 +146,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     form = _form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
-    files = uploads.listed(ledger, form)
+    hat, files = hat.about(form.place.get("season")), uploads.listed(ledger, form)
     if "edit" in request.query_params:
         return slip(request, ledger, hat, form, Filled(form.typed, files=files))
     found = tried(ledger, form, files)
@@ -230,7 +230,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     form = _form(ledger, hat, id)
     if form.recorded is None:
         return _to(hat, form)
-    names = names_now(ledger)
+    hat, names = hat.about(form.place.get("season")), names_now(ledger)
     events = ledger.journal.of_command(form.by.person, form.command)
     return render(
         request,
