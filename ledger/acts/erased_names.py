@@ -43,7 +43,7 @@ _SAYS = {
     "file": "bản nháp «{act}» của {office}: {n} tệp bị đổi tên; hãy xem lại nội dung tệp",
     "form": "{n} bản nháp «{act}» của {office} bị xóa, vì là của riêng hoặc về chính người này",
     "letter": "{n} thư chưa gửi bị xóa",
-    "table": "{n} bảng tính đang chờ nạp bị xóa, vì không tìm được tên trong tệp; cần thì gửi lại",
+    "table": "{n} bảng tính đang chờ nạp bị xóa, vì có thể có tên này; cần thì gửi lại",
 }
 
 
