@@ -86,6 +86,7 @@ def test_every_feed_comes_whole(season, feed):
     assert paged
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("media_type", [CSV, LINES])
 def test_a_file_takes_no_more_memory_the_longer_it_is(season, media_type, monkeypatch):
     monkeypatch.setattr(feed_files, "IN_MEMORY", 100_000)

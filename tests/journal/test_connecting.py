@@ -29,6 +29,7 @@ def preset(owner, **settings):
             connection.execute(made.format(name, SQL(setting), Literal(value)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "setting",
     [

@@ -25,6 +25,8 @@ from ledger.journal.postmaster import Postmaster
 from ledger.journal.programs import Programs, ServerAccount, account_for
 from tests.server import CLONE, place
 
+pytestmark = pytest.mark.slow
+
 ROOT = os.geteuid() == 0
 as_root = pytest.mark.skipif(not ROOT, reason="chỉ root mới phải mượn tài khoản khác")
 
@@ -436,7 +438,6 @@ def _may_run(python: str, uid: int) -> bool:
     return said.stdout.strip() == str(sys.version_info[:2])
 
 
-@pytest.mark.slow
 def test_eight_processes_racing_for_a_new_directory_share_one_server(directory):
     with contextlib.ExitStack() as stack:
         racers = [stack.enter_context(user_of(directory)) for _ in range(8)]
@@ -449,7 +450,6 @@ def test_eight_processes_racing_for_a_new_directory_share_one_server(directory):
     assert Postmaster.of(directory / "postgres") is None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("after_seconds", [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8])
 def test_a_first_start_killed_at_any_moment_leaves_nothing_half_made(directory, after_seconds):
     process = user_of(directory)
@@ -475,7 +475,6 @@ def test_a_server_that_comes_up_while_what_is_left_of_one_is_waited_for_is_joine
         written.join()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize("after_seconds", [0.3, 0.5, 0.7, 0.8, 0.9])
 def test_a_signal_during_the_start_leaves_no_process(directory, after_seconds, number):
@@ -496,7 +495,6 @@ def _works_in(process: Path, directory: Path) -> bool:
         return False
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(not Path("/usr/bin/unshare").exists() or not ROOT, reason="cần unshare và root")
 def test_no_network_is_needed_and_no_postgres_account(directory, tmp_path):
     accounts = tmp_path / "passwd"

@@ -62,6 +62,7 @@ def put(journal, command="lệnh-1"):
     return journal.record(ACT, under=mandate, content=content, relies_on={"season/2024": 0})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", STEPS)
 def test_torn_at_a_step(stand, torn, step, when):

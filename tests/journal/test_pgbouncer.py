@@ -97,6 +97,7 @@ def test_a_pool_of_sessions_serves_a_whole_ledger(stand, tmp_path):
             ledger.close()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["transaction", "statement"])
 @pytest.mark.parametrize("round_robin", [0, 1])
 @pytest.mark.parametrize("busy", [0, 1, 2, 3])

@@ -15,6 +15,8 @@ from tests.opening import KEY
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, found, grant
 
+pytestmark = pytest.mark.slow
+
 GROUNDS = ("--as", f"{ADMIN}:PNV:ADMIN", "--reason", "định kỳ", "--document", "05/QĐ-VP")
 
 

@@ -296,6 +296,7 @@ CUT_PAGES = (STANDINGS, CARD, f"{OF_A}/eligibility", f"{OF_A}/history", "/events
 ANSWERED = re.compile(r"/(events|seasons)/")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", CUT_PAGES)
 @pytest.mark.parametrize(
     "cut", [{"as_of": "55"}, {"as_of": "61", "valid_on": "2024-12-20"}, {"valid_on": "2024-12-21"}]

@@ -61,6 +61,7 @@ def cases() -> Iterator[Facts]:
             yield Facts(requested, points, party, s, i, rated_by=by)
 
 
+@pytest.mark.slow
 @pytest.mark.clause("B.III.1.2-1")
 @pytest.mark.clause("B.III.1.2-2")
 @pytest.mark.clause("B.III.1.2-3")

@@ -57,6 +57,7 @@ def compared(ledger):
     return cards, judged
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 def test_a_season_is_worked_out_again_alike(stands, seed):
     with stands() as stand:

@@ -126,6 +126,7 @@ def silent(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> set[str]:
     return {field for field, accepted in tried.items() if accepted}
 
 
+@pytest.mark.slow
 def test_no_act_takes_a_code_that_names_nothing(stands, monkeypatch):
     assert silent(stands, 0, monkeypatch) == set()
 

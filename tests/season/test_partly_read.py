@@ -81,6 +81,7 @@ def untrue(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> list[Any]
     return found
 
 
+@pytest.mark.slow
 def test_of_an_act_that_was_right_only_what_cannot_be_read_is_refused(stands, monkeypatch):
     assert untrue(stands, 0, monkeypatch) == []
 

@@ -110,6 +110,7 @@ def states(history: list[Fact]) -> list[Any]:
     return sorted(found)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, 1, 2])
 @pytest.mark.clause("C.3-2")
 def test_a_paper_counts_once_and_its_withdrawal_is_answered_once(stands, seed):

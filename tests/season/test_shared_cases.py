@@ -69,6 +69,7 @@ class Cases(Season):
         return in_season(f"conduct.{name}", {"unit": unit, **path}, body, by, self.day)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, 1, 2, 23])
 @pytest.mark.clause("B.III.1.2-5+2")
 def test_a_case_is_one_on_every_record(stands, seed):
