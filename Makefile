@@ -6,6 +6,8 @@
 PYTHON := .venv/bin/python
 PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench)
+# 1: «make test» also verifies the whole ledger after each test, as CI does.
+VERIFY_LEDGERS ?= 0
 
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
@@ -22,8 +24,8 @@ setup: ## cài đặt vào .venv; không làm gì nếu không có gì thay đ�
 run: setup ## chạy sổ cái tại HOST:PORT (mặc định 127.0.0.1:8000)
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua serve
 
-test: setup ## mọi phép thử, cả doctest, trên PostgreSQL thật
-	$(PYTEST) -n 2 -m "not slow and not browser"
+test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 -m "not slow and not browser"
 
 check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệu sinh ra
 	.venv/bin/ruff format --check .
@@ -32,7 +34,7 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	.venv/bin/lint-imports
 	$(PYTHON) -m ledger.docs --check
 
-slow: setup ## lỗi tiêm vào, cả mùa, schemathesis, trình duyệt
+slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
 	$(PYTEST) -n 2 -m "(slow or browser) and not resting" -rs
 
 seasons: setup ## mọi mùa sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit

@@ -26,8 +26,20 @@ gc.set_threshold(50_000, 20, 50)  # as in the service
 
 os.environ.setdefault("THIDUA_WORKERS", "1")  # a service of a test that is not about several
 
+VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
+"""Whether a test's ledger is verified after it. `make test` spares that; CI does not."""
+SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
+"""Their tests each tamper with a whole ledger, or restore one."""
+
 hypothesis.settings.register_profile("untimed", deadline=None)  # machines are shared and noisy
 hypothesis.settings.load_profile("untimed")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    for item in items:
+        if item.path.parent.name in SLOW_FOLDERS and item.path.parent.parent.name == "tests":
+            item.add_marker(pytest.mark.slow)
 
 
 @dataclass(frozen=True)
@@ -85,7 +97,7 @@ def standing(postgres: str, of: str) -> Iterator[Stand]:
         stand = _stand(owner)
         with closing(stand.ledger):
             yield stand
-        if not server.untouched(postgres, owner):
+        if VERIFY_LEDGERS and not server.untouched(postgres, owner):
             stand.check()
 
 

@@ -206,7 +206,7 @@ class SentLine(SelfScored):
     def scored(self) -> SelfScored:
         """Return the line as the unit itself would send it."""
         given = {name: getattr(self, name) for name in SelfScored.model_fields}
-        return SelfScored(**given)
+        return SelfScored(**{name: value for name, value in given.items() if value is not None})
 
 
 @act(

@@ -37,6 +37,7 @@ def away(response):
     assert int(response.headers["retry-after"]) > 0
 
 
+@pytest.mark.slow
 def test_a_database_that_is_away_is_a_503_until_it_is_back(web):
     """Nothing is half-recorded, and the same request sent again is recorded once."""
     web.in_review()

@@ -18,6 +18,8 @@ from tests.conftest import Stand
 from tests.format_1.conftest import stored  # noqa: F401 — a fixture
 from tests.opening import open_ledger
 
+pytestmark = pytest.mark.slow
+
 CSV, LINES = "text/csv", "application/jsonl"
 READER = "p-he-thong"
 SCORES = 2_196
@@ -86,7 +88,6 @@ def test_every_feed_comes_whole(season, feed):
     assert paged
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("media_type", [CSV, LINES])
 def test_a_file_takes_no_more_memory_the_longer_it_is(season, media_type, monkeypatch):
     monkeypatch.setattr(feed_files, "IN_MEMORY", 100_000)

@@ -22,6 +22,8 @@ from tests.journal.putting import UNDER
 from tests.log.logged import LOG, WITNESS, as_superuser, roll_back
 from tests.log.trees import served, submission_only
 
+pytestmark = pytest.mark.slow
+
 INSPECTOR = ("--as", "p-thanhtra:TT:INSPECTOR", "--reason", "thanh tra", "--wait", "0")
 ADMIN = ("--as", "p-quantri:TT:ADMIN")
 GROUNDS = ("--reason", "hỏng đĩa máy chủ", "--document", "Biên bản 12/BB-VP")

@@ -38,10 +38,13 @@ def stored(postgres, template, tmp_path):
     """A copy of the ledger of format 1, not opened by this release yet; `template` made its role."""
     data = tmp_path / "data"
     unpack([lzma.decompress((HERE / "data.tar.xz").read_bytes())], data)
-    with server.database(postgres) as owner:
-        with psycopg.connect(owner) as connection:
-            connection.execute(lzma.decompress((HERE / "ledger.sql.xz").read_bytes()))
+    with server.database(postgres, server.template(postgres, _load, "format_1")) as owner:
         yield Stored(owner, data)
+
+
+def _load(owner: str) -> None:
+    with psycopg.connect(owner) as connection:
+        connection.execute(lzma.decompress((HERE / "ledger.sql.xz").read_bytes()))
 
 
 @pytest.fixture

@@ -128,6 +128,7 @@ def test_nothing_is_written_through_a_reading_connection(stand):
         connection.execute("delete from reading.unit")
 
 
+@pytest.mark.slow
 def test_a_pool_without_a_free_connection_answers_fast_that_the_database_is_busy(stand):
     narrow = open_ledger(stand.service, pool=1)
     began = time.monotonic()

@@ -17,6 +17,8 @@ from tests.journal.putting import UNDER, rename, under
 from tests.journal.test_restarts import Restarting
 from tests.opening import open_ledger
 
+pytestmark = pytest.mark.slow
+
 PATIENCE_SECONDS = 60
 
 

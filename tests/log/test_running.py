@@ -31,6 +31,8 @@ from tests.log.logged import LOG, as_superuser, roll_back
 from tests.log.trees import Tree
 from tests.opening import open_ledger
 
+pytestmark = pytest.mark.slow
+
 
 def told(logged):
     status = logged.directory / "status.json"

@@ -20,6 +20,8 @@ from ledger.signing.keys import Keyring
 from tests import server
 from tests.opening import open_ledger
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def data():

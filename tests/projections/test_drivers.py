@@ -102,6 +102,7 @@ def put(journal, step, recorded):
     recorded += journal.record(acts, under=UNDER).events
 
 
+@pytest.mark.slow
 @given(steps=STEPS)
 @settings(
     max_examples=40,

@@ -22,6 +22,7 @@ def season(stands, seed, length=ACTS):
         pytest.fail(f"seed {seed}, act {len(acts)}: {disagreement}\n\nthe shortest way:\n{few}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_season_goes_as_the_guidance_says(stands, seed):
     season(stands, seed)

@@ -87,6 +87,7 @@ def sign_in(browser, account, to=DEEP):
     return browser.post(at_provider(browser, to).url, data={"account": account})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "service", [PUBLIC, CONFIDENTIAL], ids=["public client", "client with a secret"], indirect=True
 )
