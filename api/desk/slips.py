@@ -13,13 +13,14 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
-from api.desk.places import about_one, chosen, lacking
+from api.desk.places import about_one, chosen, concerned, lacking
 from api.desk.proposals import proposed, without_what_stands
 from api.desk.sheets import SHEETS
 from api.desk.subjects import subjects
 from api.desk.verifying import cards_to_verify
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS, Action
+from ledger.aggregates.reprimand import batch_named
 from ledger.desk import shared
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form
@@ -101,6 +102,12 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         replace(field, hint=f"{at}/{field.values[0]}.ics") if field.kind == "address" else field
         for field in fields
     )
+    place = chosen(ledger, hat.actor, action, {**form.place, **besides}).named
+    batch, month = batch_named(form.place.get("batch", "")), dict(form.typed).get("month")
+    if month and f" {month}" in batch:  # another month makes it another batch
+        place += [
+            part for part in concerned(action, form.place, names, choices) if part[1] == batch
+        ]
     return render(
         request,
         "desk/slip.html",
@@ -110,7 +117,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         form=form,
         action=action,
         fields=fields,
-        place=chosen(ledger, hat.actor, action, {**form.place, **besides}).named,
+        place=place,
         besides=besides,
         verified=cards_to_verify(ledger, form),
         general=elsewhere(fields, filled),

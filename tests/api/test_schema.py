@@ -1,5 +1,6 @@
 """The contract: what OpenAPI says is what is served, as schemathesis finds by trying."""
 
+import json
 import re
 import subprocess
 import sys
@@ -8,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from ledger.json_input import LIST_ENTRIES
 from tests.api.test_serving import served
 
 SCHEMATHESIS = Path(sys.executable).with_name("schemathesis")
@@ -22,11 +24,16 @@ def tried(web, directory, *options, config):
     token = web.people.token("p-truong")
     file = directory / "schemathesis.toml"
     file.write_text(config.replace("TOKEN", token))
+    # Lists within lists, each filled to the general limit, make bodies of hundreds of megabytes.
+    # test_limits.py tries that limit.
+    description = directory / "openapi.json"
+    general = f'"maxItems": {LIST_ENTRIES}(?=[,}}])'
+    description.write_text(re.sub(general, '"x-limited": true', json.dumps(web.app.openapi())))
     with served(web.app) as address, ThreadPoolExecutor() as threads:
 
         def half(which):
             command = [
-                SCHEMATHESIS, "--config-file", file, "run", f"{address}/openapi.json",
+                SCHEMATHESIS, "--config-file", file, "run", description, "--url", address,
                 "--phases", TRIED, "--generation-deterministic", "--no-color", *which, *options,
             ]  # fmt: skip
             ran = subprocess.run(
