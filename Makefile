@@ -12,7 +12,7 @@ VERIFY_LEDGERS ?= 0
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run test check slow seasons bench regold verify lock
+.PHONY: help setup run test check slow seeds bench regold verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -37,7 +37,7 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
 	$(PYTEST) -n 2 -m "(slow or browser) and not resting" -rs
 
-seasons: setup ## mọi mùa sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
+seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 -m seeded
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON

@@ -1,4 +1,4 @@
-"""Which of the many seeded seasons a commit plays in `make slow`; `make seasons` plays them all."""
+"""Which of the long runs on generated input a commit makes in `make slow`; `make seeds` makes all."""
 
 import subprocess
 from collections.abc import Iterable
@@ -10,18 +10,18 @@ import pytest
 PARTS = 12
 
 
-def rotating(seeds: Iterable[int]) -> list[object]:
+def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:
     """Return seeds as parameters, marked `resting` unless it is their turn at this commit."""
-    turn, seeded, resting = _turn(), pytest.mark.seeded, pytest.mark.resting
+    turn, seeded, resting = _commit() % parts, pytest.mark.seeded, pytest.mark.resting
     return [
-        pytest.param(seed, marks=[seeded] if seed % PARTS == turn else [seeded, resting])
-        for seed in seeds
+        pytest.param(seed, marks=[seeded] if n % parts == turn else [seeded, resting])
+        for n, seed in enumerate(seeds)
     ]
 
 
 @cache
-def _turn() -> int:
-    """Return the part that the commit's hash picks; the first one outside a clone."""
+def _commit() -> int:
+    """Return the commit's hash as a number; 0 outside a clone."""
     asked = ["git", "-C", str(Path(__file__).parent), "rev-parse", "HEAD"]
     answer = subprocess.run(asked, capture_output=True, text=True, check=False)
-    return int(answer.stdout, 16) % PARTS if answer.returncode == 0 else 0
+    return int(answer.stdout, 16) if answer.returncode == 0 else 0

@@ -4,8 +4,9 @@ import json
 
 import pytest
 
+from ledger.acts.act import ACTIONS
 from ledger.assessments import assess_input
-from ledger.json_input import FaultyInput
+from ledger.json_input import FaultyInput, judged, long_lists
 from tests.api.office import CARD, LINES, UNIT
 
 CASE = {"points": "900.00", "requested": "CITY_FLAG"}
@@ -34,6 +35,22 @@ def test_the_description_states_a_limit_for_every_list_in_a_request(app):
     found = list(lists(bodies, description["components"]["schemas"]))
     assert len(found) > 100
     assert [listed for listed in found if "maxItems" not in listed] == []
+
+
+def test_every_list_of_every_act_is_refused_just_above_the_limit_that_is_described(app):
+    description = app.openapi()
+    schemas, tried = description["components"]["schemas"], 0
+    for action in ACTIONS.values():
+        body = description["paths"][f"/v1/{action.path}"]["post"]["requestBody"]
+        named = body["content"]["application/json"]["schema"]["$ref"].split("/")[-1]
+        for name, field in schemas[named]["properties"].items():
+            for listed in (s for s in field.get("anyOf", [field]) if s.get("type") == "array"):
+                most = listed["maxItems"]
+                assert long_lists(action.body, {name: [0] * most}) == []
+                with pytest.raises(FaultyInput, match=f"{name}: không được quá {most} mục"):
+                    judged(action.body, json.dumps({name: [0] * (most + 1)}))
+                tried += 1
+    assert tried > 50
 
 
 def test_a_list_of_two_thousand_entries_is_read_and_one_more_is_not(fresh):

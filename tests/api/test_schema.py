@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ledger.json_input import LIST_ENTRIES
 from tests.api.test_serving import served
+from tests.seeds import rotating
 
 SCHEMATHESIS = Path(sys.executable).with_name("schemathesis")
 TRIED = "examples,coverage,fuzzing"
@@ -24,11 +24,11 @@ def tried(web, directory, *options, config):
     token = web.people.token("p-truong")
     file = directory / "schemathesis.toml"
     file.write_text(config.replace("TOKEN", token))
-    # Lists within lists, each filled to the general limit, make bodies of hundreds of megabytes.
-    # test_limits.py tries that limit.
+    # Lists of thousands within each other make bodies of hundreds of megabytes. test_limits.py
+    # tries these limits.
     description = directory / "openapi.json"
-    general = f'"maxItems": {LIST_ENTRIES}(?=[,}}])'
-    description.write_text(re.sub(general, '"x-limited": true', json.dumps(web.app.openapi())))
+    large = r'"maxItems": \d{4,}'
+    description.write_text(re.sub(large, '"x-limited": true', json.dumps(web.app.openapi())))
     with served(web.app) as address, ThreadPoolExecutor() as threads:
 
         def half(which):
@@ -70,7 +70,9 @@ IN_THE_OFFICE = """
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("office", ["", IN_THE_OFFICE], ids=["anywhere", "in the office"])
+@pytest.mark.parametrize(
+    "office", rotating(["", IN_THE_OFFICE], 2), ids=["anywhere", "in the office"]
+)
 def test_what_is_said_is_what_is_served(review, tmp_path, office):
     answers = tried(review, tmp_path, "--max-examples", "10", config=CONFIG + office)
     assert [status for _, status in answers] == [0, 0], "".join(

@@ -98,7 +98,8 @@ def test_one_paper_proposes_and_one_decides_and_twice_is_once(open_page, ledger)
     record(district)
     standing = Actor(person="p-noi-vu", body="PNV", role=Role.STANDING_BODY)
     waiting = {unit for turn in turns(ledger, "2024", standing) for unit in turn.units}
-    assert "PD" in waiting
+    assert "CS01" in waiting
+    assert "PD" not in waiting  # nominated, but it may get no award
     assert "PE" not in waiting  # nominated for more than it was granted
     assert awards(ledger, "PE")[0].granted("LOCAL_MERIT")
 

@@ -106,7 +106,7 @@ def test_no_part_of_a_password_is_written_when_the_address_cannot_be_read(
 
 
 def test_no_command_writes_a_part_of_a_password_either(tmp_path):
-    migrating = "import sys; sys.argv[1:] = ['migrate']; from ledger.cli import main; main()"
+    migrating = "import sys; sys.argv[1:] = ['migrate']; from ledger.command import main; main()"
     status, said = started(tmp_path, migrating, DATABASE_URL="u:nua-bimat@127.0.0.1:1/db")
     assert status == 2
     assert "không kết nối được PostgreSQL" in said

@@ -59,7 +59,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
         "cuts out of the ledger what is there; tests/evidence",
     ),
     "ledger.init": ((), BEGINS),
-    "role.appoint-admin": ((), "done by a command of its own; tests/acts/test_last_administrator.py"),
+    "role.appoint-admin": (
+        (),
+        "done by a command of its own; tests/acts/test_last_administrator.py",
+    ),
     "log.begin": (("ADMIN",), PROVES),
     "log.succeed": (("ADMIN",), PROVES),
     "party-rating.record-all": (
