@@ -344,7 +344,7 @@ def conferences(of):
             "introduced.0.unit": units[1], "introduced.1.unit": units[2],
             **paper("Biên bản hội nghị tổng kết số 21/BB-CTĐ", of.today(), "minutes"),
         }  # fmt: skip
-        for n, level in enumerate(ASKED, 1):
+        for n, level in enumerate(ASKED):
             told |= {f"elected.{n}.level": level, f"elected.{n}.in_favour": f"{len(units)}"}
         of(f"{cluster}-1", "HEAD").meet("Hội nghị tổng kết", told)
 
