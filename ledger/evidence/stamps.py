@@ -168,7 +168,7 @@ def _believed(stamp: Stamp, roots: bytes) -> str | None:
         shown = [x509.load_der_x509_certificate(one) for one in stamp.certificates]
         attributes = [_inside(one, _SEQUENCE, 2) for one in _inside(stamp.attributes, _PART_0)]
         attributes_by_kind = {_content(kind, _OID): value for kind, value in attributes}
-    except (ValueError, x509.InvalidVersion):
+    except (ValueError, x509.InvalidVersion, Warning):  # where warnings are errors: a bad serial
         return None
     digest = hashes.Hash(stamp.digest())
     digest.update(stamp.info)

@@ -1,5 +1,6 @@
 """The timestamp on a bundle's checkpoint, made by a real authority (openssl ts)."""
 
+import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -102,6 +103,13 @@ def test_a_stamp_of_parts_that_are_none_is_not_believed(stamped, tsa, sound, spo
     assert sound in tsr
     found = check(stamped, tsr.replace(sound, spoiled), tsa=(tsa / "ca.crt").read_bytes())
     assert (found.code, "không có chữ ký của nơi cấp" in found.text()) == (3, True)
+
+
+def test_a_certificate_with_a_negative_serial_number_is_not_trusted(stamped, tsa):  # noqa: F811
+    serial = rb"(\xa0\x03\x02\x01\x02\x02.)."  # version 3, then the number's tag and length
+    tsr, changed = re.subn(serial, lambda found: found[1] + b"\x80", stamped[2], flags=re.DOTALL)
+    assert changed
+    assert check(stamped, tsr, tsa=(tsa / "ca.crt").read_bytes()).code == 3
 
 
 @settings(max_examples=80, suppress_health_check=[HealthCheck.function_scoped_fixture])
