@@ -20,6 +20,7 @@ from ledger.journal.mapper import Mandate, canonical
 from ledger.journal.names import StoredName, names
 from ledger.journal.postgres import HOLD_TABLES
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
+from ledger.journal.regulations import Regulations
 from ledger.kept import Kept
 from ledger.log.view import LogView
 from ledger.refusals import Refused, Unknown
@@ -54,6 +55,7 @@ class Ledger:
     ) -> None:
         """Take the open recorder, the clock, and the reader of the transparency log."""
         self.journal = Journal(recorder)
+        self.regulations = Regulations(self.journal)
         self.kept = Kept(recorder)
         self.today = today
         self.log = log

@@ -5,7 +5,7 @@ an unavailable database or a violated invariant is not among them. `Faults` coll
 an act, so that its author sees them together.
 """
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import NamedTuple, TypeVar, cast
 
 T = TypeVar("T")
@@ -81,6 +81,12 @@ class LedgerError(Exception):
         self.says = together([f.says for f in faults])
         self.args = (self.says,)
         self.under = faults[0].under
+
+    def cite(self, regulation: str | None, clause_in: Callable[[str | None], str | None]) -> None:
+        """Name the regulation that applies, and give each error its clause in that one."""
+        self.regulation = regulation
+        self.under = clause_in(self.under)
+        self.errors = tuple(fault._replace(under=clause_in(fault.under)) for fault in self.errors)
 
     @property
     def field(self) -> str | None:

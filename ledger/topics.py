@@ -1,7 +1,7 @@
 """Topics (nội dung quy định): what a rule is about, and the regulation's clause for it.
 
 Acts, events and rules name a topic in the code, such as `score.review`. The table in `topics.toml`
-gives the clause of each topic.
+gives its clause in the shipped regulations, and `Regulation.cite` that in any other.
 """
 
 import tomllib
@@ -26,10 +26,22 @@ def topics() -> dict[str, Topic]:
     }
 
 
+class ClauseAbout(str):  # noqa: SLOT000 — a subclass of str cannot have slots with content
+    """The id of a clause in the shipped regulations, which remembers its topic.
+
+    Pydantic models and format strings keep only the id, so call `Regulation.cite` before them.
+    """
+
+    topic: str
+
+
+@cache
 def clause_about(topic: str) -> str:
     """Return the clause for a topic. KeyError: there is no such topic.
 
     >>> clause_about("score.review"), clause_about("conduct.exclude")
     ('B.II.2', 'B.III.1.2-5+2')
     """
-    return topics()[topic].clause
+    clause = ClauseAbout(topics()[topic].clause)
+    clause.topic = topic
+    return clause

@@ -54,17 +54,18 @@ def wrong_with(
 @pytest.fixture(scope="session", autouse=True)
 def every_refusal_is_read() -> Iterator[None]:
     """Read the refusal of every act that is put in this run."""
-    put = act._in_time
+    submit = act._submit
 
-    def reading(action: Action, desk: Any, where: Any, body: Any, *rest: Any) -> Any:
+    def reading(request: Any, desk: Any) -> Any:
         try:
-            return put(action, desk, where, body, *rest)
+            return submit(request, desk)
         except LedgerError as answer:
+            action, where, body = request[:3]
             wrong = [] if isinstance(answer, Moved) else wrong_with(action, where, body, answer)
             if wrong:
                 raise AssertionError(f"{action.name}: {'; '.join(wrong)}") from answer
             raise
 
-    act._in_time = reading
+    act._submit = reading
     yield
-    act._in_time = put
+    act._submit = submit

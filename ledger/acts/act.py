@@ -10,12 +10,12 @@ table. Parameters before the star are in the path; those after it form the reque
 """
 
 import inspect
-from collections.abc import Callable, Collection, Container, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache
-from typing import Annotated, Any, TypeVar, get_type_hints
+from typing import Annotated, Any, NamedTuple, TypeVar, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
@@ -42,7 +42,7 @@ from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.journal.statements import Write
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, Faults, LedgerError, Moved, Path, Refused, Stale, Unknown
+from ledger.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale, Unknown
 from ledger.topics import clause_about
 from ledger.values import LAST_POSITION, Code, EffectiveDay, PastDay, Value
 
@@ -326,7 +326,7 @@ def put(
             "by": by.model_dump(mode="json"),
         }
     )
-    fields = {k: getattr(body, k) for k in type(body).model_fields}
+    fields = dict(body)
     day: date | None = fields.pop("on")
     mandate = Mandate(
         by=by,
@@ -337,10 +337,9 @@ def put(
     )
     if first := ledger.journal.first_answer(mandate, content):
         return first
-    where = action.located(path)
-    desk = Desk(ledger, mandate, Scope(), content)
+    request = _Request(action, action.located(path), body, fields, version)
     try:
-        return _in_time(action, desk, where, body, fields, version)
+        return _submit(request, Desk(ledger, mandate, Scope(), content))
     except LedgerError:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
@@ -348,111 +347,82 @@ def put(
         raise
 
 
-def _in_time(
-    action: Action,
-    desk: Desk,
-    where: Mapping[str, Any],
-    body: BaseModel,
-    fields: Mapping[str, Any],
-    version: int | Container[int] | None,
-) -> Receipt:
-    """Submit an act; if it is refused, report all errors with their places in the body.
+class _Request(NamedTuple):
+    """An act as its author sent it. `fields` are those of the body that its function takes."""
 
-    An act is refused if it says that something happened on a future day, if a document names a file
-    that is not stored, or if a text is damaged. The rest of the act is then checked without
-    recording anything.
-    """
-    try:
-        coming = _coming(desk.ledger, body)
-        unusable = [*unkept_files(desk.ledger, body), *damaged_texts(body)]
-        if not (coming or unusable):
-            return _put(action, desk, where, fields, version)
-        faults, today = Faults(), desk.ledger.latest_day()
-        for refused in unusable:
-            faults.add(refused)
-        for way, day in coming:
-            faults.add(ahead(way, day, today))
-        mandate = desk.mandate
-        if ("on",) in dict(coming):
-            mandate = replace(mandate, on=today, dated=None)
-        with faults.at(), suppress(Sound):
-            judged_only = replace(desk, ledger=judging(desk.ledger), mandate=mandate)
-            _put(action, judged_only, where, fields, version)
-        faults.refuse()
-        raise AssertionError("a future day, a file that is not kept, or a damaged text is refused")
-    except (Refused, Conflict) as answer:
-        if not isinstance(answer, Stale | Moved):
-            given = len(answer.errors)
-            errors = placed(body, [*answer.errors, *lacking(body)], action.parameters)
-            if len(errors) == given:
-                answer.errors = errors  # no error was added, so the message still applies
-            else:
-                answer.tell(errors)
-        raise
+    action: Action
+    where: Mapping[str, Any]
+    body: BaseModel
+    fields: Mapping[str, Any]
+    version: int | Container[int] | None
 
 
-def _coming(ledger: Ledger, body: BaseModel) -> list[tuple[Path, date]]:
-    """Return the dates that must be in the past but are in the future, with their places."""
-    if not any(after(ledger.today(), body)):
-        return []
-    return list(after(ledger.latest_day(), body))
-
-
-def _put(
-    action: Action,
-    desk: Desk,
-    where: Mapping[str, Any],
-    fields: Mapping[str, Any],
-    version: int | Container[int] | None,
-) -> Receipt:
-    stream = action.stream.format(**where) if action.stream else ""
-    for tried in range(1, TRIES + 1):
+def _submit(request: _Request, desk: Desk) -> Receipt:
+    """Decide and record an act in its stream's turn; try again if another stream moved."""
+    action = request.action
+    stream = action.stream.format(**request.where) if action.stream else ""
+    unusable, desk = _unusable_parts(request.body, desk)
+    tries_left = TRIES
+    while True:
+        scope = Scope()
         try:
-            with desk.ledger.journal.in_turn(stream):
-                return _once(action, desk, where, fields, version)
-        except Moved as moved:
-            if tried == TRIES:
-                raise
-            stream = moved.stream
-    raise AssertionError("the last try has returned or raised")
+            with desk.ledger.journal.in_turn(stream), _beside(unusable):
+                scope = _scope(action, desk.ledger, request.where, request.fields, desk.mandate.on)
+                return _decide(request, replace(desk, scope=replace(scope, act=action.name)))
+        except LedgerError as answer:
+            tries_left -= 1
+            if isinstance(answer, Moved) and tries_left:
+                stream = answer.stream
+                continue
+            _place_errors(answer, request)
+            answer.cite(scope.regulation, scope.rules.cite)
+            raise
 
 
-def _once(
-    action: Action,
-    desk: Desk,
-    where: Mapping[str, Any],
-    fields: Mapping[str, Any],
-    version: int | Container[int] | None,
-) -> Receipt:
-    scope = replace(_scope(action, desk.ledger, where, fields, desk.mandate.on), act=action.name)
-    try:
-        return _within(scope, action, desk, where, fields, version)
-    except LedgerError as answer:
-        answer.regulation = scope.regulation
-        raise
+def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
+    """Return the errors of a body that need no rule, and the desk on which to check the rest.
+
+    These are a future day of something that has happened, a file that is not stored, and a damaged
+    text. If there is one, the desk records nothing.
+    """
+    ledger, mandate, faults = desk.ledger, desk.mandate, Faults()
+    for refused in (*unkept_files(ledger, body), *damaged_texts(body)):
+        faults.add(refused)
+    if any(after(ledger.today(), body)):
+        today = ledger.latest_day()
+        for way, day in after(today, body):
+            faults.add(ahead(way, day, today))
+            if way == ("on",):
+                mandate = replace(mandate, on=today, dated=None)
+    return faults, replace(desk, ledger=judging(ledger), mandate=mandate) if faults else desk
 
 
-def _within(
-    scope: Scope,
-    action: Action,
-    desk: Desk,
-    where: Mapping[str, Any],
-    fields: Mapping[str, Any],
-    version: int | Container[int] | None,
-) -> Receipt:
-    ledger, mandate = desk.ledger, desk.mandate
+@contextmanager
+def _beside(unusable: Faults) -> Iterator[None]:
+    """Refuse unusable parts of a body, if there are any, together with the errors of the block."""
+    if not unusable:
+        yield
+        return
+    with unusable.at(), suppress(Sound):
+        yield
+    unusable.refuse()
+
+
+def _decide(request: _Request, desk: Desk) -> Receipt:
+    """Check the author's right, the version and the season, then call the act's function."""
+    action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
     right = require(ledger, action.says, action.clause, action.may, mandate.by, mandate.on, scope)
     if mandate.on != ledger.today():
         must_work_there(ledger, mandate.by)
     stead = in_whose_stead(ledger, right, mandate.by, mandate.on, scope, mandate.on_behalf_of)
-    mandate = replace(mandate, regulation=scope.regulation, on_behalf_of=stead)
-    versions = _versions(action, ledger, where, version)
+    mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules, on_behalf_of=stead)
+    versions = _versions(action, ledger, request.where, request.version)
     if action.ends_with_season and scope.season_state and scope.season_state.closed:
         raise Refused(f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season")
     faults = Faults()
-    desk = replace(desk, mandate=mandate, scope=scope, versions=versions, faults=faults)
+    desk = replace(desk, mandate=mandate, versions=versions, faults=faults)
     try:
-        return action.function(desk, **where, **fields)
+        return action.function(desk, **request.where, **request.fields)
     except (Refused, Conflict, Unknown) as answer:
         if isinstance(answer, Stale | Moved):
             raise
@@ -460,6 +430,18 @@ def _within(
             faults.add(answer)
         faults.refuse()
         raise
+
+
+def _place_errors(answer: LedgerError, request: _Request) -> None:
+    """Give each error of a refusal its place in the body, and add what else the body lacks."""
+    if not isinstance(answer, Refused | Conflict) or isinstance(answer, Stale | Moved):
+        return
+    body = request.body
+    errors = placed(body, [*answer.errors, *lacking(body)], request.action.parameters)
+    if len(errors) == len(answer.errors):
+        answer.errors = errors  # no error was added, so the message still applies
+    else:
+        answer.tell(errors)
 
 
 def _scope(

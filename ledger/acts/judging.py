@@ -133,7 +133,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     on_behalf_of=mandate.on_behalf_of,
                     by=mandate.by,
                     regulation=mandate.regulation,
-                    clause=event.happens_under(),
+                    clause=mandate.clause_of(event),
                     facts=event,
                 )
             )

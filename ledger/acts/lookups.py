@@ -20,7 +20,7 @@ from ledger.aggregates.season import SeasonOpened
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.events import AnyRecorded, Event, State, viet_stream
 from ledger.refusals import Conflict, Faults, Refused
-from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
+from ledger.rulebook.regulation import Regulation
 from ledger.topics import clause_about
 from ledger.values import is_code, viet_day
 
@@ -33,7 +33,7 @@ CODED = ("unit", "body", "council", "cluster")
 
 def rules(desk: Desk) -> Regulation:
     """Return the regulation that applies to the act."""
-    return regulation(desk.scope.regulation or DEFAULT)
+    return desk.scope.rules
 
 
 def conflict(desk: Desk, unit: str) -> Conflicted:

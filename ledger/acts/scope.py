@@ -1,7 +1,7 @@
 """Scope: what an act concerns according to its path and body: season, council, cluster, unit."""
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 
 from ledger.aggregates.body import Body
@@ -17,6 +17,8 @@ from ledger.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
 from ledger.refusals import Unknown
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.regulation import regulation as shipped
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +36,8 @@ class Scope:
     """The event that the act is about, if there is one."""
     act: str | None = None
     """The name of the act, if one is being submitted."""
+    rules: Regulation = field(default_factory=shipped, compare=False, repr=False)
+    """The regulation that `regulation` names, or else the default one."""
 
     def day(self, on: date) -> date:
         """Return the season's nearest day, for matters that stay with their season."""
@@ -51,9 +55,6 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
     state = _Named(ledger, named, strict=strict)
     season, unit, cluster_code = state.season(), state.unit(), named.get("cluster")
     state.registers()
-    regulation = None
-    if season is not None and (adopted := season.regulation(on)):
-        regulation = adopted.regulation
     if cluster_code is None and unit is None:
         unit, cluster_code = state.of_stream()
     if unit is not None and cluster_code is None:
@@ -69,7 +70,16 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
         or (season.council if season else None)
         or (cluster.council if cluster else None)
     )
-    return Scope(named.get("season"), council, cluster_code, unit, regulation, season, cluster)
+    if season is None:
+        own = ledger.regulations.outside_seasons(council, on)
+        in_force = own.id if own else None
+    else:
+        adopted = season.regulation(on)
+        in_force = adopted.regulation if adopted else None
+    return Scope(
+        named.get("season"), council, cluster_code, unit, in_force, season, cluster,
+        rules=ledger.regulations.by_id(in_force),
+    )  # fmt: skip
 
 
 def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
@@ -113,6 +123,7 @@ _CODES: Mapping[str, tuple[str, ...]] = {
     "name-register": ("council",),
     "party-organisation": (),
     "party-rating": ("season",),
+    "regulation": (),
     "reprimand": ("season",),
     "role": (),
     "scorecard": ("season", "unit"),

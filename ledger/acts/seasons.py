@@ -10,7 +10,6 @@ from ledger.aggregates.season import EndsOn, KindOfSeason, RegulationCode, Seaso
 from ledger.fields import NEW_CODE, Called
 from ledger.journal.journal import Receipt
 from ledger.refusals import Refused, Unknown
-from ledger.rulebook.regulation import regulation as shipped
 from ledger.rulebook.validity import ending
 from ledger.terms import CouncilCode, Document, FromDay, Name, SeasonCode
 from ledger.values import Code
@@ -69,7 +68,7 @@ def adopt(
 ) -> Receipt:
     """Adopt the regulation that applies to the season from a date on."""
     try:
-        rules = shipped(regulation)
+        rules = desk.ledger.regulations.by_id(regulation)
     except Unknown as unknown:
         raise Refused(unknown.says, field="regulation") from None
     return desk.decide(

@@ -14,6 +14,7 @@ from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.evidence_bundle import EvidenceBundles
 from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.meeting import Meeting
@@ -46,6 +47,7 @@ KINDS: dict[str, type[State]] = {
         Evidence,
         EvidenceBundles,
         Guidance,
+        IssuedRegulation,
         Log,
         Matters,
         Meeting,

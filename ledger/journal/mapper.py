@@ -8,7 +8,7 @@ they are never serialised again from a decoded object.
 import json
 import os
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -17,6 +17,7 @@ from ledger.actors import Actor
 from ledger.events import TOPICS, AnyRecorded, Event, Recorded
 from ledger.journal.canonical import canonical, canonical_event
 from ledger.merkle.reading import base64_of
+from ledger.rulebook.regulation import Regulation, regulation
 from ledger.signing.entry import committed, instant
 
 
@@ -56,6 +57,12 @@ class Mandate:
     regulation: str | None = None
     dated: bool | None = None
     """True: the author named the date; False: it was filled in."""
+    rules: Regulation | None = field(default=None, compare=False, repr=False)
+    """The regulation that `regulation` names; it is not stored."""
+
+    def clause_of(self, event: Event) -> str | None:
+        """Return the clause of the regulation in force that an event falls under."""
+        return (self.rules or regulation()).cite(event.happens_under())
 
 
 def seal(
@@ -91,7 +98,7 @@ class Sealer:
         private = {name: value for name in erasable if (value := facts.pop(name, None))}
         own: dict[str, Any]
         own = {"position": position, "stream": stream, "topic": topic, "version": version}
-        if clause := event.happens_under():
+        if clause := self.mandate.clause_of(event):
             own["clause"] = clause
         salts = os.urandom(2 * _SALT)
         body = salt = None

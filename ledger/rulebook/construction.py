@@ -19,16 +19,18 @@ class SourcePaper(Value):
     """The document the regulation was taken from; number and date are None where left blank."""
 
     issuer: str
-    author: str
+    author: str = ""
     number: str | None = None
     date: Day | None = None
     symbol: str
     year: int
     subject: str
-    signer: str
-    legal_bases: tuple[str, ...]
-    purpose: str
+    signer: str = ""
+    legal_bases: tuple[str, ...] = ()
+    purpose: str = ""
     not_found: tuple[str, ...] = ()
+    example: bool = False
+    """Whether the regulation is invented, which every page and paper under it says."""
 
 
 class RoleRebound(Value):

@@ -10,10 +10,10 @@ import tomllib
 from collections.abc import Iterator, Mapping
 from datetime import date
 from decimal import Decimal
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 from hashlib import sha256
 from importlib.resources import files
-from typing import Annotated, Literal, Self, get_args
+from typing import Annotated, Any, Literal, Self, get_args
 
 from pydantic import Field, model_validator
 
@@ -21,6 +21,7 @@ from ledger.code_names import name_codes
 from ledger.fields import Called
 from ledger.refusals import Unknown
 from ledger.rulebook.construction import Construction, Source, SourcePaper
+from ledger.topics import ClauseAbout
 from ledger.values import Value, viet
 
 DEFAULT = "ha-dong-2024"
@@ -107,6 +108,9 @@ DISCIPLINES: dict[DisciplineForm, str] = {
 name_codes(DisciplineForm, DISCIPLINES)
 FormOfDiscipline = Annotated[DisciplineForm, Called("Hình thức", "Hình thức kỷ luật.")]
 
+Whose = Literal["CHIEFS", "LEADERS", "ANYONE"]
+"""Whose discipline counts: the chief's and deputies', any manager's, or any member of staff's."""
+
 ProsecutionStage = Literal["INVESTIGATION", "PROSECUTED"]
 """How far a criminal case has come (B.III.1.2-5+2)."""
 PROSECUTIONS: dict[ProsecutionStage, str] = {"INVESTIGATION": "khởi tố", "PROSECUTED": "truy tố"}
@@ -122,14 +126,22 @@ PROSECUTION_ENDINGS: dict[ProsecutionOutcome, str] = {
 name_codes(ProsecutionOutcome, PROSECUTION_ENDINGS)
 OutcomeOfCase = Annotated[ProsecutionOutcome, Called("Kết quả", "Vụ việc kết thúc thế nào.")]
 
-Duty = Literal["MODELS", "SIGNING", "MIDYEAR", "PARTY_CUTOFF", "YEAREND"]
-"""What is due by a day of the year (A.II.2.3.a, A.II.3.1–3.3, C.4)."""
+Duty = Literal[
+    "MODELS", "SIGNING", "MIDYEAR", "PARTY_CUTOFF", "YEAREND", "SELF_SCORE", "REVIEW", "FILE"
+]
+"""What is due by a day of the year. REVIEW is the council's verification of the scores."""
 
 Lead = Literal["NOTICE", "PREPARATORY"]
 """What is due some days before the year-end conference (B.II.2, B.II.4)."""
 name_codes(Lead, {"NOTICE": "thông báo", "PREPARATORY": "họp trừ bị"})
 
-ClauseId = Annotated[str, Field(pattern=r"^[ABC](\.[A-Za-z0-9]+)*(-\d+(\+\d+)?)?$")]
+NamedBody = Literal["DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY"]
+"""A body that a regulation names. DISTRICT is the office itself, CITY the one above."""
+
+Step = Literal["NOMINATED", "PROPOSED", "STANDARDS", "BALLOT", "PUBLISHED"]
+"""A step that must come before an award is granted."""
+
+ClauseId = Annotated[str, Field(pattern=r"^\w[\w.+-]{0,39}$")]
 Rule = Annotated[str, Field(pattern=r"^R-\d\d$")]
 
 
@@ -137,13 +149,17 @@ class ClauseText(Value):
     """One clause, verbatim: label as printed ("1.", "a)", "-"), then its text.
 
     Paragraphs are parted by line ends. `source`: where a clause comes from that is in no document,
-    see `Construction`.
+    see `Construction`. `cited` is what people call it («Điều 7 khoản 2»), `about` its topics.
+    `by_hand`: the ledger cannot apply it, and asks the person in charge to confirm it.
     """
 
     id: ClauseId
     label: str = ""
-    text: str
+    text: str = ""
     source: Source | None = None
+    cited: str | None = None
+    about: tuple[str, ...] = ()
+    by_hand: bool = False
 
     @property
     def verbatim(self) -> str:
@@ -198,14 +214,34 @@ class ScaleRule(Parameter):
     """The scale: points in all, whether bonus counts inside it, the types of leaves (B.I).
 
     `ranked`: CAPPED where units are ranked by their totals as cut to the scale; a regulation that
-    does not say so ranks them by the sums before (ADR 28).
+    does not say so ranks them by the sums before (ADR 28). A `total` of CRITERIA is the sum of each
+    criteria set. Bonus and deductions are each cut to their own limit, then the total to `highest`.
     """
 
-    total: Decimal
-    bonus_inside: bool
-    leaf_types: tuple[str, ...]
-    outside: tuple[str, ...]
+    total: Decimal | Literal["CRITERIA"]
+    bonus_inside: bool = True
+    leaf_types: tuple[str, ...] = (
+        "quantitative", "graded", "lookup", "pass_fail", "per_occurrence", "bonus", "penalty",
+    )  # fmt: skip
+    outside: tuple[str, ...] = ("penalty",)
     ranked: Literal["CAPPED"] | None = None
+    highest: Decimal | None = None
+    bonus_highest: Decimal | None = None
+    penalty_highest: Decimal | None = None
+
+
+class YearRule(Value):
+    """How days are meant: as printed, or with month 1 as the first month of a school season."""
+
+    days: Literal["AS_PRINTED", "FROM_START"] = "FROM_START"
+
+
+class Scoring(Value):
+    """Which layers of scoring come before the council's."""
+
+    self: bool = True
+    review: bool = True
+    agreed: bool = True
 
 
 class QuorumShare(Parameter):
@@ -227,16 +263,48 @@ class LeadershipRule(Parameter):
     term_years: int
 
 
-class AwardRule(Parameter):
-    """One rung of the ladder: inclusive threshold in points, least party rating.
+class Share(Value):
+    """A limit as a fraction, such as "1/3", of the cluster or of those with a grade or an award."""
 
-    A rung without a threshold cannot be requested.
+    share: str
+    of: str = "CLUSTER"
+    least: int = 0
+    with_higher: bool = False
+
+
+class GradeRule(Parameter):
+    """A grade (xếp loại) and its inclusive threshold; `no_zero`: no criterion may be at zero."""
+
+    code: str
+    name: str
+    threshold: Decimal | None = None
+    threshold_percent: Decimal | None = None
+    no_zero: bool = False
+    at_most: Share | None = None
+
+
+class AwardRule(Parameter):
+    """One rung of the ladder: inclusive threshold, least party rating, places, way to the award.
+
+    `lowered_only`: it cannot be requested. `beside`: a title that is held beside an award, and is
+    off the ladder of lowering. `needs` names grades or titles of the same year.
     """
 
-    code: AwardCode
+    code: str
     name: str
     threshold: Decimal | None = None
     party_least: PartyLevel | None = None
+    threshold_percent: Decimal | None = None
+    granted_by: Literal["DISTRICT", "CITY"] = "DISTRICT"
+    ballot_percent: int | None = None
+    cluster_ballot_percent: int | None = None
+    before: tuple[Step, ...] = ()
+    lowered_only: bool = False
+    beside: bool = False
+    by_place: bool = False
+    places: int | None = None
+    at_most: Share | None = None
+    needs: tuple[str, ...] = ()
 
     @cached_property
     def asks(self) -> str:
@@ -249,7 +317,7 @@ class PartyRung(Parameter):
 
     code: PartyLevel
     name: str
-    ceiling: AwardCode | None = None
+    ceiling: str | None = None
     excludes: bool = False
 
 
@@ -260,10 +328,35 @@ class Downgrade(Parameter):
 
 
 class ShortcomingName(Parameter):
-    """A kind of shortcoming and its name."""
+    """A kind of shortcoming; it lowers unless it excludes or has a ceiling."""
 
     code: ShortcomingKind
     name: str
+    excludes: bool = False
+    ceiling: str | None = None
+
+
+class Condition(Parameter):
+    """A further ground, and what it does. Without a `fact` the person in charge confirms it."""
+
+    code: str
+    name: str
+    fact: Literal["NO_SELF_SCORE"] | None = None
+    count: int | None = None
+    years: int | None = None
+    excludes: bool = False
+    ceiling: str | None = None
+    steps: int | None = None
+
+
+class Tariff(Parameter):
+    """The points that a reprimand, a discipline or a late report costs; a person applies them."""
+
+    on: Literal["REPRIMAND", "DISCIPLINE", "LATE_REPORT"]
+    points: Decimal
+    from_days: int | None = None
+    form: DisciplineForm | None = None
+    who: Whose = "LEADERS"
 
 
 class Deferral(Parameter):
@@ -272,7 +365,7 @@ class Deferral(Parameter):
     status: InspectionStatus
     ground: Literal["INSPECTION", "REMEDIATION"]
     name: str
-    with_signs_only: bool
+    with_signs_only: bool = False
 
 
 class MatterDeferral(Parameter):
@@ -288,6 +381,8 @@ class DisciplineRung(Parameter):
     code: DisciplineForm
     name: str
     excludes: bool = False
+    ceiling: str | None = None
+    who: Whose = "LEADERS"
 
 
 class ProsecutionRule(Parameter):
@@ -295,17 +390,34 @@ class ProsecutionRule(Parameter):
 
     stages: Mapping[ProsecutionStage, str]
     outcomes: Mapping[ProsecutionOutcome, str]
-    lifted_by: tuple[ProsecutionOutcome, ...]
+    lifted_by: tuple[ProsecutionOutcome, ...] = ()
+    ceiling: str | None = None
+    """The highest grade or award that proceedings leave; without one they exclude."""
+
+
+class DayOfYear(Value):
+    """A month and a day of it."""
+
+    month: Annotated[int, Field(ge=1, le=12)]
+    day: Annotated[int, Field(ge=1, le=31)]
 
 
 class Deadline(Parameter):
-    """A day of the year; `inclusive`: the day itself is in time."""
+    """A day of the year; `inclusive`: the day itself is in time.
+
+    `opens` is the first day (`from` in the file), `special` a later day for special cases.
+    `after_season`: the day lies after the season's end. `applies_to` names a kind of season.
+    """
 
     code: Duty
     name: str
     month: Annotated[int, Field(ge=1, le=12)]
     day: Annotated[int, Field(ge=1, le=31)]
-    inclusive: bool
+    inclusive: bool = True
+    after_season: bool = False
+    opens: Annotated[DayOfYear | None, Field(alias="from")] = None
+    special: DayOfYear | None = None
+    applies_to: Literal["CALENDAR", "SCHOOL"] | None = None
 
 
 class LeadTime(Parameter):
@@ -314,7 +426,8 @@ class LeadTime(Parameter):
     code: Lead
     name: str
     days: Annotated[int, Field(ge=0)]
-    clear_days: bool
+    clear_days: bool = False
+    working_days: bool = False
 
 
 class DayWindow(Parameter):
@@ -332,32 +445,46 @@ class Regulation(Value):
     `checked_on` is the day on which texts and parameters were last compared with the document.
     `awards`, `party_levels` stand highest first, `discipline_forms` lightest first, `clauses` in
     the document's order. It has a document, or says that it is a construction of this ledger's.
+    Where a table is missing, that rule does not apply.
     """
 
     id: str
     title: str
     valid_from: date
     valid_to: date | None = None
-    checked_on: date
+    checked_on: date | None = None
+    replaces: str | None = None
     paper: SourcePaper | None = None
     construction: Construction | None = None
+    names: Mapping[NamedBody, str] = {}
+    year: YearRule = YearRule()
     scale: ScaleRule
-    quorum: QuorumShare
-    sessions: SessionsRule
-    leadership: LeadershipRule
-    awards: tuple[AwardRule, ...]
-    party_levels: tuple[PartyRung, ...]
-    downgrade: Downgrade
-    shortcomings: tuple[ShortcomingName, ...]
-    deferrals: tuple[Deferral, ...]
+    scoring: Scoring = Scoring()
+    quorum: QuorumShare | None = None
+    council: QuorumShare | None = None
+    """The council's own quorum."""
+    sessions: SessionsRule | None = None
+    leadership: LeadershipRule | None = None
+    awards: tuple[AwardRule, ...] = ()
+    grades: tuple[GradeRule, ...] = ()
+    ties: tuple[Literal["WOMEN", "BALLOT", "COUNCIL"], ...] = ("COUNCIL",)
+    women_percent: int | None = None
+    party_levels: tuple[PartyRung, ...] = ()
+    downgrade: Downgrade | None = None
+    shortcomings: tuple[ShortcomingName, ...] = ()
+    conditions: tuple[Condition, ...] = ()
+    deferrals: tuple[Deferral, ...] = ()
     matters: tuple[MatterDeferral, ...] = ()
-    discipline_forms: tuple[DisciplineRung, ...]
-    prosecution: ProsecutionRule
-    deadlines: tuple[Deadline, ...]
-    leads: tuple[LeadTime, ...]
-    windows: tuple[DayWindow, ...]
-    readings: tuple[Reading, ...]
+    discipline_forms: tuple[DisciplineRung, ...] = ()
+    prosecution: ProsecutionRule | None = None
+    tariffs: tuple[Tariff, ...] = ()
+    deadlines: tuple[Deadline, ...] = ()
+    leads: tuple[LeadTime, ...] = ()
+    windows: tuple[DayWindow, ...] = ()
+    readings: tuple[Reading, ...] = ()
     clauses: tuple[ClauseText, ...]
+    cases: tuple[Mapping[str, Any], ...] = ()
+    """Cases worked by hand from the letter, which the check runs."""
     digest: Annotated[str, Field(pattern="^[0-9a-f]{64}$")]
 
     @model_validator(mode="after")
@@ -373,8 +500,34 @@ class Regulation(Value):
         return self
 
     @property
+    def is_shipped(self) -> bool:
+        """Whether it comes with the program; otherwise an office issued it."""
+        return self.id in SHIPPED
+
+    def cite(self, clause: str | None) -> str | None:
+        """Return this regulation's clause for what `clause_about` gave; None where it is silent.
+
+        A clause about `score` stands for every topic under it that has none of its own.
+        """
+        if clause is None or self.is_shipped:
+            return clause and str(clause)
+        if isinstance(clause, ClauseAbout):
+            return self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
+        return clause if clause in self._clauses else None
+
+    def asks_for(self, topic: str) -> bool:
+        """Tell whether a clause names this very topic; only then is it anybody's duty."""
+        return self.is_shipped or topic in self._about
+
+    @cached_property
+    def _about(self) -> Mapping[str, str]:
+        return {topic: clause.id for clause in self.clauses for topic in clause.about}
+
+    @property
     def status(self) -> str:
         """Return whether the regulation is an official text or a construction, in words."""
+        if self.paper and self.paper.example:
+            return "ví dụ, không phải văn bản thật"
         return self.construction.says if self.construction else "theo văn bản"
 
     def clause(self, clause: str) -> ClauseText:
@@ -477,7 +630,30 @@ def regulation(id: str = DEFAULT) -> Regulation:  # noqa: A002 — the word that
     if id not in SHIPPED:
         raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {', '.join(SHIPPED)}")
     raw = files(__package__).joinpath(f"{SHIPPED[id]}.toml").read_bytes()
-    return Regulation(**tomllib.loads(raw.decode()), digest=sha256(raw).hexdigest())
+    tables = tomllib.loads(raw.decode())
+    for name in dict.fromkeys([SHIPPED[DEFAULT], SHIPPED[id]]):
+        companion = files(__package__).joinpath(f"{name}_companion.toml")
+        _complete(tables, tomllib.loads(companion.read_text(encoding="utf-8")))
+    return Regulation(**tables, digest=sha256(raw).hexdigest())
+
+
+def _complete(tables: dict[str, Any], companion: Mapping[str, Any]) -> None:
+    """Add the facts of a companion file to a regulation's tables; rows are matched by code."""
+    for name, facts in companion.items():
+        if name not in tables:
+            tables[name] = facts
+        elif isinstance(facts, dict):
+            tables[name] |= facts
+        else:
+            by_code = {row["code"]: row for row in facts}
+            tables[name] = [row | by_code.get(row["code"], {}) for row in tables[name]]
+
+
+@lru_cache(maxsize=64)
+def from_text(text: str) -> Regulation:
+    """Return the regulation that a file states, which must have been checked."""
+    tables = tomllib.loads(text.removeprefix("\ufeff"))
+    return Regulation(**tables, digest=sha256(text.encode()).hexdigest())
 
 
 @cache
