@@ -50,22 +50,29 @@ class Regulations:
         adopted = season.regulation(day)
         return self.by_id(adopted.regulation if adopted else None)
 
-    def outside_seasons(self, council: str | None, day: date) -> Regulation | None:
-        """Return the issued regulation for what has no season, such as founding a cluster.
+    def nearest(self, council: str | None, day: date) -> Regulation:
+        """Return the regulation that a council works under, for what has no season.
 
-        It is that of the council's season nearest to the day, or else the latest one that the
-        council can use. None: the council works under a shipped regulation.
+        It is that of the council's season nearest to the day, or else the latest issued one that
+        the council can use, or else the default one. None stands for any council.
         """
-        issued = self.issued()
-        if not issued:
-            return None
         histories = self._journal.below("season/")
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
         ruled = [s for s in seasons if s.regulations and council in {None, s.council}]
         if ruled:
-            rules = self.of(min(ruled, key=lambda s: abs(s.within(day) - day)), day)
-            return None if rules.is_shipped else rules
-        for state in reversed(issued):
+            season = min(ruled, key=lambda s: abs(s.within(day) - day))
+            return self.of(season, season.within(day))
+        for state in reversed(self.issued()):
             if state.issued and (council is None or state.issued.council in {None, council}):
                 return self.by_id(state.code(1))
-        return None
+        return regulation()
+
+    def outside_seasons(self, council: str | None, day: date) -> Regulation | None:
+        """Return the issued regulation for what has no season, such as founding a cluster.
+
+        None: the council works under a shipped regulation.
+        """
+        if not self.issued():
+            return None
+        rules = self.nearest(council, day)
+        return None if rules.is_shipped else rules

@@ -22,7 +22,7 @@ from ledger.fields import Called
 from ledger.refusals import Unknown
 from ledger.rulebook.construction import Construction, Source, SourcePaper
 from ledger.topics import ClauseAbout
-from ledger.values import Value, viet
+from ledger.values import Value, viet, viet_clause
 
 DEFAULT = "ha-dong-2024"
 """The default regulation."""
@@ -137,6 +137,17 @@ name_codes(Lead, {"NOTICE": "thông báo", "PREPARATORY": "họp trừ bị"})
 
 NamedBody = Literal["DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY"]
 """A body that a regulation names. DISTRICT is the office itself, CITY the one above."""
+BODIES: Mapping[NamedBody, str] = {
+    "DISTRICT": "Cơ quan tổ chức thi đua",
+    "CITY": "Cơ quan cấp trên",
+    "COUNCIL": "Hội đồng TĐKT",
+    "STANDING_BODY": "Thường trực Hội đồng TĐKT",
+    "PARTY": "Cấp ủy có thẩm quyền",
+}
+"""What they are called where no regulation names them: words that are true for any office."""
+
+SILENT = "Quy định không nói về việc này"
+"""What stands in place of a clause where the regulation has none."""
 
 Step = Literal["NOMINATED", "PROPOSED", "STANDARDS", "BALLOT", "PUBLISHED"]
 """A step that must come before an award is granted."""
@@ -515,6 +526,25 @@ class Regulation(Value):
             return self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
         return clause if clause in self._clauses else None
 
+    def cited(self, clause: str | None) -> str:
+        """Return what people call a clause, given by its id or by `clause_about`.
+
+        >>> regulation().cited("B.III.1.2-3"), regulation().cited(None)
+        ('mục B.III.1.2, gạch đầu dòng thứ 3', 'Quy định không nói về việc này')
+        """
+        own = self.cite(clause)
+        if own is None:
+            return SILENT
+        return viet_clause(own) if self.is_shipped else self._clauses[own].cited or f"mục {own}"
+
+    def name_of(self, body: NamedBody) -> str:
+        """Return what a body is called here.
+
+        >>> regulation().name_of("CITY"), regulation().name_of("COUNCIL")
+        ('UBND Thành phố', 'Hội đồng TĐKT')
+        """
+        return self.names.get(body) or BODIES[body]
+
     def asks_for(self, topic: str) -> bool:
         """Tell whether a clause names this very topic; only then is it anybody's duty."""
         return self.is_shipped or topic in self._about
@@ -598,6 +628,8 @@ class Regulation(Value):
         """
         if self.paper is None:
             return f"quy định «{self.title}»"
+        if not self.is_shipped:
+            return f"«{self.title}»"
         return f"Hướng dẫn năm {self.paper.year} của {self.paper.issuer}"
 
     @cached_property
@@ -699,6 +731,8 @@ def readings_of(rules: Regulation, clause: str, also: str = "") -> tuple[Reading
     >>> [reading.rule for reading in readings_of(regulation(), "A.II.3.1.a")]
     ['R-06', 'R-32', 'R-32']
     """
+    if not rules.is_shipped:
+        return ()
     known = (*rules.readings, *coverage(rules.id).readings)
     return tuple(
         sorted((r for r in known if clause in r.clauses or r.rule == also), key=lambda r: r.rule)
