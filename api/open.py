@@ -83,12 +83,13 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
 )
 def clause(
     response: Response,
+    ledger: Asked,
     id: Annotated[str, Path(min_length=1, max_length=40, examples=["B.III.1.2-1"])],  # noqa: A002
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
 ) -> ClauseView:
     """Return a clause of a regulation."""
     response.headers["Cache-Control"] = "public, max-age=3600"
-    return clause_of(id, regulation)
+    return clause_of(id, ledger.regulations.by_id(regulation))
 
 
 @router.post(

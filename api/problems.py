@@ -14,6 +14,7 @@ from starlette.responses import Response
 
 from ledger.json_input import in_vietnamese
 from ledger.ledger import DATABASE_AWAY
+from ledger.questions.clauses import cite_refusal
 from ledger.refusals import (
     Conflict,
     Invalid,
@@ -25,7 +26,7 @@ from ledger.refusals import (
     place,
     together,
 )
-from ledger.rulebook.regulation import DEFAULT, regulation
+from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.signing.keys import KeyUnusable
 from ledger.signing.promises import PromisesBroken
 from ledger.values import Value
@@ -62,6 +63,8 @@ class ClauseCited(Value):
     href: str | None = None
     silent: bool | None = None
     says: str | None = None
+    cited: str | None = None
+    """What people call the clause, where an office's own regulation says so."""
 
 
 class Problem(Value):
@@ -229,7 +232,9 @@ def of_answer(
         if fault.path or several
     )
     kind = _REFUSED if isinstance(answer, Refused) else None
-    clause = _cited(answer.under, answer.regulation or DEFAULT) if answer.under else None
+    clause = None
+    if answer.under:
+        clause = _cited(answer.under, answer.rules or regulation(answer.regulation or DEFAULT))
     more = len(answer.errors[LISTED:])
     return problem(status, answer.says, kind=kind, clause=clause, errors=errors, more=more)
 
@@ -247,6 +252,7 @@ def install(app: FastAPI) -> None:
 def _answer(request: Request, error: Exception) -> Response:
     if not isinstance(error, LedgerError):
         raise error
+    cite_refusal(request.app.state.ledger, error, request.path_params.get("season"))
     given = of_answer(error, posted=request.method == "POST", in_path=request.path_params)
     return respond(request, given)
 
@@ -297,18 +303,23 @@ def _failure(request: Request, _: Exception) -> Response:
     return respond(request, problem(500, says))
 
 
-def _cited(clause: str, under: str) -> ClauseCited:
+def _cited(clause: str, rules: Regulation) -> ClauseCited:
     """Return a clause in the words of a regulation, or that this one is silent on it."""
-    rules = regulation(under)
-    text = next((c.verbatim for c in rules.clauses if c.id == clause), None)
-    if text is None:
+    found = next((c for c in rules.clauses if c.id == clause), None)
+    if found is None:
         return ClauseCited(
             id=clause,
-            regulation=under,
+            regulation=rules.id,
             status=rules.status,
             silent=True,
-            says=f"Quy định {under} không có điều khoản {clause}.",
+            says=f"Quy định {rules.id} không có điều khoản {clause}.",
         )
-    asked = "" if under == DEFAULT else f"?regulation={quote(under)}"
-    href = f"/v1/clauses/{quote(clause, safe='+')}{asked}"
-    return ClauseCited(id=clause, text=text, regulation=under, status=rules.status, href=href)
+    asked = "" if rules.id == DEFAULT else f"?regulation={quote(rules.id)}"
+    return ClauseCited(
+        id=clause,
+        text=found.verbatim,
+        regulation=rules.id,
+        status=rules.status,
+        href=f"/v1/clauses/{quote(clause, safe='+')}{asked}",
+        cited=found.cited,
+    )

@@ -6,7 +6,10 @@ an act, so that its author sees them together.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, NamedTuple, TypeVar, cast
+
+if TYPE_CHECKING:
+    from ledger.rulebook.regulation import Regulation
 
 T = TypeVar("T")
 
@@ -74,6 +77,8 @@ class LedgerError(Exception):
         """All errors; only one unless several were collected."""
         self.regulation: str | None = None
         """The regulation that applies to the act's subject, if known."""
+        self.rules: Regulation | None = None
+        """That regulation, once it has been looked up to show the clauses."""
 
     def tell(self, faults: Sequence[Fault]) -> None:
         """Replace the message by these errors; the first one determines the clause."""

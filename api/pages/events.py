@@ -10,17 +10,20 @@ from api.asking import Asked, Sees, reader
 from api.pages.facts import SHOWN_APART, event_of
 from api.pages.rendering import CutAsked, Page, render
 from ledger.events import viet_stream
+from ledger.ledger import Ledger
 from ledger.questions.answer import EventView
-from ledger.questions.clauses import ClauseView
+from ledger.questions.clauses import ClauseView, rules_of_clause
 from ledger.questions.clauses import clause as clause_of
 from ledger.questions.directory import names_over_time
 from ledger.questions.entry import entry
 from ledger.questions.history import event
 from ledger.refusals import Unknown
-from ledger.rulebook.regulation import DEFAULT, coverage, readings_of, regulation
+from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 from ledger.values import LAST_POSITION, Code
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+_NO_COVERAGE = Coverage(needs_no_code={}, not_yet={}, carried_out={})
 
 
 @router.get("/events/{position}")
@@ -44,7 +47,7 @@ def event_page(
         happened=event_of(happened.topic, answer.facts),
         apart=SHOWN_APART,
         stored=entry(ledger, position, **cut._asdict()),
-        rule=_rule(happened),
+        rule=_rule(ledger, happened),
         voids={happened.voided_by: event(ledger, happened.voided_by).event.reason}
         if happened.voided_by
         else {},
@@ -56,6 +59,7 @@ def event_page(
 @router.get("/clauses/{id}")
 def clause_page(
     request: Request,
+    ledger: Asked,
     id: Annotated[str, Path(min_length=1, max_length=40)],  # noqa: A002 — the word that fits
     under: Annotated[Code, Query(alias="regulation")] = DEFAULT,
     reading: str = "",
@@ -64,12 +68,16 @@ def clause_page(
 
     `reading` is the number of one that whoever follows the link wants to see too.
     """
-    rules, covered = regulation(under), coverage(under)
+    rules = ledger.regulations.by_id(under)
+    rule = clause_of(id, rules)
+    covered = coverage(rules.id) if rules.is_shipped else _NO_COVERAGE
+    title = f"Điều khoản {id}" if rules.is_shipped else rules.cited(id)
     return render(
         request,
         "clause.html",
-        Page(f"Điều khoản {id}", trail=((f"Điều khoản {id}", f"/clauses/{id}"),)),
-        rule=clause_of(id, under),
+        Page(title, trail=((title, f"/clauses/{id}"),) if rules.is_shipped else ()),
+        rule=rule,
+        rules=rules,
         title=rules.title,
         carried_out=covered.carried_out.get(id),
         no_code=covered.needs_no_code.get(id),
@@ -79,10 +87,11 @@ def clause_page(
     )
 
 
-def _rule(event: EventView) -> ClauseView | None:
+def _rule(ledger: Ledger, event: EventView) -> ClauseView | None:
     """Return the clause of an event; None if it names no known clause."""
+    rules = rules_of_clause(ledger, event)
     try:
-        return clause_of(event.clause, event.regulation or DEFAULT) if event.clause else None
+        return clause_of(event.clause, rules) if event.clause and rules else None
     except Unknown:
         return None
 

@@ -6,9 +6,10 @@ All values are escaped, so text that a person wrote can never become markup.
 import re
 from collections.abc import Callable, Mapping, MutableMapping
 from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from threading import RLock
 from types import CodeType
 from typing import Annotated, Any, NamedTuple
@@ -36,13 +37,15 @@ from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
+from ledger.questions.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView
 from ledger.questions.explanation import Explanation
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
-from ledger.rulebook.regulation import DEFAULT, SHIPPED, regulation
-from ledger.values import VIETNAM, end_of_day, viet, viet_clause, viet_day, viet_moment
+from ledger.refusals import Unknown
+from ledger.rulebook.regulation import DEFAULT, SILENT, Regulation, regulation
+from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
 
 
 class Page(NamedTuple):
@@ -154,7 +157,9 @@ def render(
     if proof is None and position is not None:
         proof = proof_view(request.app.state.ledger, position)
     query = request.scope["query_string"].decode("latin-1")
-    _DRAWN.set(page)
+    place = getattr(given.get("form"), "place", {})
+    season = request.path_params.get("season") or place.get("season")
+    _DRAWN.set(_Drawing(page, request.app.state.ledger, season))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
@@ -217,39 +222,64 @@ def counted(number: int) -> str:
     return f"{number:,}".replace(",", ".")
 
 
-def clause_said(clause: str) -> str:
+def rules_of(under: str | None = None) -> Regulation:
+    """Return a regulation by its id; without one, that of the page that is being drawn."""
+    drawing = _DRAWN.get(None)
+    if drawing is None:
+        return regulation(under or DEFAULT)
+    return drawing.ledger.regulations.by_id(under) if under else drawing.rules
+
+
+def clause_said(clause: str | None, rules: Regulation | None = None) -> str:
     """Return the name of a clause for a Vietnamese sentence.
 
     >>> clause_said("B.II.2"), clause_said("B.III.1.2-3")
     ('điều khoản B.II.2', 'mục B.III.1.2, gạch đầu dòng thứ 3')
     """
-    said_so = viet_clause(clause)
-    return f"điều khoản {clause}" if said_so == clause else said_so
+    rules = rules or regulation()
+    said_so = rules.cited(clause)
+    return f"điều khoản {clause}" if rules.is_shipped and said_so == clause else said_so
 
 
-@lru_cache(maxsize=4_096)
-def clause_link(clause: str, under: str | None = None) -> Markup:
-    """Return the link to a clause. It is drawn once: a regulation has few, and pages many links.
+def clause_link(clause: str | None, under: str | None = None) -> Markup:
+    """Return the link to a clause, given by its id or by `clause_about`; or that there is none.
 
     >>> clause_link("B.II.2")
     Markup('<a class="clause" href="/clauses/B.II.2">điều khoản B.II.2</a>')
     """
-    asked = {"regulation": under} if under and under != DEFAULT else {}
-    return _CLAUSE.format(
-        "clause", address(f"/clauses/{clause}"), _query(asked), clause_said(clause)
-    )
+    rules = rules_of(under)
+    own = rules.cite(clause)
+    return _linked(own, rules.id, clause_said(own, rules)) if own else escape(SILENT)
 
 
 @lru_cache(maxsize=4_096)
-def reading_link(rule: str, clause: str, under: str | None = None) -> Markup:
-    """Return the link to how the ledger understands a clause.
+def _linked(clause: str, under: str, says: str) -> Markup:
+    """Return the link to a clause. It is drawn once: a regulation has few, and pages many links."""
+    asked = {"regulation": under} if under != DEFAULT else {}
+    return _CLAUSE.format("clause", address(f"/clauses/{clause}"), _query(asked), says)
+
+
+def event_clause(event: EventView, before: str = "") -> Markup:
+    """Return the link to an event's clause after some words; nothing if it has none to show."""
+    rules = rules_of_clause(_DRAWN.get().ledger, event)
+    return before + clause_link(event.clause, rules.id) if rules else Markup()
+
+
+def reading_link(
+    rule: str | None, clause: str | None, under: str | None = None, before: str = ""
+) -> Markup:
+    """Return the link to how the ledger understands a clause; only shipped ones have readings.
 
     >>> reading_link("R-17", "B.II.2")
     Markup('<a class="plain" href="/clauses/B.II.2?reading=R-17#readings">cách hiểu R-17</a>')
     """
-    asked = {"regulation": under} if under and under != DEFAULT else {}
+    rules = rules_of(under)
+    if not (rule and clause and rules.is_shipped):
+        return Markup()
+    asked = {"regulation": rules.id} if rules.id != DEFAULT else {}
     query = f"{_query({**asked, 'reading': rule})}#readings"
-    return _CLAUSE.format("plain", address(f"/clauses/{clause}"), query, f"cách hiểu {rule}")
+    path = address(f"/clauses/{clause}")
+    return before + _CLAUSE.format("plain", path, query, f"cách hiểu {rule}")
 
 
 _CLAUSE = Markup('<a class="{}" href="{}{}">{}</a>')
@@ -288,8 +318,11 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
 
 
 def regulation_said(code: str) -> str:
-    """Return what officials call a regulation; its code if this program does not have it."""
-    return regulation(code).known_as if code in SHIPPED else f"quy định {code}"
+    """Return what officials call a regulation; its code if this ledger does not have it."""
+    try:
+        return rules_of(code).known_as
+    except Unknown:
+        return f"quy định {code}"
 
 
 def role_said(code: str) -> str:
@@ -317,7 +350,21 @@ _SPECIAL = re.compile(r"[&<>'\"]")
 _NUMBERS = frozenset({int, Decimal})
 
 
-_DRAWN: ContextVar[Page] = ContextVar("drawn")
+@dataclass
+class _Drawing:
+    """The page that is being drawn, the ledger that it shows, and the season that it is about."""
+
+    page: Page
+    ledger: Ledger
+    season: str | None
+
+    @cached_property
+    def rules(self) -> Regulation:
+        """The regulation whose words the page uses."""
+        return rules_at_hand(self.ledger, self.season, self.page.valid_on)
+
+
+_DRAWN: ContextVar[_Drawing] = ContextVar("drawn")
 
 
 class _DrawnPage:
@@ -325,7 +372,7 @@ class _DrawnPage:
 
     def __getattr__(self, name: str) -> Any:  # noqa: ANN401 — whatever a page has
         """Return what that page has."""
-        return getattr(_DRAWN.get(), name)
+        return getattr(_DRAWN.get().page, name)
 
 
 class _Template(Template):
@@ -399,19 +446,21 @@ def _environment() -> Environment:
         said=said,
         batch=batch_named,
         called=called,
-        clause_said=clause_said,
         role=role_said,
         regulation=regulation_said,
         paper_code=paper_code,
         sentence=sentence_about,
         with_names=with_names,
         address=address,
+        clause_said=clause_said,
     )
     environment.globals.update(
         words=words,
         facts=rows,
         page=_DrawnPage(),
+        rules_of=rules_of,
         clause_link=clause_link,
+        event_clause=event_clause,
         reading_link=reading_link,
     )
     return environment

@@ -17,7 +17,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, Sees, reader
 from api.pages.moves import moves_of
-from api.pages.rendering import CutAsked, Page, PageCut, address, regulation_said, render
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.waterfall import way_of
 from ledger.events import EnteredInError
 from ledger.questions.answer import unknown_season
@@ -116,10 +116,8 @@ def standings_page(
         verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
         lowered={e.unit: e.lowered for e in verdicts},
         rules=dict.fromkeys(
-            [
-                f"{regulation_said(answer.regulation)} ({answer.regulation_status})",
-                *(f"{regulation_said(e.regulation)} ({e.regulation_status})" for e in verdicts),
-            ]
+            f"{ledger.regulations.by_id(one.regulation).known_as} ({one.regulation_status})"
+            for one in (answer, *verdicts)
         ),
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
         scale=scale_of([row.figure for row in answer.rows if row.figure is not None]),

@@ -17,8 +17,9 @@ from ledger.json_input import WHOLE, FaultyInput, InputFault, judged, shown
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.alarm import CannotRun
 from ledger.questions import cuts
+from ledger.questions.clauses import cite_refusal
 from ledger.refusals import Invalid, LedgerError
-from ledger.rulebook.regulation import DEFAULT, regulation
+from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.settings import Settings
 from ledger.system_errors import account_name, why
 
@@ -52,7 +53,7 @@ EMPTY = "sổ còn trống: chưa ghi sự kiện nào"
 @contextmanager
 def opened() -> Iterator[Ledger]:
     """Yield the configured ledger for reading."""
-    with configured(Settings()) as ledger:
+    with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
             typer.echo(EMPTY, err=True)
         yield ledger
@@ -67,10 +68,21 @@ def recording(*, as_owner: bool = False, recovers: bool = False) -> Iterator[Led
     """
     with configured(Settings(), write=True, as_owner=as_owner, recovers=recovers) as ledger:
         try:
-            yield ledger
+            with _citing(ledger):
+                yield ledger
         except (OSError, *DATABASE_AWAY) as error:
             error.add_note(UNKNOWN)
             raise
+
+
+@contextmanager
+def _citing(ledger: Ledger) -> Iterator[None]:
+    """Look up the clauses of a refusal while the ledger is still open."""
+    try:
+        yield
+    except LedgerError as answer:
+        cite_refusal(ledger, answer)
+        raise
 
 
 def moment(given: str | None) -> int | datetime | None:
@@ -165,17 +177,19 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
     nested = len(answer.errors) > 1 or len(answer.errors[0].path) > 1
     for error in answer.errors:
         says = str(error) if nested or error.line else error.says
-        yield says + _clause(error.under, answer.regulation)
+        if error.under:
+            says += _clause(error.under, answer.rules or regulation(answer.regulation or DEFAULT))
+        yield says
 
 
-def _clause(clause: str | None, under: str | None) -> str:
-    """Return a clause, with its regulation if that is not the default or lacks the clause."""
-    if clause is None:
-        return ""
-    if under in {None, DEFAULT}:
+def _clause(clause: str, rules: Regulation) -> str:
+    """Return a clause, with its regulation if that is the construction."""
+    if not rules.is_shipped:
+        return f" ({rules.cited(clause)})"
+    if rules.id == DEFAULT:
         return f" ({clause})"
-    silent = all(c.id != clause for c in regulation(under or DEFAULT).clauses)
-    return f" ({clause}, quy định {under}{' không có điều khoản này' if silent else ''})"
+    silent = all(c.id != clause for c in rules.clauses)
+    return f" ({clause}, quy định {rules.id}{' không có điều khoản này' if silent else ''})"
 
 
 def say(text: str) -> None:

@@ -38,7 +38,7 @@ from ledger.questions.standings import Standing, standings
 from ledger.questions.what_if import Supposition, what_if
 from ledger.questions.year import LISTS, MeetingView, year
 from ledger.rulebook.eligibility import EFFECTS
-from ledger.rulebook.regulation import DEFAULT
+from ledger.rulebook.regulation import DEFAULT, SHIPPED
 from ledger.values import viet, viet_clause, viet_day
 
 
@@ -312,7 +312,11 @@ def clause_command(
     json: Json = False,
 ) -> None:
     """Nguyên văn một điều khoản của quy định."""
-    answer = clause_of(clause, under)
+    if under in SHIPPED:
+        answer = clause_of(clause, under)
+    else:
+        with opened() as ledger:
+            answer = clause_of(clause, ledger.regulations.by_id(under))
     if json:
         say_json(answer)
     else:

@@ -34,6 +34,7 @@ from ledger.journal.journal import Receipt
 from ledger.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
 from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
+from ledger.questions.clauses import cite_refusal
 from ledger.refusals import LedgerError
 from ledger.season_files import season_load
 from ledger.season_files.comparing import compare_summary
@@ -113,6 +114,8 @@ def _say_refused_besides(
 ) -> None:
     with opened() as ledger:
         refused = refused_besides(ledger, name, path, partly.value, partly.unread, by=by)
+        if refused:
+            cite_refusal(ledger, refused)
     if refused:
         for says in refusal_lines(_at_lines(refused, name, text)):
             complain(says)
