@@ -1,54 +1,72 @@
-"""The regulations that seasons adopted, compared with the texts that this program ships."""
+"""Issued and adopted regulations, compared with their digests."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from hashlib import sha256
 from itertools import groupby
 from operator import itemgetter
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from ledger.aggregates.issued_regulation import REGULATIONS, IssuedRegulation
 from ledger.aggregates.season import Adopted, Season
 from ledger.journal.mapper import decode
-from ledger.refusals import Unknown
-from ledger.rulebook.regulation import regulation
+from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.values import viet_day
 from ledger.verification.finding import REGULATION, UNREADABLE, Discrepancy
 
 
 def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
-    """Find adopted regulations whose shipped text is missing or differs, in every season."""
+    """Find issued texts that differ from their digests, and adopted ones that differ or lack."""
     rows = connection.execute(
         "select originator_id, topic, state from ledger.events"
-        " where starts_with(originator_id, 'season/')"
-        " order by originator_id, originator_version"
+        " where starts_with(originator_id, 'season/') or starts_with(originator_id, %s)"
+        " order by originator_id, originator_version",
+        [REGULATIONS],
     )
+    seasons: list[Season] = []
+    digests: dict[str, str] = {}
     for stream, entries in groupby(rows, key=itemgetter(0)):
         try:
             history = [decode(topic, bytes(state)) for _, topic, state in entries]
         except (ValueError, LookupError) as error:
             yield Discrepancy(UNREADABLE, stream, f"chuỗi không đọc được: {error}")
             continue
-        season = Season.folded(stream, history)
-        for adopted in season.regulations:
-            if says := _difference(adopted):
-                yield Discrepancy(
-                    REGULATION, stream, f"{season.name or season.code(1)} áp dụng quy định {says}"
+        if not stream.startswith(REGULATIONS):
+            seasons.append(Season.folded(stream, history))
+        elif issued := IssuedRegulation.folded(stream, history).issued:
+            digest = sha256(issued.text.encode()).hexdigest()
+            digests[stream.removeprefix(REGULATIONS)] = digest
+            if digest != issued.digest:
+                says = (
+                    f"«{issued.title}» được ban hành với mã SHA-256 {issued.digest}, "
+                    f"nhưng tệp lưu trong sổ có mã SHA-256 {digest}"
                 )
+                yield Discrepancy(REGULATION, stream, says)
+    for season in seasons:
+        for adopted in season.regulations:
+            if says := _difference(adopted, digests):
+                name = season.name or season.code(1)
+                yield Discrepancy(REGULATION, season.stream, f"{name} áp dụng quy định {says}")
 
 
-def _difference(adopted: Adopted) -> str:
-    """Return how the shipped text differs from the adopted one; empty if it does not."""
+def _difference(adopted: Adopted, issued: Mapping[str, str]) -> str:
+    """Return how the shipped or issued text differs from the adopted one; empty if it does not."""
     since = (
         f"{adopted.regulation} từ ngày {viet_day(adopted.from_day)} với văn bản có mã SHA-256 "
         f"{adopted.digest}"
     )
-    try:
-        shipped = regulation(adopted.regulation).digest
-    except Unknown:
-        return f"{since}, nhưng chương trình này không kèm quy định đó"
-    if shipped == adopted.digest:
+    if adopted.regulation in SHIPPED:
+        digest, which = regulation(adopted.regulation).digest, "kèm chương trình này"
+    elif adopted.regulation in issued:
+        digest, which = issued[adopted.regulation], "ban hành trong sổ"
+    else:
+        return (
+            f"{since}, nhưng chương trình này không kèm quy định đó, và sổ không ghi việc ban hành"
+        )
+    if digest == adopted.digest:
         return ""
     return (
-        f"{since}, nhưng văn bản kèm chương trình này đã khác, mã SHA-256 {shipped}; mọi kết quả "
-        "tính bây giờ là theo văn bản kèm chương trình, không theo văn bản năm thi đua đã áp dụng"
+        f"{since}, nhưng văn bản {which} đã khác, mã SHA-256 {digest}; mọi kết quả "
+        "tính bây giờ là theo văn bản đó, không theo văn bản năm thi đua đã áp dụng"
     )
