@@ -24,7 +24,9 @@ from ledger.refusals import Invalid
 _ZERO = Decimal("0.00")
 _CENT = Decimal("0.01")
 SCALE = Decimal("1000.00")
-"""The scale of the guidance: a scorecard has 1000 points (B.I)."""
+"""The scale of the shipped regulations, and so of every scorecard that names no other."""
+MOST_POINTS = Decimal("9999.99")
+"""The most that any figure can be, on whatever scale; the read models have room for no more."""
 
 VIETNAM = ZoneInfo("Asia/Ho_Chi_Minh")
 """The time zone of all times in the guidance."""
@@ -127,9 +129,9 @@ class WholeNumber(int):
 def points(given: object) -> Decimal:
     """Return points with exactly two decimals.
 
-    Accepts Decimal, int and text of ASCII digits with a dot and at most two decimals, −1000 to
-    1000, or with a comma if it can only be a decimal comma. Floats are refused because they are
-    inexact; more decimals are refused and never rounded.
+    Accepts Decimal, int and text of ASCII digits with a dot and at most two decimals, up to
+    `MOST_POINTS` either way, or with a comma if it can only be a decimal comma. Floats are refused
+    because they are inexact; more decimals are refused and never rounded.
 
     >>> points("900.5"), points(0), points("380,5"), points("1.000,00")
     (Decimal('900.50'), Decimal('0.00'), Decimal('380.50'), Decimal('1000.00'))
@@ -137,7 +139,7 @@ def points(given: object) -> Decimal:
     Traceback (most recent call last):
     ledger.refusals.Invalid: điểm «899.995» có quá hai chữ số thập phân
     """
-    if isinstance(given, Decimal) and given.same_quantum(_CENT) and abs(given) <= SCALE:
+    if isinstance(given, Decimal) and given.same_quantum(_CENT) and abs(given) <= MOST_POINTS:
         return given + _ZERO  # the form that the ledger computes: most points of a large act
     if isinstance(given, bool | WholeNumber) or not isinstance(given, str | int | Decimal):
         raise Invalid('điểm phải là chuỗi số như "12.50"')
@@ -147,8 +149,8 @@ def points(given: object) -> Decimal:
     rounded = Decimal(text).quantize(_CENT)
     if not _TWO_PLACES.fullmatch(text):
         raise Invalid(f"điểm «{text[:40]}» có quá hai chữ số thập phân")
-    if abs(rounded) > SCALE:
-        raise Invalid(f"điểm «{text[:40]}» nằm ngoài khoảng từ -1000 đến 1000")
+    if abs(rounded) > MOST_POINTS:
+        raise Invalid(f"điểm «{text[:40]}» nằm ngoài khoảng từ -9999,99 đến 9999,99")
     return rounded + _ZERO  # −0.00 becomes 0.00
 
 
@@ -358,7 +360,7 @@ class DocumentRef(Value):
 
 
 def total(lines: Iterable[Decimal]) -> Decimal:
-    """Return the exact sum, limited to 0…1000."""
+    """Return the exact sum, limited to the shipped scale."""
     return min(max(sum(lines, _ZERO), _ZERO), SCALE)
 
 

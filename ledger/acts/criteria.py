@@ -53,7 +53,7 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     group: Annotated[Code, NEW_CODE],
     *,
     criteria: Annotated[TableRows, Field(min_length=1, max_length=1_000), JUDGES_OTHERS],
-    bonus_inside: BonusInside,
+    bonus_inside: BonusInside | None = None,
     units: tuple[UnitCode, ...] = (),
     not_applicable: Annotated[
         WhenNotApplicable | None,
@@ -73,7 +73,8 @@ def issue(  # noqa: PLR0913 — each is a field of the body
 
     A unit belongs to one group only, so the act relies on the current tables of the other groups.
     Criteria that did not apply to a unit under the previous version are marked again for this one
-    in the same act (R-10: it must be explicit), unless the Head decides otherwise.
+    in the same act (R-10: it must be explicit), unless the Head decides otherwise. Without
+    `bonus_inside`, the bonus is where the regulation puts it.
     """
     scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
     registered(desk, scorers, "criteria", "body", under=clause_about("criteria.scale"))

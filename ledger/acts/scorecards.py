@@ -79,6 +79,7 @@ def submit(
             criteria=criteria.stream,
             criteria_version=criteria.latest,
             rescaling=criteria.rescaling(unit),
+            scale=criteria.scale(),
             others=others,
             notes=notes,
             document=document,

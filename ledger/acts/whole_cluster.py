@@ -251,6 +251,7 @@ def submit_scores(
                     criteria=criteria.stream,
                     criteria_version=criteria.latest,
                     rescaling=criteria.rescaling(unit),
+                    scale=criteria.scale(),
                     others=others(unit),
                     notes=[LineNote(criterion=n.criterion, note=n.note) for n in own if n.note],
                     document=document,

@@ -4,7 +4,8 @@
 totals. A layer is None until the card has reached it, and where a figure is missing. Units are
 ranked by `whole_sum`: the sum of `whole_layer`, the last complete layer, before it is limited to
 the scale. A criterion that the card no longer has keeps an empty row, so that clients of the feed
-learn of its removal.
+learn of its removal. `scale` is the card's points in all; `zero` says that a criterion other than
+bonus or deduction has no points in the layer that stands.
 """
 
 from collections.abc import Callable, Mapping
@@ -33,9 +34,8 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.stages import after_determination
 from ledger.events import AnyRecorded, Event
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table
-from ledger.rulebook.scale import NOTHING as _NO_POINTS
-from ledger.rulebook.scale import Rescaling, sum_of
-from ledger.values import total
+from ledger.rulebook.leaf import OUTSIDE_BASE
+from ledger.rulebook.scale import Summing
 
 SCORE_LINE = Table(
     "score_line",
@@ -114,7 +114,7 @@ class CardDraft(RowBuilder):
         self.determined: dict[str, Decimal] = {}
         self._set = {"REVIEW": self.moved, "AGREED": self.settled, "COUNCIL": self.determined}
         self.computed: set[str] = set()
-        self.rescaling: Rescaling | None = None
+        self.summing = Summing()
         self.at = 0
 
     def submitted(self, recorded: AnyRecorded, e: SelfScoreSubmitted) -> None:
@@ -124,7 +124,7 @@ class CardDraft(RowBuilder):
         self.lines.clear()
         for before in (self.moved, self.settled, self.determined):
             before.clear()
-        self.rescaling = e.rescaling
+        self.summing = e.summing()
         self.computed = {line.criterion for line in e.lines if line.computed is not None}
         for ordinal, line in enumerate(e.lines):
             key = self.season, self.unit, line.criterion
@@ -221,7 +221,10 @@ class CardDraft(RowBuilder):
             return
         self.fill()
         sums, lacking, whole = self.totals()
-        row = [self.stage.value, *sums, *self.standing(sums), lacking, *whole, self.at]
+        row = [
+            self.stage.value, *sums, *self.standing(sums), lacking, *whole,
+            self.at,
+        ]  # fmt: skip
         moved = known[-1] if known and known[:-1] == row else self.at
         self.rows["score"][key] = [*row, moved]
 
@@ -251,16 +254,15 @@ class CardDraft(RowBuilder):
             figures = [row[_SELF + n] for row in self.lines.values()]
             lacking = len([f for f in figures if f is None])  # `count` would ask each if it equals
             if figures and not lacking:
-                summed = self._sum(figures)
-                totals[n] = total([summed])
+                summed = self.summing.uncut(dict(zip(self.summing.leaves, figures, strict=True)))
+                totals[n] = self.summing.scale.cut(summed)
                 whole = layer, summed
         return totals, lacking, whole
 
-    def _sum(self, figures: list[Decimal]) -> Decimal:
-        if self.rescaling is None:
-            return sum(figures, _NO_POINTS)
-        criteria = (criterion for _, _, criterion in self.lines)
-        return sum_of(dict(zip(criteria, figures, strict=True)), self.rescaling)
+    def has_zero(self) -> bool:
+        """Tell whether a criterion, bonus and deductions aside, has 0 in the layer that stands."""
+        at = _SELF + max(self.reached - 1, 0)
+        return any(row[at] == 0 and row[_TYPE] not in OUTSIDE_BASE for row in self.lines.values())
 
     def standing(self, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
         """Return the card's current total and its layer."""

@@ -63,7 +63,7 @@ LevelCode = Annotated[
     Code, Called("Mức đạt được", "Mức trong bảng tra điểm của tiêu chí.", "XUAT-SAC")
 ]
 PointsForLevel = Annotated[Points, Called("Điểm", "Số điểm khi đạt mức này.", "15.00")]
-_KIND = Called("Cách tính điểm", "Cách tính phải cùng loại với tiêu chí.")
+_KIND = Called("Cách tính điểm", "Cùng loại với tiêu chí; điểm trừ cũng chấm theo mức được.")
 
 
 class UnitTarget(Value):
@@ -77,7 +77,8 @@ class Quantitative(Value):
     """A result against a target, alone or against the unit that leads the cluster.
 
     LINEAR_CAPPED: max · A/T, at most max. AGAINST_LEADER: see `against_leader`. A unit's own target
-    goes before the common one.
+    goes before the common one. With `lower_is_better` the ratio is T/A. With `surplus_percent` the
+    points go on above max, by at most so many per cent of it; that part counts as bonus.
     """
 
     kind: Annotated[Literal["quantitative"], _KIND]
@@ -87,6 +88,18 @@ class Quantitative(Value):
         tuple[UnitTarget, ...],
         Called("Chỉ tiêu riêng", "Chỉ tiêu của những đơn vị được giao khác mức chung."),
     ] = ()
+    lower_is_better: Annotated[
+        bool | None,
+        Called("Càng thấp càng tốt", "Có, nếu điểm tính theo chỉ tiêu chia cho kết quả."),
+    ] = None
+    surplus_percent: Annotated[
+        Annotated[int, Field(ge=1, le=100)] | None,
+        Called(
+            "Thưởng vượt chỉ tiêu, tối đa (%)",
+            "Vượt 1 % được thưởng 1 % điểm của tiêu chí, đến mức này; bỏ trống nếu không thưởng.",
+            10,
+        ),
+    ] = None
 
     def target_of(self, unit: str) -> str | None:
         """Return a unit's target; None where none was set for it."""
@@ -124,7 +137,10 @@ class Band(Value):
 
 
 class Graded(Value):
-    """Points by the band a measured value falls in; below the lowest none."""
+    """Points by the band a measured value falls in; below the lowest none.
+
+    A penalty may have this rule too; its bands are then worth less than zero.
+    """
 
     kind: Annotated[Literal["graded"], _KIND]
     bands: Annotated[
@@ -215,13 +231,27 @@ def rounded(exact: Fraction) -> Decimal:
     return Decimal(whole if exact >= 0 else -whole).scaleb(-2) + Decimal("0.00")
 
 
-def linear_capped(most: Fraction, achieved: Fraction, target: Fraction) -> Fraction:
-    """Return max · A/T, at most max.
+def highest_points(most: Decimal, rule: Rule | None) -> Decimal:
+    """Return the most that a leaf gives: its maximum, and the bonus for exceeding its plan."""
+    if isinstance(rule, Quantitative) and rule.surplus_percent:
+        return rounded(most_with_surplus(Fraction(most), rule.surplus_percent))
+    return most
+
+
+def most_with_surplus(most: Fraction, percent: int) -> Fraction:
+    """Return a maximum raised by so many per cent."""
+    return most * (100 + percent) / 100
+
+
+def linear_capped(
+    most: Fraction, achieved: Fraction, target: Fraction, surplus_percent: int = 0
+) -> Fraction:
+    """Return max · A/T, at most max, or so many per cent more.
 
     >>> linear_capped(Fraction(70), Fraction(90), Fraction(100))
     Fraction(63, 1)
     """
-    return min(most * achieved / target, most)
+    return min(most * achieved / target, most_with_surplus(most, surplus_percent))
 
 
 def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fraction:
@@ -275,7 +305,13 @@ def _quantitative(rule: Quantitative, most: Fraction, of: Measured) -> Computed:
                 under=SCALE,
                 field="measured",
             )
-        exact = linear_capped(most, achieved, Fraction(target))
+        percent = rule.surplus_percent or 0
+        if not rule.lower_is_better:
+            exact = linear_capped(most, achieved, Fraction(target), percent)
+        elif achieved:
+            exact = linear_capped(most, Fraction(target), achieved, percent)
+        else:  # nothing is lower than zero
+            exact = most_with_surplus(most, percent)
         return Computed(unrounded=str(exact), target=target)
     mine = Achieved(unit=of.unit, measured=of.entered or "", target=target)
     among = [mine, *(o for o in of.others if (o.target is None) == (target is None))]
@@ -321,7 +357,7 @@ def _of_key(worth: dict[str, Fraction], entered: str | None) -> Fraction:
 def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[str]:
     """Yield in words all that keeps a leaf of a type from having a rule (B.I)."""
     where = f"tiêu chí {code}"
-    if rule.kind != kind:
+    if rule.kind != kind and (kind, rule.kind) != ("penalty", "graded"):
         yield f"{where} loại «{KINDS[kind]}» không dùng cách tính «{KINDS[rule.kind]}»"
         return
     match rule:
@@ -336,7 +372,9 @@ def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[s
             if not bands:
                 yield f"{where}: thang bậc không có bậc nào"
             yield from _twice(where, "bậc", [str(Decimal(b.at_least).normalize()) for b in bands])
-            yield from _outside(where, most, [b.points for b in bands])
+            yield from _outside(
+                where, -most if kind == "penalty" else most, [b.points for b in bands]
+            )
         case Counted():
             yield from _of_counts(where, most, rule)
         case PassFail():
@@ -349,6 +387,11 @@ def _of_targets(where: str, rule: Quantitative) -> Iterator[str]:
         yield f"{where}: chỉ tiêu phải lớn hơn 0; đơn vị không được giao thì để trống chỉ tiêu"
     if not targets and rule.formula == "LINEAR_CAPPED":
         yield f"{where}: tính theo tỷ lệ đạt chỉ tiêu thì phải có chỉ tiêu"
+    if rule.formula != "LINEAR_CAPPED" and (rule.lower_is_better or rule.surplus_percent):
+        yield (
+            f"{where}: «càng thấp càng tốt» và thưởng vượt chỉ tiêu chỉ dùng với cách tính theo tỷ "
+            "lệ so với chỉ tiêu"
+        )
     yield from _twice(where, "chỉ tiêu của đơn vị", [t.unit for t in rule.targets])
 
 
@@ -372,6 +415,7 @@ def _twice(where: str, what: str, codes: Sequence[str]) -> Iterator[str]:
 
 
 def _outside(where: str, most: Decimal, points: Sequence[Decimal]) -> Iterator[str]:
+    low, high = sorted((Decimal("0.00"), most))
     for worth in points:
-        if not 0 <= worth <= most:
-            yield f"{where}: {viet(worth)} nằm ngoài khoảng từ 0,00 đến {viet(most)}"
+        if not low <= worth <= high:
+            yield f"{where}: {viet(worth)} nằm ngoài khoảng từ {viet(low)} đến {viet(high)}"

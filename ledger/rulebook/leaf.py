@@ -5,12 +5,21 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.refusals import Refused
-from ledger.rulebook.formulas import Achieved, Computed, Measured, Quantitative, Rule, computed
+from ledger.rulebook.formulas import (
+    Achieved,
+    Computed,
+    Measured,
+    Quantitative,
+    Rule,
+    computed,
+    highest_points,
+)
 from ledger.topics import clause_about
 from ledger.values import viet
 
 SCALE = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")
+OUTSIDE_BASE = frozenset({"bonus", "penalty"})
 
 Others = Sequence[Achieved]
 """What the other units of the cluster achieved on a criterion."""
@@ -53,10 +62,13 @@ class Leaf(NamedTuple):
         return isinstance(self.rule, Quantitative) and self.rule.formula == "AGAINST_LEADER"
 
     def span(self) -> tuple[Decimal, Decimal]:
-        """Return the lowest and the highest points: 0…max, or −max…0 for a penalty (B.I)."""
+        """Return the lowest and the highest points: 0…max, or −max…0 for a penalty (B.I).
+
+        Where exceeding the plan gives bonus, the highest is so much more than the maximum.
+        """
         if self.type == "penalty":
             return -self.max, NOTHING
-        return (self.max if self.full_marks else NOTHING), self.max
+        return (self.max if self.full_marks else NOTHING), highest_points(self.max, self.rule)
 
     def check(self, criterion: str, points: Decimal) -> None:
         """Refuse points outside the leaf's range."""
@@ -81,8 +93,9 @@ class Leaf(NamedTuple):
                 raise Refused(f"tiêu chí {criterion} chưa ghi điểm", under=SCALE, field="points")
             self.check(criterion, points)
             return points, None
+        low, high = self.span()
         try:
-            how = computed(self.rule, self.span(), of)
+            how = computed(self.rule, (low, min(high, self.max)), of)
         except Refused as refused:
             says = f"tiêu chí {criterion}: {refused.says}"
             raise Refused(says, under=SCALE, field=refused.field) from None

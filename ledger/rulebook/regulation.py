@@ -239,6 +239,8 @@ class ScaleRule(Parameter):
     highest: Decimal | None = None
     bonus_highest: Decimal | None = None
     penalty_highest: Decimal | None = None
+    surplus_highest: Decimal | None = None
+    """The limit on all bonuses for exceeding plans together."""
 
 
 class YearRule(Value):

@@ -1,8 +1,12 @@
-"""Scale (thang điểm): checks that a tree of criteria adds up to 1000 points (B.I, R-10).
+"""Scale (thang điểm): how the lines of a card become its total, and whether a tree adds up.
 
-A row with children is a group; any other row is a leaf with a type. All leaves count towards the
-1000 points except penalties, whose maximum is the largest deduction, and bonus points if the set
-places them outside the scale. A group with only such leaves is outside the scale too.
+A total is made in this order: each capped group is cut to its cap; what exceeds plans, all bonus
+and all deductions are each cut to their own limit; the points within the scale are rescaled where
+criteria do not apply; bonus and deductions are added; the sum is rounded down and cut, once.
+
+In a tree of criteria a row with children is a group; any other row is a leaf with a type. All
+leaves count towards the scale except penalties, whose maximum is the largest deduction, and bonus
+points if the set places them outside. A group with only such leaves is outside the scale too.
 """
 
 import math
@@ -10,22 +14,24 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from fractions import Fraction
-from typing import Annotated, NamedTuple
+from types import MappingProxyType
+from typing import Annotated, Literal, NamedTuple, Self
 
 from ledger.fields import Called
 from ledger.rulebook.formulas import KINDS
-from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
+from ledger.rulebook.regulation import Regulation, ScaleRule
 from ledger.terms import CriterionCode
 from ledger.topics import clause_about
+from ledger.values import MOST_POINTS, Points, Value, viet
 from ledger.values import SCALE as WHOLE
-from ledger.values import Points, Value, total, viet
 
 SCALE = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")
 
 
 class Rescaling(Value):
-    """How a card is rescaled to 1000 where criteria do not apply to its unit (R-10).
+    """How a card is rescaled to its scale where criteria do not apply to its unit (R-10).
 
     `reach` is the most that its lines within the scale give together, `outside` the criteria that
     are outside it and are added unchanged.
@@ -35,25 +41,232 @@ class Rescaling(Value):
     outside: Annotated[tuple[CriterionCode, ...], Called("Tiêu chí ngoài thang điểm")] = ()
 
 
-def sum_of(figures: Mapping[str, Decimal], rescaling: Rescaling | None) -> Decimal:
-    """Return the sum of figures by criterion, rescaled where due, before it is cut to the scale.
+class GroupCap(Value):
+    """The most that the leaves below a group give together, or take away together."""
 
-    A rescaled sum is rounded down once, to two places: so it reaches a threshold just when the
-    exact one does (R-16).
+    group: Annotated[CriterionCode, Called("Nhóm")]
+    cap: Annotated[Points, Called("Tính tối đa")]
+    criteria: Annotated[tuple[CriterionCode, ...], Called("Các tiêu chí của nhóm")]
+
+
+class LimitReached(NamedTuple):
+    """A sum that a limit cut: which one, and its points before and after."""
+
+    of: Literal["GROUP", "SURPLUS", "BONUS", "PENALTY", "TOTAL"]
+    before: Decimal
+    after: Decimal
+    group: str | None = None
+
+    @property
+    def says(self) -> str:
+        """Return in Vietnamese what was cut, from what to what."""
+        what = {
+            "GROUP": f"Nhóm {self.group}",
+            "SURPLUS": "Điểm thưởng vượt chỉ tiêu",
+            "BONUS": "Điểm thưởng",
+            "PENALTY": "Điểm trừ",
+            "TOTAL": "Tổng điểm",
+        }[self.of]
+        if self.of == "TOTAL" and self.before < 0:
+            return f"{what} cộng lại là {viet(self.before)}, tính là {viet(self.after)}"
+        return f"{what} cộng lại là {viet(self.before)}, chỉ tính {viet(self.after)}"
+
+
+class Tally(NamedTuple):
+    """A total, and its parts as they count after their limits; `penalty` is below zero.
+
+    `uncut` is the total before it is cut to between 0 and the highest total.
+    """
+
+    total: Decimal
+    uncut: Decimal
+    base: Decimal
+    bonus: Decimal
+    penalty: Decimal
+    limits: tuple[LimitReached, ...]
+
+
+class Scale(Value):
+    """The scale of a card: its points in all, and the limits on its parts.
+
+    Without `highest` no total exceeds `total`. Of `caps`, inner groups stand before outer ones.
+    """
+
+    total: Annotated[Points, Called("Thang điểm")]
+    highest: Annotated[Points | None, Called("Tổng điểm cao nhất")] = None
+    bonus_highest: Annotated[Points | None, Called("Điểm thưởng tối đa")] = None
+    penalty_highest: Annotated[Points | None, Called("Điểm trừ tối đa")] = None
+    surplus_highest: Annotated[Points | None, Called("Điểm thưởng vượt chỉ tiêu tối đa")] = None
+    caps: Annotated[tuple[GroupCap, ...], Called("Các nhóm có mức tối đa")] = ()
+
+    @classmethod
+    def under(
+        cls, rule: ScaleRule, of_criteria: Decimal | None = None, caps: Sequence[GroupCap] = ()
+    ) -> Self:
+        """Return the scale that a regulation gives to criteria with so many points in all.
+
+        ValueError: it leaves the points to the criteria, and they are not given.
+        """
+        total = of_criteria if rule.total == "CRITERIA" else rule.total
+        if total is None:
+            raise ValueError("thang điểm là tổng của bộ tiêu chí, mà chưa cho biết tổng đó")
+        return cls(
+            total=total,
+            highest=None if rule.highest == total else rule.highest,
+            bonus_highest=rule.bonus_highest,
+            penalty_highest=rule.penalty_highest,
+            surplus_highest=rule.surplus_highest,
+            caps=tuple(caps),
+        )
+
+    @property
+    def top(self) -> Decimal:
+        """Return the highest total."""
+        return self.total if self.highest is None else self.highest
+
+    @property
+    def limits_parts(self) -> bool:
+        """Return whether anything but the total has a limit."""
+        limits = self.bonus_highest, self.penalty_highest, self.surplus_highest
+        return bool(self.caps) or limits != (None, None, None)
+
+    def cut(self, summed: Decimal) -> Decimal:
+        """Return a sum cut to between 0 and the highest total."""
+        return min(max(summed, NOTHING), self.top)
+
+    def tally(
+        self,
+        base: Decimal,
+        bonus: Decimal = NOTHING,
+        penalty: Decimal = NOTHING,
+        *,
+        surplus: Decimal = NOTHING,
+        reach: Decimal | None = None,
+        bonus_inside: bool = False,
+    ) -> Tally:
+        """Return the total of a card's sums; `penalty` is below zero, `surplus` is over plans.
+
+        With `reach`, the points that apply to the unit, `base` is rescaled, and with it a bonus
+        that is inside the scale. The sum is rounded down once, to two places: so it reaches a
+        threshold just when the exact one does (R-16).
+
+        >>> scale = Scale(total="100", highest="110", penalty_highest="3")
+        >>> scale.tally(Decimal(99), Decimal(12), Decimal(-5)).total
+        Decimal('108.00')
+        >>> scale.tally(Decimal(85), Decimal("0.55"), reach=Decimal(90)).total
+        Decimal('94.99')
+        """
+        over = _at_most(surplus, self.surplus_highest)
+        added = _at_most(bonus + over, self.bonus_highest)
+        taken = _at_most(penalty, self.penalty_highest)
+        uncut = NOTHING + base + added + taken
+        if reach is not None:
+            within = base + (min(bonus, added) if bonus_inside else NOTHING)
+            exact = Fraction(within) * Fraction(self.total) / Fraction(reach)
+            uncut = Decimal(math.floor((exact + Fraction(uncut - within)) * 100)).scaleb(-2)
+        total = self.cut(uncut)
+        sums = (
+            LimitReached("SURPLUS", surplus, over),
+            LimitReached("BONUS", bonus + over, added),
+            LimitReached("PENALTY", penalty, taken),
+            LimitReached("TOTAL", uncut, total),
+        )
+        limits = tuple(limit for limit in sums if limit.before != limit.after)
+        return Tally(total, uncut, base, added, taken, limits)
+
+
+SHIPPED_SCALE = Scale(total=WHOLE)
+"""The scale of a criteria set and of a card whose events name none."""
+
+
+def _at_most(points: Decimal, limit: Decimal | None) -> Decimal:
+    """Return points, or a deduction, no further from zero than a limit."""
+    return points if limit is None else NOTHING + max(-limit, min(points, limit))
+
+
+class Summing(NamedTuple):
+    """How the lines of one card become its total: its scale, its rescaling, and its leaves.
+
+    The points of a leaf above its maximum are what exceeds the plan, and count as bonus.
+    """
+
+    scale: Scale = SHIPPED_SCALE
+    rescaling: Rescaling | None = None
+    leaves: Mapping[str, Leaf] = MappingProxyType({})
+
+    @property
+    def is_plain(self) -> bool:
+        """Return whether the total is the sum of the lines, until that is cut to the scale."""
+        return self.rescaling is None and not self.scale.limits_parts
+
+    def is_sum(self, total: Decimal | None) -> bool:
+        """Tell whether a total is certainly the exact sum of the lines, and can be added to."""
+        return total is not None and NOTHING < total < self.scale.top and self.is_plain
+
+    def total(self, figures: Mapping[str, Decimal]) -> Decimal:
+        """Return the total of figures by criterion."""
+        return self.scale.cut(self.uncut(figures))
+
+    def uncut(self, figures: Mapping[str, Decimal]) -> Decimal:
+        """Return the total before it is cut to between 0 and the highest total."""
+        return sum(figures.values(), NOTHING) if self.is_plain else self.tally(figures).uncut
+
+    def tally(self, figures: Mapping[str, Decimal]) -> Tally:
+        """Return the total of figures by criterion with its parts, and the limits that cut them."""
+        counted, surplus = dict(figures), NOTHING
+        for code, points in figures.items():
+            if (leaf := self.leaves.get(code)) and points > leaf.max:
+                counted[code] = leaf.max
+                surplus += points - leaf.max
+        limits = []
+        for cap in self.scale.caps:
+            below = [code for code in cap.criteria if code in counted]
+            summed = sum((counted[code] for code in below), NOTHING)
+            if (left := _at_most(summed, cap.cap)) != summed:
+                limits.append(LimitReached("GROUP", summed, left, cap.group))
+                counted[below[0]] += left - summed  # a group's leaves are all of one part
+        parts = dict.fromkeys(("base", "bonus", "penalty"), NOTHING)
+        for code, points in counted.items():
+            parts[self.part(code)] += points
+        tally = self.scale.tally(
+            parts["base"],
+            parts["bonus"],
+            parts["penalty"],
+            surplus=surplus,
+            reach=self.rescaling.reach if self.rescaling else None,
+            bonus_inside=self.rescales_bonus,
+        )
+        return tally._replace(limits=(*limits, *tally.limits))
+
+    def part(self, criterion: str) -> str:
+        """Return to which sum a line belongs: base, bonus or penalty."""
+        if leaf := self.leaves.get(criterion):
+            return _part(leaf.type)
+        return "penalty" if self.rescaling and criterion in self.rescaling.outside else "base"
+
+    @property
+    def rescales_bonus(self) -> bool:
+        """Return whether the bonus is inside the scale of a card that is rescaled."""
+        return self.rescaling is not None and not any(
+            self.part(code) == "bonus" for code in self.rescaling.outside
+        )
+
+
+def _part(leaf_type: str | None) -> str:
+    return leaf_type if leaf_type in OUTSIDE_BASE else "base"
+
+
+def sum_of(figures: Mapping[str, Decimal], rescaling: Rescaling | None) -> Decimal:
+    """Return the sum of figures by criterion on the shipped scale, before it is cut to it.
 
     >>> sum_of({"I": Decimal("1000.00"), "V": Decimal("20.00")}, None)
     Decimal('1020.00')
     """
-    if rescaling is None:
-        return sum(figures.values(), NOTHING)
-    within = sum((p for c, p in figures.items() if c not in rescaling.outside), NOTHING)
-    apart = sum((p for c, p in figures.items() if c in rescaling.outside), NOTHING)
-    exact = Fraction(within) * Fraction(WHOLE) / Fraction(rescaling.reach) + Fraction(apart)
-    return Decimal(math.floor(exact * 100)).scaleb(-2)
+    return Summing(rescaling=rescaling).uncut(figures)
 
 
 def total_of(figures: Mapping[str, Decimal], rescaling: Rescaling | None) -> Decimal:
-    """Return the total of figures by criterion: their sum, cut to 0…1000 (B.I).
+    """Return the total of figures by criterion on the shipped scale; `Summing` serves any scale.
 
     >>> total_of({"I": Decimal("719.99"), "P": Decimal("-5.00")}, None)
     Decimal('714.99')
@@ -61,16 +274,20 @@ def total_of(figures: Mapping[str, Decimal], rescaling: Rescaling | None) -> Dec
     ...     Rescaling(reach="800", outside=("P",)))
     Decimal('894.98')
     """
-    return total([sum_of(figures, rescaling)])
+    return Summing(rescaling=rescaling).total(figures)
 
 
 class CriterionRow(NamedTuple):
-    """A row of the tree: code, parent (None at the top), maximum in points; type, of a leaf."""
+    """A row of the tree: code, parent (None at the top), maximum in points; type, of a leaf.
+
+    `cap`, of a group: the most that its leaves count together, if that is less than their sum.
+    """
 
     code: str
     parent: str | None
     max: Decimal
     type: str | None = None
+    cap: Decimal | None = None
 
 
 class ScaleProblem(NamedTuple):
@@ -94,20 +311,67 @@ def scale_problems(
     >>> scale_problems([CriterionRow("I", None, Decimal(1000), "graded")], regulation())
     ()
     """
-    children: dict[str | None, list[CriterionRow]] = {}
-    for row in rows:
-        children.setdefault(row.parent, []).append(row)
+    children = _children(rows)
     order = _from_the_top(children)
     types = regulation.scale.leaf_types if regulation else None
     problems = [*_shape(rows, order), *_rows(rows, children, types)]
     if regulation and len(order) == len(rows):
         inside = regulation.scale.bonus_inside if bonus_inside is None else bonus_inside
         outside = {*regulation.scale.outside, *(() if inside else ("bonus",))}
+        problems += _caps(order, children)
         problems += _sums(order, children, frozenset(outside), regulation.scale.total)
     return tuple(problems)
 
 
 Children = Mapping[str | None, Sequence[CriterionRow]]
+
+
+def caps_of(rows: Sequence[CriterionRow]) -> tuple[GroupCap, ...]:
+    """Return the caps of a tree's groups, inner groups first."""
+    if all(row.cap is None for row in rows):
+        return ()
+    children = _children(rows)
+    return tuple(
+        GroupCap(group=row.code, cap=row.cap, criteria=tuple(leaf.code for leaf in below))
+        for row, below in _capped(_from_the_top(children), children)
+    )
+
+
+def _children(rows: Sequence[CriterionRow]) -> Children:
+    children: dict[str | None, list[CriterionRow]] = {}
+    for row in rows:
+        children.setdefault(row.parent, []).append(row)
+    return children
+
+
+def _capped(
+    order: Sequence[CriterionRow], children: Children
+) -> Iterator[tuple[CriterionRow, Sequence[CriterionRow]]]:
+    """Yield each group that has a cap with all leaves below it, inner groups first."""
+    leaves: dict[str, list[CriterionRow]] = {}
+    for row in reversed(order):
+        below = children.get(row.code, ())
+        leaves[row.code] = [leaf for child in below for leaf in leaves.get(child.code, ())] or [row]
+        if below and row.cap is not None:
+            yield row, leaves[row.code]
+
+
+def _caps(order: Sequence[CriterionRow], children: Children) -> Iterator[ScaleProblem]:
+    """Find caps that limit nothing, or of which it is not clear what they limit."""
+    for row, leaves in _capped(order, children):
+        most = sum((leaf.max for leaf in leaves), NOTHING)
+        if len({_part(leaf.type) for leaf in leaves}) > 1:
+            says = (
+                f"nhóm {row.code} có mức tính tối đa nên chỉ gồm một loại: tiêu chí thường, điểm "
+                "thưởng hoặc điểm trừ; hãy tách thành các nhóm riêng"
+            )
+            yield ScaleProblem(row.code, says, field="cap")
+        elif row.cap is not None and not 0 < row.cap <= most:
+            says = (
+                f"nhóm {row.code}: mức tính tối đa {viet(row.cap)} phải lớn hơn 0 và không quá "
+                f"{viet(most)}, là tổng các tiêu chí của nhóm"
+            )
+            yield ScaleProblem(row.code, says, field="cap")
 
 
 def _from_the_top(children: Children) -> list[CriterionRow]:
@@ -145,7 +409,10 @@ def _rows(
     rows: Sequence[CriterionRow], children: Children, types: Sequence[str] | None
 ) -> Iterator[ScaleProblem]:
     """Find rows with invalid fields."""
-    for code, _, most, kind in rows:
+    for code, _, most, kind, cap in rows:
+        if cap is not None and code not in children:
+            says = f"tiêu chí {code} không phải nhóm nên không có mức tính tối đa"
+            yield ScaleProblem(code, says, field="cap")
         if code in children and kind is not None:
             says = f"tiêu chí {code} có tiêu chí con nên không mang loại «{KINDS.get(kind, kind)}»"
             yield ScaleProblem(code, says, field="type")
@@ -160,7 +427,10 @@ def _rows(
 
 
 def _sums(
-    order: Sequence[CriterionRow], children: Children, outside: frozenset[str], total: Decimal
+    order: Sequence[CriterionRow],
+    children: Children,
+    outside: frozenset[str],
+    total: Decimal | Literal["CRITERIA"],
 ) -> Iterator[ScaleProblem]:
     """Find groups that are not the sum of their rows, and a total that is not the scale's (B.I)."""
     counted: dict[str, Decimal] = {}
@@ -172,6 +442,10 @@ def _sums(
         within = sum((counted[child.code] for child in below), NOTHING)
         counted[row.code] = row.max if within else NOTHING
         apart = sum((child.max for child in below), NOTHING)
+        if row.cap is not None:
+            counted[row.code] = min(row.cap, within)
+        if row.cap is not None and row.max in (NOTHING, row.cap):
+            continue
         if within and row.max != within:
             yield ScaleProblem(
                 row.code,
@@ -185,5 +459,9 @@ def _sums(
                 f"các tiêu chí con cộng lại là {viet(apart)}",
             )
     whole = sum((counted[top.code] for top in children.get(None, ())), NOTHING)
-    if whole != total:
+    if total == "CRITERIA":
+        if not 0 < whole <= MOST_POINTS:
+            says = f"tổng điểm tối đa là {viet(whole)}, phải lớn hơn 0 và không quá"
+            yield ScaleProblem(None, f"{says} {viet(MOST_POINTS)}")
+    elif whole != total:
         yield ScaleProblem(None, f"tổng điểm tối đa là {viet(whole)}, phải là {viet(total)}")

@@ -214,6 +214,7 @@ def _submit(
             criteria=criteria.stream,
             criteria_version=criteria.latest,
             rescaling=criteria.rescaling(unit),
+            scale=criteria.scale(),
             others=others,
             notes=notes,
         ),

@@ -22,8 +22,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.events import AnyRecorded, EnteredInError
 from ledger.projections.projection import kind_of
-from ledger.rulebook.scale import NOTHING
-from ledger.values import SCALE, viet
+from ledger.values import viet
 
 _REVIEW, _AGREED = Layer.REVIEW, Layer.AGREED  # members of an enum are slow to look up
 
@@ -77,9 +76,10 @@ class _Totals:
             and (layer is _AGREED or e.criterion not in before.settled)
         ):
             found = self._known[2] + e.after - standing
-        if found is None or not NOTHING < found < SCALE:  # a clamped total is not the sum
+        summing = after.summing
+        if not (exact := summing.is_sum(found)):
             found = after.sum(layer)[0]
-        exact = found is not None and after.rescaling is None and NOTHING < found < SCALE
+            exact = summing.is_sum(found)
         self._known = (layer, after.figures_at, found) if found is not None and exact else None
         return found
 

@@ -6,13 +6,14 @@
 
 The Head decides its issue and reports it (B.I). A version is immutable, and a line keeps the
 version under which it was scored. Criteria that do not apply to a unit are recorded for each
-version. The points of a group are exactly the sum of its criteria; base points, with the bonus if
-the set includes it, make 1000; penalties are in no sum. A cluster may have several groups of units,
-each with its own table.
+version. The points of a group are exactly the sum of its criteria, or its cap; base points, with
+the bonus if the set includes it, make the scale; penalties are in no sum. A version keeps the scale
+that the regulation gave it when it was issued. A cluster may have several groups of units, each
+with its own table.
 Stream: `criteria/<season>/<cluster>/<group>`.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import Self
@@ -31,25 +32,35 @@ from ledger.aggregates.criteria.events import (
 from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Fault, Faults, Path, Refused
-from ledger.rulebook.formulas import rule_problems
-from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.formulas import Quantitative, rule_problems
+from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.scale import CriterionRow, Rescaling, scale_problems
+from ledger.rulebook.scale import (
+    SHIPPED_SCALE,
+    CriterionRow,
+    Rescaling,
+    Scale,
+    Summing,
+    caps_of,
+    scale_problems,
+)
 from ledger.terms import CouncilOrDistrict, UnitCode
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, Value, viet
 
 CRITERIA = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")
-OUTSIDE_BASE = frozenset({"bonus", "penalty"})
 
 
 class CriteriaDraft(Value):
-    """A draft table (dự thảo) for the Head; only its issue is an event."""
+    """A draft table (dự thảo) for the Head; only its issue is an event.
+
+    Without `bonus_inside`, the bonus is where the regulation puts it.
+    """
 
     criteria: TableRows
     units: tuple[UnitCode, ...] = ()
-    bonus_inside: BonusInside
+    bonus_inside: BonusInside | None = None
     not_applicable: WhenNotApplicable | None = None
 
 
@@ -109,14 +120,21 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
         number = self._issued(version)
         issued = self.sets[number]
         spared = self.spared.get((number, unit), {})
-        less = (
-            c.max for c in issued.criteria if c.max is not None and spared.get(c.code) == "RESCALE"
+        base, bonus = totals(issued.criteria, {c for c, how in spared.items() if how == "RESCALE"})
+        return base + (bonus if issued.bonus_inside else NOTHING)
+
+    def scale(self, version: int | None = None) -> Scale:
+        """Return the scale of a version, by default of the latest."""
+        return self.sets[self._issued(version)].scale or SHIPPED_SCALE
+
+    def summing(self, unit: str, version: int | None = None) -> Summing:
+        """Return how a unit's lines become its total."""
+        return Summing(
+            self.scale(version), self.rescaling(unit, version), self.leaves(unit, version)
         )
-        whole = issued.base_total + (issued.bonus_total if issued.bonus_inside else NOTHING)
-        return whole - sum(less, NOTHING)
 
     def rescaling(self, unit: str, version: int | None = None) -> Rescaling | None:
-        """Return how a unit's card is rescaled to 1000 (R-10); None if all criteria apply."""
+        """Return how a unit's card is rescaled (R-10); None if all criteria apply."""
         number = self._issued(version)
         if "RESCALE" not in self.spared.get((number, unit), {}).values():
             return None
@@ -138,7 +156,8 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
 
         `elsewhere` has the units that are already in another group, with that group.
         """
-        wrong = [*_faults(draft.criteria, draft.bonus_inside, regulation)]
+        inside = regulation.scale.bonus_inside if draft.bonus_inside is None else draft.bonus_inside
+        wrong = [*_faults(draft.criteria, inside, regulation)]
         for n, unit in enumerate(draft.units):
             if unit in draft.units[:n]:
                 wrong.append(Fault(f"đơn vị {unit} ghi hai lần", CRITERIA, ("units", n)))
@@ -155,14 +174,17 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
             faults.reason(reason, "ban hành lại bộ tiêu chí")
         faults.refuse()
         base, bonus = totals(draft.criteria)
+        whole = base + (bonus if inside else NOTHING)
+        scale = Scale.under(regulation.scale, whole, caps_of(_rows(draft.criteria)))
         return CriteriaSetIssued(
             version=self.latest + 1,
             criteria=draft.criteria,
             units=draft.units,
-            bonus_inside=draft.bonus_inside,
+            bonus_inside=inside,
             not_applicable=draft.not_applicable,
             base_total=base,
             bonus_total=bonus,
+            scale=None if scale == SHIPPED_SCALE else scale,
             origin=origin,
             document=document,
             reason=reason,
@@ -241,9 +263,8 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
                 under=CRITERIA,
                 field="criterion",
             )
-        bonus = issued.bonus_total if issued.bonus_inside else NOTHING
-        base_left = self.applicable(unit, number) - bonus
-        if issued.not_applicable == "RESCALE" and base_left <= leaf.max:
+        base_left, _ = totals(issued.criteria, {criterion, *self.spared.get((number, unit), {})})
+        if issued.not_applicable == "RESCALE" and not base_left:
             raise Refused(
                 f"không còn tiêu chí nào áp dụng cho đơn vị {unit} để quy đổi",
                 under=CRITERIA,
@@ -315,11 +336,23 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
                 return self
 
 
-def totals(criteria: Sequence[Criterion]) -> tuple[Decimal, Decimal]:
-    """Return the base points and the bonus points of all leaves; penalties are in neither sum."""
-    leaves = [(c.type, c.max) for c in criteria if c.type is not None and c.max is not None]
-    base = sum((most for kind, most in leaves if kind not in OUTSIDE_BASE), NOTHING)
-    return base, sum((most for kind, most in leaves if kind == "bonus"), NOTHING)
+def totals(criteria: Sequence[Criterion], without: Collection[str] = ()) -> tuple[Decimal, Decimal]:
+    """Return the most base points and bonus points that the leaves give, but for those left out.
+
+    Penalties are in neither sum, and a capped group gives no more than its cap.
+    """
+    leaves = {
+        c.code: Leaf(c.type, c.max, "")
+        for c in criteria
+        if c.type is not None and c.max is not None and c.code not in without
+    }
+    capped = SHIPPED_SCALE.model_copy(update={"caps": caps_of(_rows(criteria))})
+    most = Summing(capped, None, leaves).tally({code: leaf.max for code, leaf in leaves.items()})
+    return most.base, most.bonus
+
+
+def _rows(criteria: Sequence[Criterion]) -> list[CriterionRow]:
+    return [CriterionRow(c.code, c.parent, c.max or NOTHING, c.type, c.cap) for c in criteria]
 
 
 def problems(
@@ -335,9 +368,8 @@ def _faults(
     regulation: Regulation,
 ) -> Iterator[Fault]:
     """Yield everything that prevents a table from being issued, each at its criterion."""
-    rows = [CriterionRow(c.code, c.parent, c.max or NOTHING, c.type) for c in criteria]
     places = {c.code: n for n, c in reversed([*enumerate(criteria)])}
-    for problem in scale_problems(rows, regulation, bonus_inside=bonus_inside):
+    for problem in scale_problems(_rows(criteria), regulation, bonus_inside=bonus_inside):
         at = places.get(problem.code or "")
         way: Path = ("criteria",) if at is None else ("criteria", at, problem.field)
         yield Fault(problem.says, CRITERIA, way)
@@ -354,8 +386,17 @@ def _faults(
         if c.type is not None and c.rule is not None:
             for says in rule_problems(c.code, c.type, c.max or NOTHING, c.rule):
                 yield Fault(says, CRITERIA, ("criteria", n, "rule"))
-    _, bonus = totals(criteria)
-    if bonus > regulation.scale.total:
-        most = viet(regulation.scale.total)
-        says = f"tổng điểm thưởng {viet(bonus)} vượt thang điểm {most}"
+        surplus = isinstance(c.rule, Quantitative) and c.rule.surplus_percent
+        if regulation.is_shipped and (surplus or c.cap is not None):
+            # Verifiers that outsiders kept know only plain sums under the shipped regulations.
+            says = (
+                f"tiêu chí {c.code}: quy định đang áp dụng không có mức tính tối đa của nhóm và "
+                "thưởng vượt chỉ tiêu; muốn dùng thì ban hành quy định riêng"
+            )
+            yield Fault(says, CRITERIA, ("criteria", n, "rule" if surplus else "cap"))
+    base, bonus = totals(criteria)
+    whole = base + (bonus if bonus_inside else NOTHING)
+    most = whole if regulation.scale.total == "CRITERIA" else regulation.scale.total
+    if bonus > most:
+        says = f"tổng điểm thưởng {viet(bonus)} vượt thang điểm {viet(most)}"
         yield Fault(says, CRITERIA, ("criteria",))

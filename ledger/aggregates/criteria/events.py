@@ -11,6 +11,7 @@ from ledger.code_names import name_codes
 from ledger.events import Event, StatedText
 from ledger.fields import Called
 from ledger.rulebook.formulas import LeafType, Rule
+from ledger.rulebook.scale import Scale
 from ledger.terms import (
     COUNCIL_OR_DISTRICT,
     CriteriaNamed,
@@ -43,7 +44,8 @@ class Criterion(Value):
     A leaf has a type, a maximum and `scored_by`: SELF, HEAD, STANDING_BODY or a body's code. A
     penalty's maximum is the largest deduction. A branch has neither type nor `scored_by`; its
     maximum is the sum of the criteria below it that are inside the scale, or None if there are
-    none. A leaf's `rule`, if it has one, computes the points from what was achieved.
+    none. A leaf's `rule`, if it has one, computes the points from what was achieved. A branch with
+    a `cap` counts no more than that, whatever its leaves give, and so much in the sums above it.
     """
 
     code: Annotated[Code, Called("Mã", "Mã của tiêu chí hoặc nhóm, mỗi mã dùng một lần.", "I.1")]
@@ -57,6 +59,14 @@ class Criterion(Value):
     type: CriterionType | None = None
     scored_by: Scorer | None = None
     rule: Rule | None = None
+    cap: Annotated[
+        Points | None,
+        Called(
+            "Nhóm tính tối đa",
+            "Chỉ ghi cho nhóm được tính ít hơn tổng các tiêu chí của nó.",
+            "20.00",
+        ),
+    ] = None
 
 
 ReportedTo = Annotated[
@@ -85,7 +95,7 @@ TableRows = Annotated[
 SetVersion = Annotated[int, Called("Lần ban hành", "Lần ban hành của bộ tiêu chí.", 1), Field(ge=1)]
 BonusInside = Annotated[
     bool,
-    Called("Điểm thưởng nằm trong thang điểm", "Có, nếu 1000 điểm đã gồm cả điểm thưởng."),
+    Called("Điểm thưởng nằm trong thang điểm", "Có, nếu thang điểm đã gồm cả điểm thưởng."),
 ]
 WhenNotApplicable = Annotated[
     Treatment,
@@ -103,7 +113,10 @@ class Origin(Value):
 class CriteriaSetIssued(
     Event, topic="criteria.set-issued.v1", about="criteria.scale", called="ban hành bộ tiêu chí"
 ):
-    """The Head issued a version of the table (ban hành); every change is a new version."""
+    """The Head issued a version of the table (ban hành); every change is a new version.
+
+    `scale` is absent where it is the shipped one. The totals count capped groups at their caps.
+    """
 
     version: SetVersion
     criteria: TableRows
@@ -112,6 +125,7 @@ class CriteriaSetIssued(
     not_applicable: WhenNotApplicable | None = None
     base_total: Annotated[Points, Called("Tổng điểm chuẩn")]
     bonus_total: Annotated[Points, Called("Tổng điểm thưởng")]
+    scale: Annotated[Scale | None, Called("Thang điểm")] = None
     origin: Annotated[Origin | None, Called("Chép từ")] = None
     document: Document | None = None
     reason: StatedText = None

@@ -28,7 +28,8 @@ from ledger.code_names import name_codes
 from ledger.events import ERASABLE, Event, StatedText
 from ledger.fields import STATED, Called, CodeOf, Link
 from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule
-from ledger.rulebook.scale import Rescaling
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.terms import (
     BatchNamed,
     ComputablePoints,
@@ -118,7 +119,8 @@ class SelfScoreSubmitted(
     """The unit sent its self-score (tự chấm điểm), all lines at once, to head unit and council.
 
     `rescaling` is given if some criteria do not apply to the unit and the set rescales the others
-    to 1000. It then applies to every total of the card.
+    to the scale. `scale` is given if it is not the shipped one. Both apply to every total of the
+    card.
     """
 
     submission: Submission
@@ -126,17 +128,29 @@ class SelfScoreSubmitted(
     criteria_version: Annotated[int, Called("Lần ban hành bộ tiêu chí")]
     lines: Annotated[tuple[Line, ...], Called("Từng tiêu chí")]
     total: TotalPoints
-    rescaling: Annotated[Rescaling | None, Called("Quy đổi về thang 1000")] = None
+    rescaling: Annotated[Rescaling | None, Called("Quy đổi về thang điểm")] = None
+    scale: Annotated[Scale | None, Called("Thang điểm")] = None
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
+
+    def summing(self) -> Summing:
+        """Return how the card's lines become its total."""
+        leaves = {
+            line.criterion: Leaf(
+                line.type, line.max, line.scored_by, "", bool(line.full_marks), line.rule
+            )
+            for line in self.lines
+        }
+        return Summing(self.scale or SHIPPED_SCALE, self.rescaling, leaves)
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         again = f" lần {self.submission}" if self.submission > 1 else ""
+        of = f" (thang {viet(self.scale.total)})" if self.scale else ""
         scaled = f", quy đổi trên {viet(self.rescaling.reach)} điểm" if self.rescaling else ""
         return (
             f"Đơn vị gửi điểm tự chấm{again}: {len(self.lines)} tiêu chí,"
-            f" tổng {viet(self.total)} điểm{scaled}"
+            f" tổng {viet(self.total)} điểm{of}{scaled}"
         )
 
 

@@ -41,7 +41,7 @@ from ledger.events import AnyRecorded, Event, State
 from ledger.refusals import Conflict, Refused
 from ledger.rulebook.formulas import Computed
 from ledger.rulebook.leaf import Leaf, no_leaf
-from ledger.rulebook.scale import Rescaling, total_of
+from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.topics import clause_about
 from ledger.values import viet
 
@@ -105,6 +105,7 @@ class Figures(State):
     criteria_version: int = 0
     leaves: Leaves = field(default_factory=dict)
     rescaling: Rescaling | None = None
+    scale: Scale = SHIPPED_SCALE
     own: Lines = field(default_factory=dict)
     counting: Lines = field(default_factory=dict)
     moved: Lines = field(default_factory=dict)
@@ -122,6 +123,11 @@ class Figures(State):
     due: Lines = field(default_factory=dict)
 
     # What the figures are
+
+    @property
+    def summing(self) -> Summing:
+        """Return how the card's lines become its total."""
+        return Summing(self.scale, self.rescaling, self.leaves)
 
     def figures(self, layer: Layer) -> dict[str, Decimal]:
         """Return the known points of a layer, at any stage of the card.
@@ -168,7 +174,7 @@ class Figures(State):
             return None, lacking
         if len(known) > len(self.leaves):
             known = {c: known[c] for c in self.leaves}
-        return total_of(known, self.rescaling), ()
+        return self.summing.total(known), ()
 
     def applied(self, places: Iterable[Paper]) -> Applied | None:
         """Return where a reprimand document, found at these places, first changed this card."""
@@ -288,6 +294,7 @@ class Figures(State):
                 card = self._known(c, e.measured, e.computed)
                 return card.but(moved={**self.moved, c: points}, figures_at=at)
             case SelfScoreSubmitted() as e:
+                summing = e.summing()
                 return self.but(
                     stage=CardStage.SUBMITTED,
                     submission=e.submission,
@@ -296,16 +303,8 @@ class Figures(State):
                     criteria=e.criteria,
                     criteria_version=e.criteria_version,
                     rescaling=e.rescaling,
-                    leaves={
-                        line.criterion: Leaf(
-                            line.type,
-                            line.max,
-                            line.scored_by,
-                            full_marks=bool(line.full_marks),
-                            rule=line.rule,
-                        )
-                        for line in e.lines
-                    },
+                    scale=summing.scale,
+                    leaves=summing.leaves,
                     own={line.criterion: line.points for line in e.lines},
                     counting={
                         line.criterion: line.points for line in e.lines if line.scored_by == "SELF"

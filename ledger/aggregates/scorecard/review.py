@@ -39,9 +39,8 @@ from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD, CardStage, Layer, 
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Others
-from ledger.rulebook.scale import NOTHING
 from ledger.terms import Conflicted
-from ledger.values import SCALE, DocumentRef, total, viet, viet_day
+from ledger.values import DocumentRef, viet, viet_day
 
 
 class Adjustment(NamedTuple):
@@ -203,7 +202,7 @@ class Review(Computing):
         `measured`, a corrected result, `points` must be what the formula gives. Without it they are
         the author's own and are not computed again. `beside` are points that the same act has just
         set on other criteria, for the total. `summed` saves adding up all lines again: it is the
-        exact sum of the layer just before this change, and is never given for a rescaled card.
+        exact sum of the layer just before this change, given only where the total is that sum.
         """
         self._under_review("điều chỉnh")
         leaf = self._leaf(criterion)
@@ -247,7 +246,7 @@ class Review(Computing):
         if summed is None:
             new_total = self._with(criterion, points, layer, beside)
         else:
-            new_total = total([summed - standing + points])
+            new_total = self.scale.cut(summed - standing + points)
         return CriterionAdjusted(
             criterion=criterion,
             layer="AGREED" if meeting else "REVIEW",
@@ -300,9 +299,7 @@ class Review(Computing):
                     summed=summed,
                 )
                 beside[adjusted.criterion] = adjusted.after
-                summed = adjusted.total
-                if self.rescaling or summed is None or not NOTHING < summed < SCALE:
-                    summed = None  # a total that is rescaled or cut to the scale is not the sum
+                summed = adjusted.total if self.summing.is_sum(adjusted.total) else None
                 events.append(adjusted)
         faults.refuse()
         return tuple(events)

@@ -66,7 +66,7 @@ from ledger.aggregates.scorecard.stages import (
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf, Others
-from ledger.rulebook.scale import Rescaling, total_of
+from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.topics import clause_about
 from ledger.values import DocumentRef
 
@@ -85,7 +85,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
 
     # Decisions of the unit
 
-    def submit(
+    def submit(  # noqa: PLR0913 — each is a fact of the event
         self,
         lines: Sequence[SelfScored],
         leaves: Leaves,
@@ -96,6 +96,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         others: Mapping[str, Others] | None = None,
         notes: Sequence[LineNote] = (),
         document: DocumentRef | None = None,
+        scale: Scale = SHIPPED_SCALE,
     ) -> SelfScoreSubmitted:
         """Send the self-score: every leaf of the set once, each within its range (B.II.1).
 
@@ -132,8 +133,9 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
             criteria=criteria,
             criteria_version=criteria_version,
             lines=tuple(scored),
-            total=total_of({line.criterion: line.points for line in scored}, rescaling),
+            total=Summing(scale, rescaling, leaves).total({s.criterion: s.points for s in scored}),
             rescaling=rescaling,
+            scale=None if scale == SHIPPED_SCALE else scale,
             notes=tuple(notes),
             document=document,
         )
