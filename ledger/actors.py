@@ -29,6 +29,8 @@ class Role(StrEnum):
     INSPECTORATE = "INSPECTORATE"
     PARTY_ORG_COMMITTEE = "PARTY_ORG_COMMITTEE"
     PARTY_INSPECTION = "PARTY_INSPECTION"
+    PARTY_COMMITTEE = "PARTY_COMMITTEE"
+    SCORER = "SCORER"
     INSPECTOR = "INSPECTOR"
     FEED_CONSUMER = "FEED_CONSUMER"
 
@@ -52,6 +54,8 @@ _VIET = {
     Role.INSPECTORATE: "Thanh tra",
     Role.PARTY_ORG_COMMITTEE: "Ban Tổ chức",
     Role.PARTY_INSPECTION: "Ủy ban Kiểm tra",
+    Role.PARTY_COMMITTEE: "Đảng ủy",
+    Role.SCORER: "Cơ quan chấm điểm",
     Role.INSPECTOR: "Thanh tra viên",
     Role.FEED_CONSUMER: "Hệ thống báo cáo",
 }

@@ -147,7 +147,7 @@ def draw(
         form=form,
         action=action,
         step=step,
-        steps=[(one, _link(hat, one, form.place)) for one in STEPS if _may(hat, one.act)],
+        steps=[(one, _link(hat, one, form.place)) for one in STEPS if hat.may(one.act)],
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
@@ -159,7 +159,7 @@ def draw(
             for name, field in _line(step.act).model_fields.items()
             if name not in {"unit", "level"} and (words := words_of(field))
         },
-        may_guide=_may(hat, "guidance.issue"),
+        may_guide=hat.may("guidance.issue"),
         granting=_grants_all(rows) and not step.chooses_level,
         twice=shared.typed_twice(ledger, form) if form.id else [],
         page_id=token_hex(8),
@@ -265,10 +265,6 @@ def _line(act: str) -> type[BaseModel]:
     lines = plain(ACTIONS[act].body.model_fields["lines"].annotation)
     item: type[BaseModel] = plain(get_args(lines)[0])
     return item
-
-
-def _may(hat: Hat, act: str) -> bool:
-    return any(right.role is hat.actor.role for right in ACTIONS[act].may)
 
 
 def _link(hat: Hat, step: AwardSheetStep, place: Mapping[str, str]) -> str:

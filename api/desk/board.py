@@ -105,7 +105,7 @@ def _by_form(hat: Hat, season: str, own: Iterable[WorkView]) -> list[tuple[WorkV
 
 def _form(hat: Hat, season: str, work: WorkView) -> str | None:
     """Return the address of the form that meets a duty; None if the role has no such act."""
-    if work.act is None or not any(r.role is hat.actor.role for r in ACTIONS[work.act].may):
+    if work.act is None or not hat.may(work.act):
         return None
     given = {"season": season, "cluster": work.cluster, "batch": work.batch}
     action = ACTIONS[work.act]

@@ -10,12 +10,17 @@ from starlette.requests import Request
 from api.asking import ROLE_OF_BODY, Asked, By, acting
 from api.pages.rendering import address
 from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS
 from ledger.acts.policy import holds_role
+from ledger.acts.rights import Right
+from ledger.acts.scope import Scope
+from ledger.acts.steps import present_scopes, rights_among, scopes_of
 from ledger.questions.present_roles import at_work, seasons_of
 from ledger.refusals import NotAllowed
 
 _LEADERS = (
     ("Bộ tiêu chí", "criteria.issue"),
+    ("Chấm điểm đơn vị", "scorecard.enter"),
     ("Rà soát điểm", "cluster.adjust"),
     ("Chấm tiêu chí được giao", "cluster.score"),
     ("Họp trừ bị", "cluster.hold-preparatory"),
@@ -28,6 +33,7 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     Role.COUNCIL: (
         ("Phiên xét", "/session"),
         ("Thẩm định điểm", "cluster.verify-scores"),
+        ("Xếp loại", "grade.decide-all"),
         ("Đề nghị khen thưởng", "award.propose-all"),
     ),
     Role.DISTRICT: (
@@ -40,11 +46,17 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     Role.OFFICE: (("Văn bản phê bình, nhắc nhở", "reprimand.forward"),),
     Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
     Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
+    Role.PARTY_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
+    Role.SCORER: (("Chấm tiêu chí được giao", "cluster.score"),),
     Role.STANDING_BODY: (
         ("Phiên xét", "/session"),
+        ("Bộ tiêu chí", "criteria.issue"),
         ("Nhập điểm tự chấm", "/loads/cluster.submit-scores"),
+        ("Chấm điểm đơn vị", "scorecard.enter"),
+        ("Rà soát điểm", "cluster.adjust"),
         ("Chấm tiêu chí được giao", "cluster.score"),
         ("Thẩm định điểm", "cluster.verify-scores"),
+        ("Xếp loại", "grade.decide-all"),
         ("Đề nghị khen thưởng", "award.propose-all"),
         ("Nạp năm thi đua từ tệp", "/season-files"),
     ),
@@ -64,6 +76,16 @@ class Hat(NamedTuple):
     """The seasons in which the role works, the running one first."""
     season: str | None = None
     """The season that the page is about, if it is one of several: links to other pages keep it."""
+    scopes: tuple[Scope, ...] = (Scope(),)
+    """Under what the role works: in the season of the page, or else in each of its seasons."""
+
+    def rights(self, act: str) -> tuple[Right, ...]:
+        """Return who may submit an act here; nobody, if the regulation does not have it."""
+        return rights_among(self.scopes, act)
+
+    def may(self, act: str) -> bool:
+        """Tell whether this role is one of those that may submit an act here."""
+        return any(right.role is self.actor.role for right in self.rights(act))
 
     @property
     def written(self) -> str:
@@ -87,7 +109,12 @@ class Hat(NamedTuple):
     @property
     def rooms(self) -> tuple[tuple[str, str], ...]:
         """Return the pages on which this role does most of its work: name and address."""
-        return tuple((says, self.room(to)) for says, to in ROOMS.get(self.actor.role, ()))
+        rooms = ROOMS.get(self.actor.role, ())
+        return tuple((says, self.room(to)) for says, to in rooms if self._has_room(to))
+
+    def _has_room(self, to: str) -> bool:
+        act = to.removeprefix("/loads/")
+        return act.startswith("/") or (act in ACTIONS and self.may(act))
 
     def room(self, to: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""
@@ -120,7 +147,8 @@ def _hat(
     own = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
     seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
     named = request.path_params.get("season") or request.query_params.get("season")
-    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons).about(named)
+    scopes = scopes_of(ledger, worn.actor, [named]) if named else present_scopes(ledger, worn.actor)
+    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons, scopes=scopes).about(named)
     request.state.hat = worn
     return worn
 

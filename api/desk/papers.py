@@ -21,6 +21,7 @@ from api.pages.rendering import CutAsked, Page, render
 from api.papers import Format, folder_file, paper_file
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
+from ledger.acts.steps import present_scopes
 from ledger.desk import letterheads, papers
 from ledger.desk.forms import new_id
 from ledger.desk.papers import IssuedPaper
@@ -274,7 +275,7 @@ def _form(hat: Hat, paper: IssuedPaper) -> str | None:
     act = paper.kind.trait.act
     if act is None or paper.signed is None:
         return None
-    if not any(right.role is hat.actor.role for right in ACTIONS[act].may):
+    if not hat.may(act):
         return None
     fields = ACTIONS[act].body.model_fields.items()
     document = next((name for name, f in fields if plain(f.annotation) is DocumentRef), None)
@@ -320,7 +321,8 @@ def _hats(ledger: Ledger, person: str) -> dict[str, Hat]:
         Actor(person=person, body=role.body, role=role.role)
         for role in at_work(ledger, person, ledger.today()).roles
     )
-    return {office: Hat(actor) for actor in held for office in letterheads.offices(ledger, actor)}
+    hats = [Hat(actor, scopes=present_scopes(ledger, actor)) for actor in held]
+    return {office: hat for hat in hats for office in letterheads.offices(ledger, hat.actor)}
 
 
 def _issuing(hat: Hat, season: str, wanted: WantedPaper) -> str:

@@ -320,10 +320,12 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
     kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
     for name in action_of(form.act).then:
         action = action_of(name)
-        mine = any(right.role is hat.actor.role for right in action.may)
+        if not hat.rights(name):
+            continue
+        mine = hat.may(name)
         known = {n: v for n, v in form.place.items() if n in action.parameters}
         query = f"?{urlencode(known)}" if known else ""
-        who = "; ".join(dict.fromkeys(right.viet for right in action.may))
+        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
         who = leaders_called(who, kind)
         found.append(_Next(action.says, who, hat.link(f"/acts/{name}") + query if mine else None))
     return found
@@ -332,7 +334,7 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
 def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield the pages on which people go on after something was recorded on a stream, by name."""
     kind, *codes = stream.split("/")
-    if kind in {"scorecard", "award", "conduct"}:
+    if kind in {"scorecard", "award", "conduct", "grade"}:
         unit = names.get(codes[1], codes[1])
         of_unit = f"/seasons/{codes[0]}/units/{codes[1]}"
         yield f"Phiếu điểm của {unit}", f"{of_unit}/scorecard"

@@ -157,6 +157,7 @@ def _names_on(answer: ClusterReview, lines: LineNames) -> Iterator[str]:
 
 _AT_ONCE = {
     Role.HEAD: frozenset({"cluster.open-reviews", "cluster.complete-reviews"}),
+    Role.STANDING_BODY: frozenset({"cluster.open-reviews", "cluster.complete-reviews"}),
     Role.DEPUTY: frozenset(
         {"cluster.open-reviews", "cluster.complete-reviews", "cluster.confirm-changes"}
     ),
@@ -166,9 +167,7 @@ _AT_ONCE = {
 
 def _address(hat: Hat, form: Form, awaited: Awaited) -> str | None:
     """Return the form that settles what has to be looked at; None if this role has none."""
-    if awaited.act is None or not any(
-        right.role is hat.actor.role for right in ACTIONS[awaited.act].may
-    ):
+    if awaited.act is None or not hat.may(awaited.act):
         return None
     given = {**form.place, "unit": awaited.unit, "criterion": awaited.criterion, **awaited.asked}
     return hat.form_of(awaited.act, **given)

@@ -61,9 +61,11 @@ def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Respons
         hat=hat,
         names=names_now(ledger),
         role=role,
-        opens=subjects(role),
+        opens=subjects(role, scopes=hat.scopes),
         led={
-            lead: subjects(lead) for lead in Role if granted_role(lead) is role and lead is not role
+            lead: subjects(lead, scopes=hat.scopes)
+            for lead in Role
+            if granted_role(lead) is role and lead is not role
         },
         holders=[
             RoleHolder(one.person, held)

@@ -42,8 +42,10 @@ SHEETS: dict[str, ActSheet] = {}
 def action_for(hat: Hat, act: str) -> Action:
     """Return an act that a role may submit. NotAllowed: it may not."""
     action = ACTIONS[act]
-    if not any(right.role is hat.actor.role for right in action.may):
-        who = "; ".join(dict.fromkeys(right.viet for right in action.may))
+    if not hat.rights(act):
+        raise NotAllowed(f"quy định đang áp dụng không có việc «{action.says}»")
+    if not hat.may(act):
+        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(act)))
         raise NotAllowed(f"việc «{action.says}» là của: {who}")
     return action
 

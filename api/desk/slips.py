@@ -35,7 +35,7 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 @router.get("")
 def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
     """Return the acts of a role by subject, those that match a search, and the forms that wait."""
-    found = subjects(hat.actor.role, q)
+    found = subjects(hat.actor.role, q, hat.scopes)
     first = next((act for one in found for act in one.acts), None)
     absent = Choices(ledger, hat.actor, first, {}).absent() if first else ()
     return render(

@@ -1,9 +1,12 @@
 """Subjects (nhóm việc): the acts of a role, grouped as an official would look for them."""
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS, Action
+from ledger.acts.scope import Scope
+from ledger.acts.steps import rights_among
 from ledger.values import fold_marks
 
 _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
@@ -27,6 +30,7 @@ _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     ("Cuộc họp", ("meeting", "cluster.hold-preparatory", "cluster.hold-conference")),
     ("Công việc trong năm của cụm, khối", ("year", "calendar")),
     ("Bộ tiêu chí", ("criteria",)),
+    ("Xếp loại đơn vị", ("grade",)),
     (
         "Khen thưởng",
         (
@@ -72,7 +76,7 @@ def subject_of(act: str) -> str:
     raise LookupError(f"act {act} is under no subject")
 
 
-def subjects(role: Role, sought: str = "") -> list[ActGroup]:
+def subjects(role: Role, sought: str = "", scopes: Sequence[Scope] = (Scope(),)) -> list[ActGroup]:
     """Return the acts that a role may submit, in groups; only those with all words sought.
 
     >>> [act.says for one in subjects(Role.OFFICE, "phe binh") for act in one.acts][0]
@@ -85,7 +89,7 @@ def subjects(role: Role, sought: str = "") -> list[ActGroup]:
             action
             for action in ACTIONS.values()
             if subject_of(action.name) == heading
-            and any(right.role in {role, None} for right in action.may)
+            and any(right.role in {role, None} for right in rights_among(scopes, action.name))
             and all(word in fold_marks(f"{action.says} {heading}") for word in words)
         )
         if acts:

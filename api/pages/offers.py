@@ -14,6 +14,7 @@ from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
+from ledger.acts.steps import rights_in
 from ledger.aggregates.scorecard import CardStage
 from ledger.fields import Topics, marks_of
 from ledger.ledger import Ledger
@@ -41,7 +42,7 @@ class Offer(NamedTuple):
 _STAGE = "select stage from reading.score where season = %s and unit = %s"
 _RESTS_ON = frozenset(
     {"role", "unit", "body", "council", "cluster", "season", "dispute", "complaint", "meeting",
-     "party-organisation"}
+     "party-organisation", "regulation"}
 )  # fmt: skip
 
 
@@ -85,7 +86,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         by = Actor(person=person, body=role.body, role=role.role)
         serves = councils_served(ledger, role.body, today, standing)
         for action, query in _about(about, topic, scope):
-            if held(action.may, by, today, scope, binding, standing, serves):
+            if held(rights_in(scope, action.name), by, today, scope, binding, standing, serves):
                 found.append(_offer(role, action, query))
     return sorted(found, key=attrgetter("role"))
 

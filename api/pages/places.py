@@ -9,7 +9,8 @@ from api.pages.menu import READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
 from ledger.actors import Actor, Role
-from ledger.acts.act import ACTIONS
+from ledger.acts.scope import Scope
+from ledger.acts.steps import rights_among, scopes_of
 from ledger.ledger import Ledger
 from ledger.questions.board import act_for
 from ledger.questions.calendar import DutyView, duties_of_cluster
@@ -66,7 +67,9 @@ def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
         mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
         calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
         links, more = _links(role, season, board_of(role, at.roles, season)), len(mine[SHOWN:])
-        forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, season, d))}
+        by = Actor(person=person, body=role.body, role=role.role)
+        scopes = scopes_of(ledger, by, [season]) if mine and season else ()
+        forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, scopes, d))}
         waiting = _turns(ledger, season, person, role)
         found.append(
             RoleOverview(role, waiting, mine[:SHOWN], more, links, calendar, forms, season)
@@ -112,12 +115,12 @@ def waits_for(duty: DutyView, role: PresentRole) -> bool:
     return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
 
 
-def _form(role: PresentRole, season: str | None, duty: DutyView) -> str:
+def _form(role: PresentRole, scopes: Sequence[Scope], duty: DutyView) -> str:
     """Return the address of the form that meets a duty; empty if the role has no such act."""
     act = act_for(duty.duty)
-    if act is None or not any(right.role is role.role for right in ACTIONS[act].may):
+    if act is None or not any(right.role is role.role for right in rights_among(scopes, act)):
         return ""
-    known = urlencode({"season": season, "cluster": role.cluster})
+    known = urlencode({"season": scopes[0].season, "cluster": role.cluster})
     return f"{address(f'{desk(role)}/acts/{act}')}?{known}"
 
 

@@ -36,6 +36,7 @@ from ledger.acts.policy import (
     require,
 )
 from ledger.acts.scope import resolve, scope_of
+from ledger.acts.steps import holders, lacks
 from ledger.events import State, viet_stream
 from ledger.fields import Called, CodeOf, fields_with
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
@@ -411,7 +412,10 @@ def _beside(unusable: Faults) -> Iterator[None]:
 def _decide(request: _Request, desk: Desk) -> Receipt:
     """Check the author's right, the version and the season, then call the act's function."""
     action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
-    right = require(ledger, action.says, action.clause, action.may, mandate.by, mandate.on, scope)
+    may = holders(scope, action.name)
+    right = require(ledger, action.says, action.clause, may, mandate.by, mandate.on, scope)
+    if lacking_step := lacks(scope.rules, action.name):
+        raise Refused(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
     if mandate.on != ledger.today():
         must_work_there(ledger, mandate.by)
     stead = in_whose_stead(ledger, right, mandate.by, mandate.on, scope, mandate.on_behalf_of)

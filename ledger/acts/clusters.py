@@ -1,4 +1,7 @@
-"""Acts of the City on a cluster (cụm, khối thi đua): its founding, members, merger and end."""
+"""Acts on a cluster (cụm, khối thi đua): its founding, members, merger and end.
+
+They are the City's, unless the office founds its clusters itself: see `ledger.acts.steps`.
+"""
 
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date, timedelta
@@ -14,6 +17,7 @@ from ledger.acts.needed import Paper
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, FOR_CITY
 from ledger.acts.scope import resolve
+from ledger.acts.steps import holders
 from ledger.aggregates.cluster import Cluster, MemberMove
 from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
 from ledger.aggregates.unit import Unit
@@ -176,7 +180,8 @@ def _ended(
     for code in named:
         concerned = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
         by, on = desk.mandate.by, desk.mandate.on
-        require(desk.ledger, says, "A.I.1", (CITY, FOR_CITY), by, on, concerned)
+        may = holders(concerned, "cluster.dissolve")
+        require(desk.ledger, says, clause_about("cluster.members"), may, by, on, concerned)
     acts = [
         Act(Cluster, known[code].stream, _dissolving(to_day, document, of_one))
         for code, of_one in moves.items()

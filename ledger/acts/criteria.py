@@ -77,7 +77,8 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     `bonus_inside`, the bonus is where the regulation puts it.
     """
     scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
-    registered(desk, scorers, "criteria", "body", under=clause_about("criteria.scale"))
+    kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
+    registered(desk, scorers, "criteria", *kinds, under=clause_about("criteria.scale"))
     draft = CriteriaDraft(
         criteria=criteria, units=units, bonus_inside=bonus_inside, not_applicable=not_applicable
     )

@@ -30,6 +30,7 @@ from ledger.aggregates.scorecard import (
 from ledger.events import AnyRecorded, Chronicle, EnteredInError, standing, viet_stream
 from ledger.journal.journal import Act, Receipt
 from ledger.refusals import NotAllowed, Refused
+from ledger.rulebook.steps import stages_under
 from ledger.topics import clause_about
 from ledger.values import Position
 
@@ -251,9 +252,11 @@ def _below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
             under=clause_about("score.self"),
         )
     if card.stage in LOCKED:
+        rules = desk.scope.rules
+        locked = stages_under(rules)[CardStage.AGREED if rules.scoring.agreed else card.stage]
         raise NotAllowed(
-            "phiếu đã thống nhất tại họp trừ bị; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT "
-            "còn tuyên bố được sự kiện ghi nhầm",
+            f"phiếu {locked}; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được sự "
+            "kiện ghi nhầm",
             under=clause_about("score.agree"),
         )
     return {stream: card.version}

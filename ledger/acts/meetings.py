@@ -159,9 +159,9 @@ def hold(  # noqa: PLR0913 — each is a field of the body
 def whose(desk: Desk, kind: MeetingKind) -> None:
     """Raise NotAllowed if the author may not act on this kind of meeting.
 
-    Sessions of the council belong to the standing body, all others to the Head.
+    Sessions of the council belong to the standing body, all others to the Head, if there is one.
     """
-    of_council = kind is MeetingKind.COUNCIL
+    of_council = kind is MeetingKind.COUNCIL or not desk.scope.rules.scoring.review
     if of_council != (desk.mandate.by.role is Role.STANDING_BODY):
         whose = Role.STANDING_BODY if of_council else Role.HEAD
         raise NotAllowed(f"{kind.viet} do {whose.viet} báo cáo, ghi nhận", under=kind.clause)

@@ -11,7 +11,7 @@ from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import named_in_words, registered, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
-from ledger.acts.rights import FOR_PARTY, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
+from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import (
@@ -34,7 +34,7 @@ from ledger.values import Code, DocumentRef, Value, viet_day
 
 RATING = "party-rating/{season}/{organisation}"
 OF_ORGANISATION = "seasons/{season}/party-organisations/{organisation}"
-PROVIDERS = (PARTY_ORG_COMMITTEE, PARTY_INSPECTION, FOR_PARTY)
+PROVIDERS = (PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, FOR_PARTY)
 LevelSeen = Annotated[PartyLevel, Called("Mức đã xem", "Mức đang ghi trong sổ, trước khi thay.")]
 
 
@@ -326,11 +326,13 @@ def _evaluator(
 ) -> Rater | None:
     """Return what a rating body is to the organisation (B.III.1.2-2); None if this is not known.
 
-    Refused: `given` contradicts the registers.
+    Only the shipped regulations ask who rated. Refused: `given` contradicts the registers.
     """
+    registered(desk, [body], "rated_by_body", "body")
+    if not desk.scope.rules.is_shipped:
+        return None
     if body is None:
         return given
-    registered(desk, [body], "rated_by_body", "body")
     known = desk.state(Body, f"body/{body}")
     above = desk.state(Body, f"body/{known.under}") if known.under else None
     found = rater(

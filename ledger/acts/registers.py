@@ -5,7 +5,14 @@ from typing import Annotated
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import new, registered, registered_units, unused
 from ledger.acts.needed import NeededWhen, Paper
-from ledger.acts.rights import CITY, COUNCIL, PARTY_ORG_COMMITTEE, REGISTRY, STANDING_BODY
+from ledger.acts.rights import (
+    CITY,
+    COUNCIL,
+    PARTY_COMMITTEE,
+    PARTY_ORG_COMMITTEE,
+    REGISTRY,
+    STANDING_BODY,
+)
 from ledger.aggregates.body import Body, BodyAbove, KindOfBody
 from ledger.aggregates.council import Council, LevelOfCouncil
 from ledger.aggregates.organisation import Successors
@@ -328,7 +335,7 @@ def dissolve_unit(
     "party-organisations",
     says="Đăng ký tổ chức đảng",
     about="party.condition",
-    may=(REGISTRY, PARTY_ORG_COMMITTEE),
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
     looks_ahead=True,
 )
 def register_organisation(
@@ -356,7 +363,7 @@ def register_organisation(
     "party-organisations/{organisation}/coverages",
     says="Ghi nhận tổ chức đảng bao gồm đơn vị",
     about="party.condition",
-    may=(REGISTRY, PARTY_ORG_COMMITTEE),
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
     stream=ORGANISATION_STREAM,
     names=("unit",),
     looks_ahead=True,
@@ -409,7 +416,7 @@ def cover(
     "party-organisations/{organisation}/coverage-endings",
     says="Kết thúc việc tổ chức đảng bao gồm đơn vị",
     about="party.condition",
-    may=(REGISTRY, PARTY_ORG_COMMITTEE),
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
     stream=ORGANISATION_STREAM,
     names=("unit",),
     looks_ahead=True,

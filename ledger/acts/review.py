@@ -21,14 +21,8 @@ from ledger.acts.recomputing import others_measured
 from ledger.acts.reprimand_papers import paper_for, with_citations, withdrawal_of
 from ledger.acts.rights import (
     DEPUTY,
-    DISTRICT,
-    FINANCE,
     HEAD,
-    INSPECTORATE,
-    OFFICE,
-    PARTY_INSPECTION,
-    PARTY_ORG_COMMITTEE,
-    STANDING_BODY,
+    SCORING,
 )
 from ledger.acts.scorecards import CARD, OF_UNIT
 from ledger.aggregates.meeting import MeetingKind
@@ -42,6 +36,7 @@ from ledger.aggregates.scorecard import (
     scorer_named,
     scorer_of,
 )
+from ledger.aggregates.scorecard.stages import scores_as
 from ledger.aggregates.scorecard.terms import (
     BatchCode,
     BatchSeason,
@@ -93,15 +88,12 @@ def open_review(desk: Desk, season: SeasonCode, unit: UnitCode) -> Receipt:
     OF_UNIT + "/scores",
     says="Chấm tiêu chí do cơ quan khác chấm",
     about="score.review",
-    may=(
-        HEAD, DEPUTY, STANDING_BODY, DISTRICT, OFFICE, FINANCE, INSPECTORATE, PARTY_ORG_COMMITTEE,
-        PARTY_INSPECTION,
-    ),
+    may=SCORING,
     stream=CARD,
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.complete-review",),
-)  # fmt: skip
+)
 def score(
     desk: Desk,
     season: SeasonCode,
@@ -144,7 +136,7 @@ def scorer(desk: Desk, card: Scorecard, criterion: str) -> str:
     leaf = card.leaves.get(criterion)
     named = leaf.scored_by if leaf else "SELF"
     mine = scorer_of(by)
-    if named not in {"SELF", mine, by.body}:
+    if named not in {"SELF", *scores_as(by, desk.scope.rules)}:
         raise NotAllowed(
             f"tiêu chí {criterion} do {scorer_named(named)} chấm, không do {scorer_named(mine)}",
             under=clause_about("score.review"),

@@ -98,6 +98,10 @@ INSPECTORATE = Right(Role.INSPECTORATE, "ledger")
 """The district's inspectorate (Thanh tra), which records what it found; INSPECTOR reads."""
 PARTY_ORG_COMMITTEE = Right(Role.PARTY_ORG_COMMITTEE, "ledger")
 PARTY_INSPECTION = Right(Role.PARTY_INSPECTION, "ledger")
+PARTY_COMMITTEE = Right(Role.PARTY_COMMITTEE, "ledger")
+"""A party committee (Đảng ủy) that rates its organisations itself, as a ward's does."""
+SCORER = Right(Role.SCORER, "ledger")
+"""A body without another role, for the lines that a criteria set gives to it."""
 HEAD = Right(Role.HEAD, "cluster")
 DEPUTY = Right(Role.DEPUTY, "cluster")
 """The Deputy in the review, which needs no delegation (B.II.2, R-03)."""
@@ -106,6 +110,11 @@ DELEGATED = Right(Role.DEPUTY, "cluster", delegated=True)
 UNIT = Right(Role.MEMBER, "unit")
 MEMBER = Right(Role.MEMBER, "cluster")
 RECORDER = Right(None, "recorder")
+SCORING = (
+    HEAD, DEPUTY, STANDING_BODY, DISTRICT, OFFICE, FINANCE, INSPECTORATE, PARTY_ORG_COMMITTEE,
+    PARTY_INSPECTION, SCORER,
+)  # fmt: skip
+"""Who may score a line, if the criteria set names their body."""
 
 FOR_CITY = standing_body(BodyKind.CITY)
 FOR_OFFICE = standing_body(BodyKind.OFFICE)

@@ -38,6 +38,13 @@ class Scope:
     """The name of the act, if one is being submitted."""
     rules: Regulation = field(default_factory=shipped, compare=False, repr=False)
     """The regulation that `regulation` names, or else the default one."""
+    of_commune: bool = False
+    """Whether the council is a ward's or a commune's; known only outside seasons."""
+
+    @property
+    def founds_clusters(self) -> bool:
+        """Tell whether the office founds its clusters itself; otherwise the City does."""
+        return self.of_commune or not self.rules.is_shipped
 
     def day(self, on: date) -> date:
         """Return the season's nearest day, for matters that stay with their season."""
@@ -79,7 +86,13 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
     return Scope(
         named.get("season"), council, cluster_code, unit, in_force, season, cluster,
         rules=ledger.regulations.by_id(in_force),
+        of_commune=season is None and council is not None and _is_of_commune(ledger, council),
     )  # fmt: skip
+
+
+def _is_of_commune(ledger: Ledger, council: str) -> bool:
+    stream = f"council/{council}"
+    return Council.folded(stream, ledger.journal.histories([stream])[stream]).level == "COMMUNE"
 
 
 def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
@@ -115,6 +128,7 @@ _CODES: Mapping[str, tuple[str, ...]] = {
     "erasure": ("council",),
     "evidence": ("season", "unit"),
     "evidence-bundle": ("season", "unit"),
+    "grade": ("season", "unit"),
     "guidance": ("season",),
     "log": (),
     "matter": ("season", "unit"),

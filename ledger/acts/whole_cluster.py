@@ -19,13 +19,8 @@ from ledger.acts.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
 from ledger.acts.rights import (
     COUNCIL,
     DEPUTY,
-    DISTRICT,
-    FINANCE,
     HEAD,
-    INSPECTORATE,
-    OFFICE,
-    PARTY_INSPECTION,
-    PARTY_ORG_COMMITTEE,
+    SCORING,
     STANDING_BODY,
 )
 from ledger.acts.scorecards import CARD
@@ -148,12 +143,9 @@ class ScoredLine(Value):
     OF_CLUSTER + "/scores",
     says="Chấm tiêu chí do cơ quan khác chấm cho nhiều đơn vị",
     about="score.review",
-    may=(
-        HEAD, DEPUTY, STANDING_BODY, DISTRICT, OFFICE, FINANCE, INSPECTORATE, PARTY_ORG_COMMITTEE,
-        PARTY_INSPECTION,
-    ),
+    may=SCORING,
     ends_with_season=True,
-)  # fmt: skip
+)
 def score_all(
     desk: Desk,
     season: SeasonCode,

@@ -13,6 +13,7 @@ from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.evidence_bundle import EvidenceBundles
+from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
@@ -46,6 +47,7 @@ KINDS: dict[str, type[State]] = {
         ErasureRegister,
         Evidence,
         EvidenceBundles,
+        UnitGrade,
         Guidance,
         IssuedRegulation,
         Log,

@@ -5,9 +5,11 @@ from typing import NamedTuple
 
 from ledger.actors import Actor, Role
 from ledger.acts.policy import acts_as
+from ledger.acts.steps import present_scopes
 from ledger.desk import shared
 from ledger.documents.office import OfficeSettings
 from ledger.ledger import Ledger
+from ledger.questions.calendar import clusters_of
 from ledger.questions.directory import standing_bodies
 from ledger.refusals import NotAllowed
 
@@ -63,7 +65,9 @@ def offices(ledger: Ledger, by: Actor) -> tuple[str, ...]:
         return (by.body,)
     if by.role is Role.STANDING_BODY:
         serves = standing_bodies(ledger, ledger.today()).items()
-        return tuple(council for council, body in serves if body == by.body)
+        seasons = [s.season for s in present_scopes(ledger, by) if not s.rules.scoring.review]
+        headless = [cluster for s in seasons if s for cluster in clusters_of(ledger, s)]
+        return (*(council for council, body in serves if body == by.body), *headless)
     return ()
 
 

@@ -18,6 +18,8 @@ _AT: Mapping[str, MeetingKind] = {
     "conduct.replace-condition": MeetingKind.COUNCIL,
     "dispute.decide": MeetingKind.COUNCIL,
     "dispute.record-ballot": MeetingKind.COUNCIL,
+    "grade.decide": MeetingKind.COUNCIL,
+    "grade.decide-all": MeetingKind.COUNCIL,
     "guidance.decide-tie": MeetingKind.COUNCIL,
     "scorecard.adjust": MeetingKind.PREPARATORY,
     "year.report-agreed-scores": MeetingKind.PREPARATORY,

@@ -6,10 +6,12 @@ from typing import NamedTuple
 
 from ledger.actors import Actor
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import Scorecard, scorer_of
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import scores_as
 from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.questions.standings import places
+from ledger.rulebook.regulation import Regulation, regulation
 
 
 class AwaitedScore(NamedTuple):
@@ -31,12 +33,14 @@ def cards_in(ledger: Ledger, season: str, cluster: str) -> list[Scorecard]:
     return [Scorecard.folded(stream, history) for stream, history in cards.items()]
 
 
-def awaited_scores(cards: Iterable[Scorecard], by: Actor) -> list[AwaitedScore]:
+def awaited_scores(
+    cards: Iterable[Scorecard], by: Actor, rules: Regulation | None = None
+) -> list[AwaitedScore]:
     """Return what somebody has to score on some cards, criterion by criterion."""
     awaited = [
         AwaitedScore(card.code(2), code, card.own.get(code), card.leaves[code].rule is not None)
         for card in cards
-        for code in card.awaits({scorer_of(by), by.body})
+        for code in card.awaits(scores_as(by, rules or regulation()))
     ]
     order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in awaited))}
     return sorted(awaited, key=lambda a: order[a.criterion])

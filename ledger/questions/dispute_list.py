@@ -29,6 +29,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.calendar import OwedBy
+from ledger.questions.directory import standing_bodies
 from ledger.questions.dossier import Upto, dossier
 from ledger.rulebook.deadlines import due_before
 from ledger.values import Points
@@ -154,6 +155,9 @@ class _Clusters:
     def __init__(self, ledger: Ledger, season: Season, cut: Cut, on: date) -> None:
         self._journal, self._cut, self._on = ledger.journal, cut, on
         self._season = season
+        self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
+        standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
+        self._standing_body = standing.get(season.council)
         streams = ledger.journal.streams("cluster/", cut)
         every = (Cluster.folded(s, h) for s, h in ledger.journal.histories(streams, cut).items())
         self._known = {c.code(1): c for c in every if c.council == season.council}
@@ -167,13 +171,17 @@ class _Clusters:
     def owes(self, role: Role, cluster: str | None) -> OwedBy:
         """Return who acts for a cluster, or the council, on the day that is asked about."""
         code: str | None = self._season.council
-        if role is Role.HEAD:
+        if role is Role.STANDING_BODY:
+            code = self._standing_body
+        elif role is Role.HEAD:
             day, season = self._season.within(self._on), self._season.code(1)
             code = self._known[cluster].holder("HEAD", day, season) if cluster else None
         return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
 
     def title(self, role: Role, cluster: str | None) -> str:
         """Return what a role is called: the head of a block is not that of a cluster."""
+        if role is Role.HEAD and not self.has_heads:
+            return Role.STANDING_BODY.viet
         if role is not Role.HEAD or cluster is None:
             return role.viet
         return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
@@ -207,6 +215,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         return None
     cluster = clusters.of(matter.raised_by, raised.on)
     role, step = _TURNS.get(state.stage, (None, None))
+    if role is Role.HEAD and not clusters.has_heads:
+        role = Role.STANDING_BODY
     deadline = clusters.deadline(cluster, state.stage) if role else None
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None

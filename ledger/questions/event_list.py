@@ -39,12 +39,13 @@ Kind = Literal[
     "scorecard", "dispute", "reprimand", "award", "guidance", "meeting", "criteria", "year",
     "cluster", "unit", "party-rating", "party-organisation", "conduct", "matter", "evidence",
     "complaint", "paper", "season", "council", "body", "role", "account", "evidence-bundle",
-    "erasure", "name-register", "calendar-feed",
+    "erasure", "name-register", "calendar-feed", "grade",
 ]  # fmt: skip
 KINDS: dict[str, str] = {
     "scorecard": "phiếu chấm điểm",
     "dispute": "ý kiến khác nhau",
     "reprimand": "văn bản phê bình, nhắc nhở",
+    "grade": "xếp loại đơn vị",
     "award": "khen thưởng",
     "guidance": "hướng dẫn khen thưởng hằng năm",
     "meeting": "cuộc họp, hội nghị",

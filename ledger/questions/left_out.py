@@ -19,7 +19,7 @@ from ledger.values import Position, Value
 
 _KINDS = (
     "award", "conduct", "criteria", "dispute", "matter", "meeting", "party-rating", "reprimand",
-    "scorecard", "year",
+    "scorecard", "year", "grade",
 )  # fmt: skip
 """The streams of a season in which an event may follow from another."""
 

@@ -16,6 +16,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import MemberMove
 from ledger.aggregates.dispute import Ballot, Matter, Vote
 from ledger.aggregates.erasure_register import ErasureRegister
+from ledger.aggregates.grade import GradeByRules, UnitGrade
 from ledger.aggregates.log import Log
 from ledger.aggregates.meeting import Attendance, Delegates, MeetingKind
 from ledger.aggregates.name_register import NameRegister
@@ -24,6 +25,7 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Adjustment, Scoring, Withdrawal
 from ledger.events import Chronicle, EnteredInError, Event
 from ledger.refusals import Conflict, Refused
+from ledger.rulebook.regulation import regulation
 from tests.aggregates import cards
 from tests.aggregates import test_award as award
 from tests.aggregates import test_award_procedure as procedure
@@ -381,6 +383,11 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
             [], [], to="UBQ", sent_on=DAY, document=None
         ),
         "document C.2-2; clusters C.2-2",
+    )],
+    "UnitGrade.decide": [(
+        given(UnitGrade, stream="grade/2024/PX01"),
+        lambda g: g.decide("TOT", regulation(), GradeByRules(), document=None),
+        "grade B.II.3; document B.II.3",
     )],
     "Guidance.issue": [(
         guidance.guidance(), guidance.issue(document=None, quotas=[guidance.FLAGS] * 2),

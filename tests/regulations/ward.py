@@ -40,6 +40,7 @@ def under(stand: Stand, text: str, criteria=CRITERIA, *, leaders=True, **of_set)
     """
     rules, ward = from_text(text), Ward(stand)
     stand.ledger.today = lambda: date(2026, 12, 26)
+    led = rules.scoring.review
     school = rules.valid_from.month == 8
     first = date(2026, 8 if school else 1, 1)
     last = date(2027, 7, 31) if school else date(2026, 12, 31)
@@ -52,7 +53,7 @@ def under(stand: Stand, text: str, criteria=CRITERIA, *, leaders=True, **of_set)
         "season.adopt-regulation", STANDING, first, season=SEASON, regulation=rules.id,
         from_day=first,
     )  # fmt: skip
-    for unit, role in ((HEAD_UNIT, "HEAD"), (DEPUTY_UNIT, "DEPUTY")) if leaders else ():
+    for unit, role in ((HEAD_UNIT, "HEAD"), (DEPUTY_UNIT, "DEPUTY")) if leaders and led else ():
         ward.put(
             "cluster.assign-leadership", COUNCIL, first, cluster="C1", unit=unit, role=role,
             from_day=first, season=SEASON,
@@ -60,7 +61,7 @@ def under(stand: Stand, text: str, criteria=CRITERIA, *, leaders=True, **of_set)
     if criteria:
         of_set.setdefault("bonus_inside", rules.scale.bonus_inside)
         ward.put(
-            "criteria.issue", HEAD, first, season=SEASON, cluster="C1", group="CHUNG",
-            criteria=criteria, document=PAPER, **of_set,
+            "criteria.issue", HEAD if led else STANDING, first, season=SEASON, cluster="C1",
+            group="CHUNG", criteria=criteria, document=PAPER, **of_set,
         )  # fmt: skip
     return ward

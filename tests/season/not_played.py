@@ -45,6 +45,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
             "INSPECTORATE",
             "PARTY_ORG_COMMITTEE",
             "PARTY_INSPECTION",
+            "SCORER",
         ),
         MANY,
     ),
@@ -66,7 +67,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "log.begin": (("ADMIN",), PROVES),
     "log.succeed": (("ADMIN",), PROVES),
     "party-rating.record-all": (
-        ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "STANDING_BODY"),
+        ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
         MANY,
     ),
     "season.load": (("STANDING_BODY",), BEGINS),

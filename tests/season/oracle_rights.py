@@ -31,6 +31,7 @@ SCORERS = [
     (role, "anywhere")
     for role in (
         "DISTRICT", "OFFICE", "FINANCE", "INSPECTORATE", "PARTY_ORG_COMMITTEE", "PARTY_INSPECTION",
+        "SCORER",
     )
 ]  # fmt: skip
 COOPERATION = [HEAD, DEPUTY]
@@ -47,9 +48,11 @@ def entered_for(*kinds: str, needed: bool = True) -> tuple[str, str, tuple[str, 
 
 
 CITY = [("CITY", "anywhere"), entered_for("CITY")]
+REGISTERS_PARTY = [("PARTY_ORG_COMMITTEE", "anywhere"), ("PARTY_COMMITTEE", "anywhere")]
 RATERS = [
     ("PARTY_ORG_COMMITTEE", "anywhere"),
     ("PARTY_INSPECTION", "anywhere"),
+    ("PARTY_COMMITTEE", "anywhere"),
     entered_for(*PARTY),
 ]
 INSPECTION = [("INSPECTORATE", "anywhere"), entered_for()]
@@ -80,8 +83,8 @@ WHO: dict[str, list[Any]] = {
     "season.open": REGISTRY,
     "season.adopt-regulation": REGISTRY,
     "season.close": REGISTRY,
-    "party-organisation.register": [*REGISTRY, ("PARTY_ORG_COMMITTEE", "anywhere")],
-    "party-organisation.cover": [*REGISTRY, ("PARTY_ORG_COMMITTEE", "anywhere")],
+    "party-organisation.register": [*REGISTRY, *REGISTERS_PARTY],
+    "party-organisation.cover": [*REGISTRY, *REGISTERS_PARTY],
     "criteria.issue": CHAIR,
     "criteria.clone": CHAIR,
     "criteria.report": CHAIR,

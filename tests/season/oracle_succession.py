@@ -18,14 +18,14 @@ from tests.season.oracle_facts import (
     spans,
     terms,
 )
-from tests.season.oracle_rights import ABOVE, CITY, REGISTRY, WHO, stead
+from tests.season.oracle_rights import ABOVE, CITY, REGISTERS_PARTY, REGISTRY, WHO, stead
 
 EITHER = [("CITY", "anywhere"), *REGISTRY]
 WHO.update(dict.fromkeys(("unit.reorganise", "body.reorganise", "council.establish"), EITHER))
 WHO.update(dict.fromkeys(("unit.rename", "body.rename", "body.dissolve"), REGISTRY))
 WHO.update(dict.fromkeys(("body.bind", "body.end-binding"), ABOVE))
 WHO.update(dict.fromkeys(("cluster.rename", "cluster.dissolve", "cluster.merge"), CITY))
-WHO["party-organisation.end-coverage"] = [*REGISTRY, ("PARTY_ORG_COMMITTEE", "anywhere")]
+WHO["party-organisation.end-coverage"] = [*REGISTRY, *REGISTERS_PARTY]
 ONE_DAY = timedelta(days=1)
 REGISTERED = {
     "unit": "unit registered", "body": "body registered", "cluster": "cluster established",

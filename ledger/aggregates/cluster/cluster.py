@@ -67,7 +67,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
         if faults.check(self.from_day is None, says, field="code"):
             with faults.at():
                 must_not_be_the_citys(self.code(1), under=CITY_DECIDES)
-        paper = _citys(document, "thành lập cụm, khối", faults)
+        paper = _decision(document, "thành lập cụm, khối", faults)
         faults.refuse()
         return ClusterEstablished(
             name=name,
@@ -103,7 +103,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
             naming = (r for r in reversed(self.past) if isinstance(r.facts, NAMING))
             named_at = next((r.position for r in naming), None)
             self.names.must_move(name, from_day, under=CITY_DECIDES, named_at=named_at)
-        paper = _citys(document, "đổi tên cụm, khối", faults)
+        paper = _decision(document, "đổi tên cụm, khối", faults)
         faults.refuse()
         return ClusterRenamed(
             before=self.names.last,
@@ -131,7 +131,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
                 f"{self.names.last} để chuyển sang cụm, khối khác",
                 path=("moves", n),
             )
-        paper = _citys(document, "giải thể cụm, khối", faults)
+        paper = _decision(document, "giải thể cụm, khối", faults)
         faults.refuse()
         return (
             ClusterDissolved(to_day=to_day, document=paper, moves=tuple(moves) or None),
@@ -157,7 +157,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
         with faults.at():
             in_order(from_day, to_day, under=CITY_DECIDES)
             self._free(unit, from_day, to_day, elsewhere)
-        paper = _citys(document, "thêm thành viên", faults)
+        paper = _decision(document, "thêm thành viên", faults)
         faults.refuse()
         return MemberAdmitted(
             unit=unit,
@@ -176,7 +176,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
             f"ngày {viet_day(to_day)} đơn vị {unit} không đang là thành viên để rời cụm, khối",
             field="to_day",
         )
-        paper = _citys(document, "cho thành viên rời cụm, khối", faults)
+        paper = _decision(document, "cho thành viên rời cụm, khối", faults)
         faults.refuse()
         return (
             MemberLeft(unit=unit, to_day=to_day, document=paper),
@@ -401,7 +401,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
             )
 
 
-def _citys(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
-    """Return the document of the City, which alone may do this to a cluster."""
-    says = f"{act} phải dẫn quyết định của UBND Thành phố"
+def _decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
+    """Return the decision of the authority that may do this to a cluster."""
+    says = f"{act} phải dẫn quyết định của cơ quan có thẩm quyền"
     return faults.given(document, says, under=CITY_DECIDES, field="document")

@@ -6,6 +6,7 @@ A stage says how far the card has come, and thus who may change it; a layer says
 from enum import StrEnum
 
 from ledger.actors import Actor, Role
+from ledger.rulebook.regulation import Regulation
 from ledger.terms import SCORECARD_STAGES
 
 
@@ -78,6 +79,12 @@ def scorer_of(by: Actor) -> str:
     """Return by what name the criteria of a card know somebody who scores some of them."""
     leads = by.role in {Role.HEAD, Role.DEPUTY}
     return "HEAD" if leads else by.role.value if by.role is Role.STANDING_BODY else by.body
+
+
+def scores_as(by: Actor, rules: Regulation) -> frozenset[str]:
+    """Return whose lines somebody scores; without a head, the standing body scores the head's."""
+    stands_in = by.role is Role.STANDING_BODY and not rules.scoring.review
+    return frozenset({scorer_of(by), by.body, *(("HEAD",) if stands_in else ())})
 
 
 def scorer_named(scored_by: str) -> str:

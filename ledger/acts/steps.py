@@ -1,0 +1,134 @@
+"""Rights under an office's own regulation: which acts it does not have, and who stands in.
+
+The policy table states the rights under the shipped regulations. `rights_in` is the one place that
+says how they differ elsewhere; the policy and the pages both ask it.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+
+from ledger.actors import Actor, Role
+from ledger.acts.policy import TABLE, councils_served
+from ledger.acts.rights import (
+    DISTRICT,
+    FOR_CITY,
+    LEADS,
+    SCORER,
+    STANDING_BODY,
+    Right,
+    standing_body,
+)
+from ledger.acts.scope import Scope, resolve
+from ledger.aggregates.body import BodyKind
+from ledger.ledger import Ledger
+from ledger.questions.directory import standing_bodies
+from ledger.questions.present_roles import at_work, seasons_of
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import ClusterMeeting, has_meeting
+
+_NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] = (
+    (
+        "không có bước đơn vị tự chấm điểm",
+        lambda rules: rules.scoring.self,
+        {"scorecard.submit", "scorecard.miss", "scorecard.return", "cluster.submit-scores"},
+    ),
+    ("giao đơn vị tự chấm điểm trước", lambda rules: not rules.scoring.self, {"scorecard.enter"}),
+    (
+        "không có cụm, khối trưởng và cụm, khối phó",
+        lambda rules: rules.scoring.review,
+        {
+            "cluster.assign-leadership", "cluster.introduce-leadership", "cluster.delegate",
+            "cluster.confirm-changes", "criteria.report", "year.report-agreed-scores", "year.urge",
+        },
+    ),
+    (
+        "không có bước thống nhất điểm",
+        lambda rules: rules.scoring.agreed,
+        {"cluster.agree-scores", "year.report-agreed-scores"},
+    ),
+    (
+        "không có họp trừ bị",
+        lambda rules: has_meeting(rules, "PREPARATORY"),
+        {"cluster.hold-preparatory"},
+    ),
+    (
+        "không có hội nghị tổng kết",
+        lambda rules: has_meeting(rules, "YEAREND"),
+        {"cluster.hold-conference"},
+    ),
+    ("không có xếp loại", lambda rules: rules.grades, {"grade.decide", "grade.decide-all"}),
+)  # fmt: skip
+"""What to say of a regulation that lacks a step, whether it has it, and the acts of that step."""
+
+_AT_MEETING: Mapping[str, ClusterMeeting] = {
+    "scorecard.adjust": "PREPARATORY",
+    "cluster.adjust": "PREPARATORY",
+    "cluster.agree-scores": "PREPARATORY",
+    "award.nominate": "YEAREND",
+}
+"""The kind of meeting that an act names."""
+_FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
+"""Who founds an office's own clusters: its committee, or the standing body."""
+_OTHER_SCORERS = tuple(
+    Right(role, "ledger") for role in (Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE)
+)
+"""They score only the lines that the criteria set gives to their unit or body."""
+
+
+def lacks(rules: Regulation, act: str) -> str | None:
+    """Return in Vietnamese why a regulation does not have an act; None if it has it."""
+    return next((says for says, has, acts in _NEEDS if act in acts and not has(rules)), None)
+
+
+def rights_in(scope: Scope, act: str) -> tuple[Right, ...]:
+    """Return who may submit an act there; nobody, if the regulation does not have it."""
+    return () if lacks(scope.rules, act) else holders(scope, act)
+
+
+def holders(scope: Scope, act: str) -> tuple[Right, ...]:
+    """Return whose act it is there, whether or not the regulation has it."""
+    may, rules = TABLE[act].may, scope.rules
+    if FOR_CITY in may and scope.founds_clusters:
+        may = (*(right for right in may if right != FOR_CITY), *_FOUNDERS)
+    if SCORER in may and not rules.is_shipped:
+        may = (*may, *_OTHER_SCORERS)
+    if not rules.scoring.review:
+        may = tuple(dict.fromkeys(STANDING_BODY if r.role in LEADS else r for r in may))
+    return may
+
+
+def scopes_of(ledger: Ledger, by: Actor, seasons: Iterable[str]) -> tuple[Scope, ...]:
+    """Return under what a role works today in some seasons, or outside seasons if there is none."""
+    today, asked = ledger.today(), tuple(seasons)
+
+    def ask() -> tuple[Scope, ...]:
+        if asked:
+            return tuple(resolve(ledger, {"season": one}, today, strict=False) for one in asked)
+        served = councils_served(ledger, by.body, today, standing_bodies(ledger, today))
+        councils = (by.body,) if by.role is Role.COUNCIL else served
+        named = [{"council": council} for council in councils] or [{}]
+        return tuple(resolve(ledger, one, today, strict=False) for one in named)
+
+    key = ("scopes", today, asked or (by.body, by.role))
+    return ledger.kept.answer({"season", "council", "body", "regulation"}, key, ask)
+
+
+def present_scopes(ledger: Ledger, by: Actor) -> tuple[Scope, ...]:
+    """Return under what a role works today: in each of its seasons, and outside them."""
+    seasons = seasons_of(at_work(ledger, by.person, ledger.today()).roles, by.body, by.role)
+    return (*(scopes_of(ledger, by, seasons) if seasons else ()), *scopes_of(ledger, by, ()))
+
+
+def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:
+    """Return who may submit an act in any of some scopes."""
+    return tuple(dict.fromkeys(right for scope in scopes for right in rights_in(scope, act)))
+
+
+def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
+    """Return the fields of an act that are about something the regulation does not have."""
+    kind = _AT_MEETING.get(act)
+    exists = {
+        "with_deputy": rules.scoring.review,
+        "evaluator": rules.is_shipped,
+        "meeting": kind is None or has_meeting(rules, kind),
+    }
+    return frozenset(name for name, there in exists.items() if not there)

@@ -1,0 +1,132 @@
+"""Grade (xếp loại): the grade that the council gave a unit for a season.
+
+    GradeDecided+
+
+A decision is recorded even if the rules give another grade; the event says which one, and on which
+points. A later decision replaces the earlier one, and gives its reason.
+Stream: `grade/<season>/<unit>`.
+"""
+
+from dataclasses import dataclass, replace
+from typing import Annotated, Self
+
+from ledger.events import AnyRecorded, Event, State, StatedText
+from ledger.fields import Called, CodeOf, Link
+from ledger.refusals import Faults
+from ledger.rulebook.regulation import Regulation
+from ledger.terms import Document, Layer, MeetingNamed
+from ledger.topics import clause_about
+from ledger.values import Code, DocumentRef, Points, Position, Text, Value, viet
+
+DECISION = clause_about("award.decide")
+
+GradeCode = Annotated[
+    Code, Called("Xếp loại", "Mức xếp loại, như trong văn bản.", "TOT"), CodeOf("grade")
+]
+GradeName = Annotated[Text, Called("Tên mức xếp loại")]
+
+
+def grade_stream(season: str, unit: str) -> str:
+    """Return the id of the stream of a unit's grade."""
+    return f"grade/{season}/{unit}"
+
+
+class GradeByRules(Value):
+    """The grade that the rules give a unit; None if they give none, or none yet.
+
+    `points` is the total of `layer`, and `positions` are the events relied on. `pending`: something
+    that is not known yet could still change it.
+    """
+
+    grade: GradeCode | None = None
+    name: GradeName | None = None
+    points: Annotated[Points | None, Called("Điểm")] = None
+    layer: Annotated[Layer | None, Called("Bước chấm")] = None
+    pending: Annotated[bool, Called("Còn thiếu thông tin")] = False
+    positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
+
+    def words(self) -> str:
+        """Return it in plain Vietnamese."""
+        if self.points is None and self.name is None:
+            return "chưa có điểm"
+        points = "" if self.points is None else f"{viet(self.points)} điểm, "
+        grade = f"loại {self.name}" if self.name else "chưa thuộc loại nào"
+        return f"{points}{grade}{', còn thiếu thông tin' if self.pending else ''}"
+
+    def is_contradicted_by(self, grade: str) -> bool:
+        """Tell whether a grade is another one than this; without points, none is."""
+        return grade != self.grade and (self.points is not None or self.grade is not None)
+
+
+class GradeDecided(
+    Event, topic="grade.decided.v1", about="award.decide", called="quyết định xếp loại"
+):
+    """A unit's grade was decided, on a document; `replaces` is the decision that it corrects."""
+
+    grade: GradeCode
+    name: GradeName
+    by_rules: Annotated[GradeByRules, Called("Xếp loại theo quy định")]
+    contradicts: Annotated[bool, Called("Khác kết quả xét theo quy định")] = False
+    replaces: Annotated[
+        Position | None, Called("Thay sự kiện"), Link("thay xếp loại tại sự kiện số {}")
+    ] = None
+    meeting: MeetingNamed | None = None
+    document: Document
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        instead = f", thay xếp loại tại sự kiện số {self.replaces}" if self.replaces else ""
+        against = "; TRÁI với kết quả xét theo quy định" if self.contradicts else ""
+        return (
+            f"Xếp loại {self.name} theo {self.document.printed}{instead} "
+            f"(xét theo quy định: {self.by_rules.words()}{against})"
+        )
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnitGrade(State, kind="grade", called="xếp loại của {1}, năm {0}"):
+    """The decision that stands, and its position; None and 0 before the first."""
+
+    decided: GradeDecided | None = None
+    position: int = 0
+
+    def decide(
+        self,
+        grade: str,
+        rules: Regulation,
+        by_rules: GradeByRules,
+        *,
+        document: DocumentRef | None,
+        meeting: str | None = None,
+        reason: str | None = None,
+    ) -> GradeDecided:
+        """Give the unit one of the regulation's grades, even if the rules give it another."""
+        names, faults = {one.code: one.name for one in rules.grades}, Faults(DECISION)
+        accepted = ", ".join(f"{code} ({name})" for code, name in names.items())
+        faults.check(
+            grade in names, f"không có mức xếp loại {grade}; quy định có: {accepted}", field="grade"
+        )
+        paper = faults.paper(document, "quyết định xếp loại")
+        if self.decided and self.decided.grade == grade:
+            says = f"đơn vị đã được xếp loại {self.decided.name} (sự kiện số {self.position})"
+            faults.check(False, says, field="grade")  # noqa: FBT003
+        elif self.decided:
+            faults.reason(reason, f"thay xếp loại {self.decided.name}")
+        faults.refuse()
+        return GradeDecided(
+            grade=grade,
+            name=names[grade],
+            by_rules=by_rules,
+            contradicts=by_rules.is_contradicted_by(grade),
+            replaces=self.position or None,
+            meeting=meeting,
+            document=paper,
+            reason=reason,
+        )
+
+    def after(self, recorded: AnyRecorded) -> Self:
+        """Return the grade after one more event."""
+        if isinstance(recorded.facts, GradeDecided):
+            return replace(self, decided=recorded.facts, position=recorded.position)
+        return self

@@ -1,0 +1,48 @@
+"""Steps (các bước): which parts of a season exist under a regulation, and what they are called.
+
+Without a cluster head (`review = false`) the standing body does the head's work. Its review is then
+a step that a card may go through, and need not.
+"""
+
+from typing import Literal
+
+from ledger.rulebook.regulation import Regulation, Scoring
+from ledger.terms import SCORECARD_STAGES
+
+ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
+
+
+def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
+    """Tell whether clusters agree their scores, or nominate, at a meeting of this kind."""
+    if kind == "PREPARATORY":
+        dated = any(lead.code == kind for lead in rules.leads)
+        return rules.scoring.agreed and (dated or rules.asks_for("score.agree"))
+    return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
+
+
+def layers_under(scoring: Scoring, *, reviewed: bool = True) -> dict[str, str]:
+    """Return the names of the layers of figures that exist, by code.
+
+    `reviewed`: the review changed something; if not, a review that need not be is left out.
+
+    >>> list(layers_under(Scoring(review=False, agreed=False), reviewed=False).values())
+    ['Tự chấm', 'Hội đồng']
+    """
+    reviewer = "Cụm, khối chấm" if scoring.review else "Thường trực chấm"
+    layers = {
+        "SELF": scoring.self and "Tự chấm",
+        "REVIEW": (scoring.review or reviewed or not scoring.self) and reviewer,
+        "AGREED": scoring.agreed and "Thống nhất",
+        "COUNCIL": "Hội đồng",
+    }
+    return {code: name for code, name in layers.items() if isinstance(name, str)}
+
+
+def stages_under(rules: Regulation) -> dict[str, str]:
+    """Return how far a scorecard has come, as people say it under a regulation, by code."""
+    names = dict(SCORECARD_STAGES)
+    if not rules.scoring.review:
+        names |= {"REVIEW": "Thường trực đang rà soát", "REVIEWED": "Thường trực đã rà soát"}
+    if not has_meeting(rules, "PREPARATORY"):
+        names["AGREED"] = "đã thống nhất điểm"
+    return names
