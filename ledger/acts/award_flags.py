@@ -12,6 +12,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.events import AnyRecorded, Event
 from ledger.journal.journal import Act, Decided, Receipt
 from ledger.projections.eligibility import KnownFacts, UnitCase, case, known_in_memory, verdict_for
+from ledger.rulebook.regulation import Regulation
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
 
@@ -46,9 +47,9 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     return case(known_in_memory(histories, season, unit) or KnownFacts(None, None, 0, 0, ()), on)
 
 
-def relied(of: UnitCase, level: Level, award: Award) -> Relied:
+def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = None) -> Relied:
     """Return the verdict on one award in the form that award events record."""
-    requested, verdict = verdict_for(of, level, award.nominated_for)
+    requested, verdict = verdict_for(of, level, award.nominated_for, rules)
     positions = {p for f in verdict.findings for p in f.positions}
     positions.update(of.facts.points_positions, of.facts.party_positions)
     return Relied(
@@ -68,7 +69,8 @@ def verdict_now(desk: Desk, season: str, unit: str, level: Level) -> tuple[Relie
     histories = histories_about(desk, season, unit)
     of = case_of(season, unit, histories, desk.mandate.on)
     award = desk.state(Award, f"award/{season}/{unit}")
-    return relied(of, level, award), {**versions(histories), award.stream: award.version}
+    rules = desk.ledger.regulations.by_id(of.regulation)
+    return relied(of, level, award, rules), {**versions(histories), award.stream: award.version}
 
 
 def on_card(
@@ -174,10 +176,11 @@ def _flags(
     if because is None:
         return []
     was, now = (case_of(season, unit, histories, on) for histories in (before, after))
+    rules = desk.ledger.regulations.by_id(now.regulation)
     flags = []
     for level in award.decisions:
-        verdict = relied(now, level, award)
-        if award.granted(level) and _moved(relied(was, level, award), verdict):
+        verdict = relied(now, level, award, rules)
+        if award.granted(level) and _moved(relied(was, level, award, rules), verdict):
             flags.append(_flag(award.stream, level, cause, verdict, because))
     return flags
 

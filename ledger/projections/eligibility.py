@@ -36,7 +36,7 @@ from ledger.rulebook.case import (
     Shortcoming,
     VerifiedMatter,
 )
-from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level
+from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level, requests
 from ledger.rulebook.regulation import (
     DEFAULT,
     AwardCode,
@@ -314,18 +314,22 @@ def _rating(
 def verdicts(
     of: UnitCase, under: Regulation | None = None
 ) -> Iterator[tuple[RequestedAward, CaseVerdict]]:
-    """Return the verdict on each award that can be requested."""
-    return assess_each(of.facts, under or regulation(of.regulation), REQUESTS)
+    """Return the verdict on each award that can be requested.
+
+    `under` may be left out only where the case is under a shipped regulation.
+    """
+    rules = under or regulation(of.regulation)
+    return assess_each(of.facts, rules, requests(rules))
 
 
 def verdict_for(
-    of: UnitCase, level: AwardCode, nominated: AwardCode | None
+    of: UnitCase, level: AwardCode, nominated: AwardCode | None, under: Regulation | None = None
 ) -> tuple[RequestedAward, CaseVerdict]:
     """Return the verdict that an act on a level goes by, and the award it was judged for.
 
     `nominated` is what the unit was nominated for before any lowering (B.III.1.2-3).
     """
-    return assess_level(of.facts, regulation(of.regulation), level, nominated)
+    return assess_level(of.facts, under or regulation(of.regulation), level, nominated)
 
 
 def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:

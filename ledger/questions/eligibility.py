@@ -23,7 +23,7 @@ from ledger.questions.party_basis import PartyBases
 from ledger.questions.reprimands import double_effects
 from ledger.refusals import Unknown
 from ledger.rulebook.eligibility import HEADLINES, LOWERING, CaseVerdict
-from ledger.rulebook.regulation import AwardCode, RequestedAward, regulation
+from ledger.rulebook.regulation import AwardCode, RequestedAward
 from ledger.rulebook.validity import status_on
 from ledger.values import Points, Value, viet_day
 
@@ -32,8 +32,8 @@ from ledger.values import Points, Value, viet_day
 class EligibilityFindingView:
     """A ground, an unmet condition, a cited exception or a hint, with the events it rests on."""
 
-    rule: str
-    clause: str
+    rule: str | None
+    clause: str | None
     ground: str
     effect: str
     says: str
@@ -75,7 +75,7 @@ class Lowered(Value):
 
     nominated: str
     award: str
-    clause: str
+    clause: str | None
     says: str
 
 
@@ -206,7 +206,8 @@ def _judged(
     """Return the verdicts on what is known of a unit."""
     cut = bases.cut
     of = case(known, cut.valid_on)
-    found = tuple(verdicts(of))
+    rules = ledger.regulations.by_id(of.regulation)
+    found = tuple(verdicts(of, rules))
     cost = _cost(ledger, season, unit, found, cut)
     return Eligibility(
         as_of=cut_view(at),
@@ -219,16 +220,16 @@ def _judged(
         party_basis=None if of.facts.party_rating else bases.of(unit),
         regulation=of.regulation,
         regulation_since=of.since,
-        regulation_status=status_on(regulation(of.regulation), of.day),
+        regulation_status=status_on(rules, of.day),
         position=of.position,
         verdicts=tuple(verdict_view(requested, v, cost) for requested, v in found),
-        under_previous=_under_previous(of, found) if of.previous else None,
+        under_previous=_under_previous(ledger, of, found) if of.previous else None,
         lowered=_lowered(ledger, season, unit, found, cut),
     )
 
 
 def _under_previous(
-    of: UnitCase, now: tuple[tuple[RequestedAward, CaseVerdict], ...]
+    ledger: Ledger, of: UnitCase, now: tuple[tuple[RequestedAward, CaseVerdict], ...]
 ) -> UnderPrevious | None:
     """Return the verdicts that differ under the previous regulation; None if none differs."""
     if of.previous is None or of.since is None:
@@ -236,8 +237,8 @@ def _under_previous(
     since, before = of.previous
     differ = [
         (requested, was)
-        for (requested, was), (_, v) in zip(verdicts(of, regulation(before)), now, strict=True)
-        if was._replace(regulation=v.regulation) != v
+        for requested, was in verdicts(of, ledger.regulations.by_id(before))
+        if (requested, was._replace(regulation=of.regulation)) not in now
     ]
     if not differ:
         return None
@@ -313,12 +314,17 @@ def _lowered(
     award = awards.get(first) if first else None
     if first is None or award is None:
         return None
+    rules = ledger.regulations.by_id(found[0][1].regulation)
+    higher, lower = (
+        AWARDS[code] if rules.is_shipped else rules.awards[rules.rank[code]].name
+        for code in (first, award)
+    )
     return Lowered(
         nominated=first,
         award=award,
-        clause=LOWERING,
-        says=f"Được suy tôn {AWARDS[first]}; xét điều kiện, hạ một mức còn {AWARDS[award]}: "
-        f"đề nghị, tặng {AWARDS[award]} là đúng quy định, không hạ thêm lần nữa",
+        clause=rules.cite(LOWERING),
+        says=f"Được suy tôn {higher}; xét điều kiện, hạ một mức còn {lower}: "
+        f"đề nghị, tặng {lower} là đúng quy định, không hạ thêm lần nữa",
     )
 
 

@@ -87,24 +87,29 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
         streams += [e.stream for e in events if e.stream.startswith(f"party-rating/{season}/")]
         histories = ledger.journal.histories(list(dict.fromkeys(streams)))
         then = {s: [*h, *(e for e in events if e.stream == s)] for s, h in histories.items()}
-        before, after = _highest(histories, season, unit), _highest(then, season, unit)
+        before, after = (_highest(ledger, h, season, unit) for h in (histories, then))
         if after not in {_PENDING, before}:
             found.append(AwardMoved(unit, None if before == _PENDING else before, after))
     return tuple(found)
 
 
-def _highest(histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str) -> str | None:
+def _highest(
+    ledger: Ledger, histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
+) -> str | None:
     """Return the highest award that a unit may be proposed for by these events, by its name.
 
     `_PENDING` says that this is not known yet.
     """
     known = known_in_memory(histories, season, unit)
-    found = [verdict for _, verdict in verdicts(case(known))] if known else []
+    if known is None:
+        return None
+    of = case(known)
+    rules = ledger.regulations.by_id(of.regulation)
+    found = [verdict for _, verdict in verdicts(of, rules)]
     awards = {verdict.award for verdict in found}
     pending = any(verdict.headline == "PENDING" for verdict in found)
-    return next(
-        (AWARDS[level] for level in AWARDS if level in awards), _PENDING if pending else None
-    )
+    names = (AWARDS.get(a.code, a.name) for a in rules.awards if a.code in awards)
+    return next(names, _PENDING if pending else None)
 
 
 _PENDING = ""

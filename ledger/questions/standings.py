@@ -23,10 +23,10 @@ from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.in_force import rules_on, status_in
 from ledger.questions.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.validity import status_on
 from ledger.values import Points, total
 
 
@@ -138,7 +138,7 @@ def standings(
     year = Season.folded(streams[0], of_season)
     members = places(state, year, valid_on)
     day = year.within(valid_on or date.max)
-    rules = rules_on(year, day)
+    rules = ledger.regulations.of(year, day)
     if as_of is None and valid_on is None:
         scores, names, at = _now(ledger, season, members, day)
     else:
@@ -152,7 +152,7 @@ def standings(
         cluster=cluster,
         name=state.names.on(day),
         regulation=rules.id,
-        regulation_status=status_in(year, day),
+        regulation_status=status_on(rules, day),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
         rows=rows,
     )

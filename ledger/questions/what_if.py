@@ -29,7 +29,6 @@ from ledger.projections.eligibility import (
 )
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.eligibility import VerdictView, verdict_view
-from ledger.questions.in_force import rules_on
 from ledger.questions.left_out import Affected, left_out
 from ledger.questions.scenario import (
     FindShortcoming,
@@ -50,7 +49,7 @@ from ledger.questions.standings import (
     scores_of,
 )
 from ledger.refusals import Refused, Unknown
-from ledger.rulebook.regulation import regulation
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import DocumentRef, Points, Value
 
@@ -103,8 +102,9 @@ class Supposition(Answer):
 
 class _World(NamedTuple):
     histories: Histories
-    rules: str | None
+    rules: Regulation
     on: date | None
+    supposed_rules: bool = False
 
 
 def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
@@ -120,8 +120,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     season = known.state(Season, f"season/{scenario.season}")
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
-    if scenario.regulation:
-        regulation(scenario.regulation)
+    other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
     without = left_out(ledger.journal, scenario, cut)
     units = _units(known, scenario, without.events)
     on = scenario.valid_on or season.ends_on
@@ -130,12 +129,11 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
         [*units, *(p.unit for both in rosters.values() for roster in both for p in roster)]
     )
     as_they_are = _histories(ledger, scenario.season, list(everyone), cut)
-    before = _World(as_they_are, None, scenario.valid_on)
+    rules = ledger.regulations.of(season, on)
+    before = _World(as_they_are, rules, scenario.valid_on)
     supposed = {s: standing(h, without.gone) for s, h in before.histories.items()}
     would_be = _supposed(known, scenario, supposed, cut)
-    after = _World(would_be, scenario.regulation, scenario.valid_on)
-    rules = rules_on(season, on)
-    would_rule = regulation(scenario.regulation) if scenario.regulation else rules
+    after = _World(would_be, other or rules, scenario.valid_on, supposed_rules=other is not None)
     scores = _scores(before), _scores(after)
     return Supposition(
         as_of=cut_view(at),
@@ -146,7 +144,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
             ClusterSupposed(
                 cluster=c,
                 before=ranked(was, scores[0], {}, rules),
-                after=ranked(would, scores[1], {}, would_rule),
+                after=ranked(would, scores[1], {}, after.rules),
             )
             for c, (was, would) in rosters.items()
         ),
@@ -329,8 +327,8 @@ def _unit(
 def _case(season: str, unit: str, world: _World, score: Score) -> UnitOutcome:
     known = known_in_memory(world.histories, season, unit) or KnownFacts(None, None, 0, 0, ())
     of = case(known, world.on)
-    rules = regulation(world.rules or of.regulation)
-    day = None if world.rules else of.day  # a supposed regulation counts as in force
+    rules = world.rules
+    day = None if world.supposed_rules else of.day  # a supposed regulation counts as in force
     return UnitOutcome(
         figure=score.figure,
         layer=score.whole_layer,

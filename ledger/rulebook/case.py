@@ -14,7 +14,6 @@ from ledger.rulebook.regulation import (
     PartyLevel,
     ProsecutionOutcome,
     ProsecutionStage,
-    RequestedAward,
     ShortcomingKind,
 )
 
@@ -47,11 +46,15 @@ class Inspection(NamedTuple):
 
 
 class Discipline(NamedTuple):
-    """Discipline of one of the unit's people; `leader`: a leading official."""
+    """Discipline of one of the unit's people; `leader`: a leading official.
+
+    `chief`: that official is the unit's chief or a deputy of the chief; None if it was not said.
+    """
 
     leader: bool
     form: DisciplineForm
     positions: Positions = ()
+    chief: bool | None = None
 
 
 class ProsecutionCase(NamedTuple):
@@ -70,15 +73,40 @@ class VerifiedMatter(NamedTuple):
     positions: Positions = ()
 
 
+class Confirmation(NamedTuple):
+    """The answer of the person in charge on a condition, or on a clause that is applied by hand.
+
+    `code` is the condition's code or the clause's id. `applies`: it speaks against the unit; None
+    while the question is unanswered.
+    """
+
+    code: str
+    applies: bool | None
+    positions: Positions = ()
+
+
+class Beyond(NamedTuple):
+    """A grade that only `number` units get; the unit is not among them, or is `tied`."""
+
+    grade: str
+    number: int
+    tied: bool = False
+
+
 class Facts(NamedTuple):
     """What is known of a unit's case.
 
     `points` is the total with bonus and penalty, None while it is not known or incomplete;
     `points_provisional` while it is not the council's. `party_rating` is None while there is none;
     `rated_by` is None if only the level is known.
+
+    `scale` is the card's, None for the regulation's own. `zero`: a criterion has no points.
+    `confirmed` lists the questions that were asked; a condition that it lacks does not apply.
+    `grade` is the decided one, None while the rules alone give it. `lacks` names titles that the
+    unit does not get although it may qualify, such as for want of a place.
     """
 
-    requested: RequestedAward
+    requested: str
     points: Decimal | None
     party_rating: PartyLevel | None = None
     shortcomings: tuple[Shortcoming, ...] = ()
@@ -90,3 +118,11 @@ class Facts(NamedTuple):
     party_positions: Positions = ()
     rated_by: Rater | None = None
     matters: tuple[VerifiedMatter, ...] = ()
+    scale: Decimal | None = None
+    zero: bool = False
+    no_self_score: bool = False
+    confirmed: tuple[Confirmation, ...] = ()
+    grade: str | None = None
+    grade_positions: Positions = ()
+    lacks: tuple[str, ...] = ()
+    beyond: tuple[Beyond, ...] = ()

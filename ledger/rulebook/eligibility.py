@@ -2,17 +2,32 @@
 
 `assess` is a pure function of facts and regulation. It checks every rule, keeps every finding, and
 computes one conclusion from them (R-24). An exclusion, a deferral, an unmet condition, a lowering
-and a missing fact can all apply at once, and all are shown.
+and a missing fact can all apply at once, and all are shown. `grade_of` gives the grade from the
+same grounds. What depends on the other units of a cluster is in `placing`.
+
+A missing fact is pending only if the answer at its best differs from the answer at its worst.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
-from decimal import Decimal
-from typing import Literal, NamedTuple, get_args
+from collections.abc import Callable, Iterable, Iterator
+from decimal import ROUND_FLOOR, Decimal
+from functools import reduce
+from typing import Any, Literal, NamedTuple
 
 from ledger.code_names import name_codes
-from ledger.rulebook.case import Facts, Positions
+from ledger.rulebook.case import Beyond, Confirmation, Discipline, Facts, Positions
 from ledger.rulebook.raters import PERMITTED, RATERS
-from ledger.rulebook.regulation import AwardCode, AwardRule, Regulation, RequestedAward
+from ledger.rulebook.regulation import (
+    DISCIPLINES,
+    PARTY_LEVELS,
+    PROSECUTION_ENDINGS,
+    PROSECUTIONS,
+    AwardRule,
+    Condition,
+    DisciplineRung,
+    GradeRule,
+    PartyLevel,
+    Regulation,
+)
 from ledger.topics import clause_about
 from ledger.values import viet
 
@@ -58,6 +73,9 @@ Ground = Literal[
     "DISCIPLINE",
     "PROSECUTION",
     "MATTER",
+    "CONDITION",
+    "GRADE",
+    "AWARD",
 ]
 
 
@@ -66,10 +84,11 @@ class EligibilityFinding(NamedTuple):
 
     `rule` is the reading R-nn, `clause` the id in the regulation, `fact` names the fact judged as
     the calculator writes it (`inspections[0]`), `says` is Vietnamese, `positions` what it rests on.
+    Only shipped regulations have readings.
     """
 
-    rule: str
-    clause: str
+    rule: str | None
+    clause: str | None
     ground: Ground
     effect: Effect
     says: str
@@ -80,19 +99,39 @@ class EligibilityFinding(NamedTuple):
 class CaseVerdict(NamedTuple):
     """The case of one unit for one request.
 
-    `award` is what it can get now, None under every headline but ELIGIBLE and DOWNGRADED. `merit`
-    is what it deserves before any lowering: a missing rating does not lower it; None under EXCLUDED
-    and NOT_ELIGIBLE, and while the points are not known. `requested_met`: award equals request.
-    `provisional` while the points are not the council's.
+    `award` is what it can get now, None under every headline but ELIGIBLE and DOWNGRADED, and
+    where it is lowered below the last award. `merit` is what it deserves before any lowering: a
+    missing rating does not lower it; None under EXCLUDED and NOT_ELIGIBLE, and while points that
+    matter are not known. `requested_met`: award equals request. `provisional` while the points
+    are not the council's.
     """
 
     headline: Headline
-    award: AwardCode | None
-    merit: AwardCode | None
+    award: str | None
+    merit: str | None
     requested_met: bool
     findings: tuple[EligibilityFinding, ...]
     regulation: str
     provisional: bool
+
+
+class GradeVerdict(NamedTuple):
+    """The grade (xếp loại) that the rules give a unit, whatever was decided.
+
+    `grade` is None while `pending`, and where the unit gets none. `by_points` is what the points
+    alone give, `highest` the best grade that is still possible. `findings` say why it is no higher.
+    """
+
+    grade: str | None
+    by_points: str | None
+    pending: bool
+    findings: tuple[EligibilityFinding, ...]
+    highest: str | None = None
+
+
+def requests(regulation: Regulation) -> tuple[str, ...]:
+    """Return the codes of the awards that can be requested, the highest first."""
+    return tuple([award.code for award in regulation.awards if not award.lowered_only])
 
 
 def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
@@ -105,28 +144,27 @@ def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
     >>> assess(at_the_bar._replace(points=Decimal("899.99")), regulation())[:4]
     ('ELIGIBLE', 'CITY_MERIT', 'CITY_MERIT', False)
     """
-    same = _whatever_is_requested(facts, regulation)
-    return _verdict(facts, regulation, facts.requested, same)
+    return Grounds(facts, regulation).verdict(facts.requested)
 
 
 def assess_each(
-    facts: Facts, regulation: Regulation, requests: Iterable[RequestedAward]
-) -> Iterator[tuple[RequestedAward, CaseVerdict]]:
+    facts: Facts, regulation: Regulation, requests: Iterable[str]
+) -> Iterator[tuple[str, CaseVerdict]]:
     """Return the verdict on a case for each of these awards; the one in `facts` is ignored."""
-    same = _whatever_is_requested(facts, regulation)
+    grounds = Grounds(facts, regulation)
     for requested in requests:
-        yield requested, _verdict(facts, regulation, requested, same)
+        yield requested, grounds.verdict(requested)
 
 
 def assess_level(
-    facts: Facts, regulation: Regulation, level: AwardCode, nominated: AwardCode | None = None
-) -> tuple[RequestedAward, CaseVerdict]:
+    facts: Facts, regulation: Regulation, level: str, nominated: str | None = None
+) -> tuple[str, CaseVerdict]:
     """Return the verdict that an act on a level goes by, and the award it was judged for.
 
     An award is lowered once (B.III.1.2-3, R-20). `nominated` is what the unit was nominated for
     before any lowering: where that is higher than the level, the unit is lowered from there, and
     not again from the level it was lowered to. A level that cannot be requested is judged as the
-    lowest one that can.
+    next higher one that can.
 
     >>> from ledger.rulebook.case import Shortcoming
     >>> from ledger.rulebook.regulation import regulation
@@ -136,291 +174,610 @@ def assess_level(
     >>> assess_level(one, regulation(), "CITY_FLAG", nominated="CITY_FLAG")[1].award
     'CITY_MERIT'
     """
-    requests: tuple[RequestedAward, ...] = get_args(RequestedAward)
-    of_code = {str(request): request for request in requests}
-    requested = of_code.get(level, requests[-1])
-    verdict = assess(facts._replace(requested=requested), regulation)
-    first = of_code.get(nominated or level)
-    if verdict.headline != "DOWNGRADED" or first is None:
-        return requested, verdict
-    if regulation.rank[first] >= regulation.rank[requested]:
-        return requested, verdict
-    return first, assess(facts._replace(requested=first), regulation)
+    grounds = Grounds(facts, regulation)
+    down_to = regulation.awards[: regulation.rank.get(level, -1) + 1]
+    ladder = [award.code for award in down_to if not (award.lowered_only or award.beside)]
+    requested = ladder[-1] if ladder and down_to[-1].lowered_only else level
+    verdict = grounds.verdict(requested)
+    if verdict.headline == "DOWNGRADED" and nominated is not None and nominated in ladder[:-1]:
+        return nominated, grounds.verdict(nominated)
+    return requested, verdict
 
 
-class _Same(NamedTuple):
-    """What does not depend on the requested award.
+def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
+    """Return the grade that a unit's own facts give; limits on the number are in `placing`."""
+    return Grounds(facts, regulation).grade()
 
-    The points in Vietnamese format, the highest level that they open, and findings.
+
+def effect_of(rule: Condition, regulation: Regulation) -> str:
+    """Return in Vietnamese what a condition does to a unit that it applies to; empty: nothing."""
+    if rule.excludes:
+        return "không xét khen thưởng" if regulation.awards else "không xếp loại"
+    effects = [_at_most(rule.ceiling, regulation)] if rule.ceiling else []
+    return ", ".join([*effects, *([lowered_by(rule.steps)] if rule.steps else [])])
+
+
+def lowered_by(steps: int) -> str:
+    """Return in Vietnamese how far an award is lowered.
+
+    >>> lowered_by(1), lowered_by(2)
+    ('hạ một mức', 'hạ 2 mức')
     """
-
-    points: str
-    opened: int | None
-    findings: Sequence[EligibilityFinding]
+    return f"hạ {'một' if steps == 1 else steps} mức"
 
 
-def _whatever_is_requested(facts: Facts, regulation: Regulation) -> _Same:
-    findings: list[EligibilityFinding] = []
-    _shortcomings(facts, regulation, findings)
-    _inspections(facts, regulation, findings)
-    _matters(facts, regulation, findings)
-    _party_exclusion(facts, regulation, findings)
-    _disciplines(facts, regulation, findings)
-    _prosecutions(facts, regulation, findings)
-    return _Same(viet(facts.points), _opened(facts.points, regulation), findings)
+def condition_name(rule: Condition) -> str:
+    """Return a condition's name with the number of times or years that it speaks of."""
+    numbers = [f"{n} {what}" for n, what in ((rule.count, "lần"), (rule.years, "năm")) if n]
+    return f"{rule.name} ({', '.join(numbers)})" if numbers else rule.name
 
 
-def _verdict(
-    facts: Facts, regulation: Regulation, requested: RequestedAward, same: _Same
-) -> CaseVerdict:
-    findings: list[EligibilityFinding] = []
-    score_rung = same.opened
-    requested_rung = regulation.rank[requested]
-    wanted = regulation.awards[requested_rung]
-    _score(facts, regulation, wanted, same, findings)
-    party_rung = _party_condition(facts, regulation, wanted, findings)
-    findings += same.findings
-
-    out_of_reach = facts.points is not None and score_rung is None
-    headline = _headline({f.effect for f in findings}, out_of_reach=out_of_reach)
-    award: AwardCode | None = None
-    merit: AwardCode | None = None
-    if score_rung is not None and headline not in {"EXCLUDED", "NOT_ELIGIBLE"}:
-        rung = max(score_rung, party_rung, requested_rung)
-        merit = regulation.awards[rung].code
-        if headline == "ELIGIBLE":
-            award = merit
-        elif headline == "DOWNGRADED":
-            lowered = min(rung + regulation.downgrade.steps, len(regulation.awards) - 1)
-            award = regulation.awards[lowered].code
-    return CaseVerdict(
-        headline,
-        award,
-        merit,
-        award == requested,
-        tuple(findings),
-        regulation.id,
-        facts.points_provisional or facts.points is None,
-    )
+def _at_most(ceiling: str, regulation: Regulation) -> str:
+    if ceiling in regulation.rank:
+        return f"không quá {regulation.awards[regulation.rank[ceiling]].name}"
+    return f"không quá loại «{regulation.grades[regulation.grade_rank[ceiling]].name}»"
 
 
-def _headline(effects: set[Effect], *, out_of_reach: bool) -> Headline:
-    """Return the gravest conclusion that applies (R-24)."""
-    if "EXCLUDES" in effects:
-        return "EXCLUDED"
-    if out_of_reach:
-        return "NOT_ELIGIBLE"
-    if "DEFERS" in effects:
-        return "DEFERRED"
-    if "PENDING" in effects:
-        return "PENDING"
-    if "LOWERS" in effects:
-        return "DOWNGRADED"
-    return "ELIGIBLE"
+_ANY_POINTS = Decimal("Infinity")
+_PARTY_RANK = {level: rank for rank, level in enumerate(PARTY_LEVELS)}
+_FORM_RANK = {form: rank for rank, form in enumerate(DISCIPLINES)}
 
 
-def _opened(points: Decimal | None, regulation: Regulation) -> int | None:
-    """Return the highest award that the points allow; None: none (B.III.1.2-1, R-16)."""
-    if points is None:
+class _Limits(NamedTuple):
+    """What grounds do to a case. Ceilings and the party rating are ranks, 0 being the highest."""
+
+    points: Decimal = _ANY_POINTS
+    party: int = 0
+    award: int = 0
+    grade: int = 0
+    steps: int = 0
+    excluded: bool = False
+
+    def together(self, other: "_Limits") -> "_Limits":
+        """Return the stricter of each limit; so several grounds lower only once."""
+        return _Limits(
+            min(self.points, other.points),
+            max(self.party, other.party),
+            max(self.award, other.award),
+            max(self.grade, other.grade),
+            max(self.steps, other.steps),
+            self.excluded or other.excluded,
+        )
+
+
+class _Ground(NamedTuple):
+    """A finding, and the limits that it sets, or would set if a missing fact turned out badly."""
+
+    finding: EligibilityFinding
+    limits: _Limits
+
+
+_NO_LIMITS = _Limits()
+
+
+class Grounds:
+    """All that speaks against a unit under a regulation, whatever award is requested."""
+
+    def __init__(self, facts: Facts, regulation: Regulation) -> None:
+        """Check every rule against the facts."""
+        self.facts, self.rules = facts, regulation
+        self._shipped = regulation.is_shipped
+        total = regulation.scale.total
+        self._total = total if isinstance(total, Decimal) else None
+        self._scale = facts.scale or self._total
+        self._other_scale = self._total is not None and self._scale != self._total
+        self._known: list[_Ground] = []
+        self._missing: list[_Ground] = []
+        self._deferred = False
+        self._limits = self._points()
+        self._shortcomings()
+        self._inspections()
+        self._matters()
+        self._party()
+        self._disciplines()
+        self._prosecutions()
+        self._conditions()
+        for beyond in facts.beyond:
+            self._beyond(beyond)
+
+    @property
+    def lowers(self) -> bool:
+        """Whether anything lowers the unit's award."""
+        return self._limits.steps > 0
+
+    def verdict(self, requested: str) -> CaseVerdict:
+        """Return the verdict on one award."""
+        facts, rules, limits = self.facts, self.rules, self._limits
+        provisional = facts.points_provisional or facts.points is None
+        rung = rules.rank.get(requested)
+        if rung is None:
+            says = "Quy định không có hình thức khen thưởng này"
+            unknown = EligibilityFinding(None, None, "AWARD", "UNMET", says, "requested")
+            return CaseVerdict("NOT_ELIGIBLE", None, None, False, (unknown,), rules.id, provisional)  # noqa: FBT003 — a field
+        wanted = rules.awards[rung]
+        merit, award = self._outcome(rung, limits)
+        pending = self._pending(rung, merit) if self._missing else []
+        findings = [*self._too_few_points(rung), *pending, *self._unmet(wanted)]
+        if self._known:
+            self._tell_grounds(rung, findings)
+
+        headline: Headline
+        if limits.excluded:
+            headline = "EXCLUDED"
+        elif merit is None:
+            headline = "NOT_ELIGIBLE"
+        elif self._deferred:
+            headline = "DEFERRED"
+        elif pending:
+            headline = "PENDING"
+        else:
+            headline = "ELIGIBLE" if award == merit else "DOWNGRADED"
+        if self._deferred or pending:
+            award = None
+        if pending and pending[0].ground == "SCORE":
+            merit = None
+        return CaseVerdict(
+            headline, award, merit, award == requested, tuple(findings), rules.id, provisional
+        )
+
+    def at_best(self, requested: str) -> tuple[str | None, str | None]:
+        """Return the award before and after lowering, if every missing fact turns out well."""
+        return self._outcome(self.rules.rank[requested], self._limits)
+
+    def admits(self, code: str) -> bool:
+        """Tell whether an award is open to the unit now, lowering and missing facts aside."""
+        rung, limits = self.rules.rank[code], self._limits
+        closed = limits.excluded or self._deferred or rung < limits.award
+        return not closed and self._meets(self.rules.awards[rung], limits)
+
+    def grade(self) -> GradeVerdict:
+        """Return the grade, and why it is no higher.
+
+        Exclusions, deferrals and lowering concern awards; only where there are none, the grade.
+        """
+        rules, limits = self.rules, self._limits
+        codes: dict[int | None, str] = {n: grade.code for n, grade in enumerate(rules.grades)}
+        best = self._grade(limits)
+        reached = (n for n, g in enumerate(rules.grades) if self._reaches(g, limits.points))
+        by_points = next(reached, None)
+        findings = self._deciding(self._grade)
+        pending = bool(findings) or (best is not None and self._deferred and not rules.awards)
+        if by_points is not None:
+            if self.facts.zero and (grade := rules.grades[by_points]).no_zero:
+                says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
+                findings.append(self._about_points(grade.clause, "UNMET", says, "zero"))
+            closing = () if rules.awards else ("EXCLUDES", "DEFERS", "LOWERS")
+            findings += [f for f, to in self._known if to.grade > by_points or f.effect in closing]
+        return GradeVerdict(
+            None if pending else codes.get(best),
+            None if limits.points is _ANY_POINTS else codes.get(by_points),
+            pending,
+            tuple(findings),
+            codes.get(best),
+        )
+
+    # What limits leave of an award or a grade.
+
+    def _outcome(self, rung: int, limits: _Limits) -> tuple[str | None, str | None]:
+        """Return the award that a request comes to, before and after lowering (R-16, R-20)."""
+        if limits.excluded:
+            return None, None
+        awards = self.rules.awards
+        if (wanted := awards[rung]).beside:
+            title = wanted.code if rung >= limits.award and self._meets(wanted, limits) else None
+            return title, title
+        earned = False
+        for n in range(rung, len(awards)):
+            award = awards[n]
+            # An award that only lowering reaches is also reached by a ceiling that names it.
+            if award.beside or (award.lowered_only and not (earned and n == limits.award)):
+                continue
+            if not self._meets(award, limits):
+                continue
+            earned = True
+            if n < limits.award:
+                continue
+            if not limits.steps:
+                return award.code, award.code
+            below = [lower for lower in awards[n + 1 :] if not lower.beside][limits.steps - 1 :]
+            return award.code, next((a.code for a in below if self._meets(a, limits)), None)
+        return None, None
+
+    def _grade(self, limits: _Limits) -> int | None:
+        """Return the rank of the grade; None: there is none."""
+        grades, alone = self.rules.grades, not self.rules.awards
+        if alone and limits.excluded:
+            return None
+        for n in range(limits.grade, len(grades)):
+            grade = grades[n]
+            if self._reaches(grade, limits.points) and not (grade.no_zero and self.facts.zero):
+                return min(n + limits.steps, len(grades) - 1) if alone else n
         return None
-    for rung, award in enumerate(regulation.awards):
-        if award.threshold is not None and points >= award.threshold:
-            return rung
-    return None
 
+    def _meets(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> bool:
+        """Tell whether points, party rating, grade and titles are what an award asks for."""
+        if award.party_least is not None and limits.party > _PARTY_RANK[award.party_least]:
+            return False
+        if award.needs and self._lacking(award, limits, seen):
+            return False
+        return self._reaches(award, limits.points)
 
-def _score(
-    facts: Facts,
-    regulation: Regulation,
-    wanted: AwardRule,
-    same: _Same,
-    findings: list[EligibilityFinding],
-) -> None:
-    """Find that points are missing, or too few for the requested award (B.III.1.2-1, R-16)."""
-    points = facts.points
-    if points is None:
-        says = "Chưa có đủ điểm để xét"
-        findings.append(_about_points(facts, "PENDING", says))
-        return
-    if wanted.threshold is not None and points < wanted.threshold:
-        says = f"Tổng điểm {same.points} chưa đạt {wanted.asks}"
-        if same.opened is None and (least := regulation.lowest_with_points) is not wanted:
-            says += f", cũng chưa đạt {least.asks}"
-        findings.append(_about_points(facts, "UNMET", says))
+    def _reaches(self, rule: AwardRule | GradeRule, points: Decimal) -> bool:
+        """Tell whether points reach a threshold, exactly; across scales in proportion."""
+        scale, total = self._scale, self._total
+        if (percent := rule.threshold_percent) and scale and points * 100 < percent * scale:
+            return False
+        if rule.threshold is None:
+            return True
+        if self._other_scale and scale and total:
+            return points * total >= rule.threshold * scale
+        return points >= rule.threshold
 
+    def _lacking(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> list[str]:
+        """Return what an award needs and the unit lacks. A higher grade serves for a lower."""
+        rules, lacking = self.rules, []
+        if grades := [rules.grade_rank[code] for code in award.needs if code in rules.grade_rank]:
+            held = self._grade_held(limits)
+            if held is None or held > max(grades):
+                lacking.append(rules.grades[max(grades)].code)
+        seen = (*seen, award.code)
+        for code in award.needs:
+            if (rung := rules.rank.get(code)) is not None and code not in seen:
+                closed = code in self.facts.lacks or rung < limits.award
+                if closed or not self._meets(rules.awards[rung], limits, seen):
+                    lacking.append(code)
+        return lacking
 
-def _about_points(facts: Facts, effect: Effect, says: str) -> EligibilityFinding:
-    return EligibilityFinding(
-        "R-16", THRESHOLD, "SCORE", effect, says, "points", facts.points_positions
-    )
+    def _grade_held(self, limits: _Limits) -> int | None:
+        decided = self.rules.grade_rank.get(self.facts.grade or "")
+        return self._grade(limits) if decided is None else decided
 
+    # Findings that depend on the request.
 
-def _party_condition(
-    facts: Facts, regulation: Regulation, wanted: AwardRule, findings: list[EligibilityFinding]
-) -> int:
-    """Return the highest award that the party rating allows; without one, all (R-17, R-22).
+    def _deciding(self, outcome: Callable[[_Limits], object]) -> list[EligibilityFinding]:
+        """Return the missing facts that could change an outcome, alone or else together."""
+        known, best = self._limits, outcome(self._limits)
+        deciding = [f for f, sets in self._missing if outcome(known.together(sets)) != best]
+        worst = reduce(_Limits.together, [sets for _, sets in self._missing], known)
+        if not deciding and outcome(worst) != best:
+            deciding = [finding for finding, _ in self._missing]
+        return list(dict.fromkeys(deciding))
 
-    A missing rating is never fine: it is pending for the flags (B.III.1.2-2), and for Bằng khen
-    too, because an exclusion cannot be ruled out (B.III.1.2-5+1).
-    """
-    rating = facts.party_rating
-    if rating is None:
-        if wanted.party_least is None:
-            rule, clause = "R-22", PARTY_EXCLUSION
+    def _pending(self, rung: int, merit: str | None) -> list[EligibilityFinding]:
+        """Return the missing facts that a request waits for.
+
+        The shipped regulations tell every one, also of a unit that gets nothing (R-17, R-22).
+        """
+        rules, first = self.rules, self._missing[0].finding
+        if self._shipped:
+            pending = [finding for finding, _ in self._missing]
+            if pending[-1].ground == "PARTY_RATING" and rules.awards[rung].party_least:
+                pending[-1] = pending[-1]._replace(rule="R-17", clause=rules.cite(PARTY_CONDITION))
+            return pending
+        if merit is None:
+            return []
+        pending = self._deciding(lambda limits: self._outcome(rung, limits))
+        by_place = rules.awards[rules.rank[merit]].by_place
+        if by_place and first.ground == "SCORE" and first not in pending:
+            pending.insert(0, first)
+        return pending
+
+    def _tell_grounds(self, rung: int, findings: list[EligibilityFinding]) -> None:
+        """Add the grounds that bear on an award: a ceiling if it is lower, a party rating once."""
+        rating_told = any(finding.fact == "party_rating" for finding in findings)
+        beside = self.rules.awards[rung].beside
+        for finding, sets in self._known:
+            if finding.effect == "UNMET":
+                bears = rung < sets.award and not (rating_told and finding.fact == "party_rating")
+            else:
+                bears = not (beside and finding.effect == "LOWERS")
+            if bears:
+                findings.append(finding)
+
+    def _too_few_points(self, rung: int) -> list[EligibilityFinding]:
+        """Find that the points are too few for the requested award (B.III.1.2-1, R-16)."""
+        points, awards = self._limits.points, self.rules.awards
+        if self._reaches(wanted := awards[rung], points):
+            return []
+        says = f"Tổng điểm {viet(points)}"
+        if self._scale and (self._other_scale or wanted.threshold_percent):
+            says += f" ({viet(per_cent(points, self._scale))} % thang điểm {viet(self._scale)})"
+        says += f" chưa đạt {self._asks(wanted)}"
+        lower = [a for a in awards[rung + 1 :] if not (a.beside or a.lowered_only or wanted.beside)]
+        if lower and not any(self._reaches(award, points) for award in lower):
+            says += f", cũng chưa đạt {self._asks(lower[-1])}"
+        return [self._about_points(wanted.clause, "UNMET", says)]
+
+    def _asks(self, award: AwardRule) -> str:
+        if award.threshold_percent is None and not self._other_scale:
+            return award.asks
+        asked = [f"{viet(award.threshold_percent)} %"] if award.threshold_percent else []
+        if award.threshold is not None:
+            of = f" trên thang {viet(self._total)}" if self._other_scale else ""
+            asked.append(f"{viet(award.threshold)} điểm{of}")
+        return f"{' và '.join(asked)} của {award.name}"
+
+    def _unmet(self, wanted: AwardRule) -> Iterator[EligibilityFinding]:
+        """Find that the party rating, its rater, a grade or a title is not what is asked (R-17)."""
+        facts, rules = self.facts, self.rules
+        rating, least = facts.party_rating, wanted.party_least
+        if rating is not None and least is not None and rules.party_levels:
+            own = rules.asks_for("party.condition")
+            clause = rules.cite(PARTY_CONDITION) if own else wanted.clause
+            if _PARTY_RANK[rating] > _PARTY_RANK[least]:
+                has, asked = self._party_name(rating), self._party_name(least)
+                says = f"Tổ chức đảng xếp loại «{has}»; {wanted.name} đòi hỏi «{asked}»"
+                yield self._about_party("R-17", clause, "UNMET", says)
+            if rater := self._other_rater():
+                says = f"Tổ chức đảng do {rater} xếp loại"
+                yield self._about_party("R-17", clause, "UNMET", says)._replace(fact="rated_by")
+        for code in self._lacking(wanted, self._limits) if wanted.needs else ():
+            if code in rules.rank:
+                says = f"{wanted.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
+                yield EligibilityFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
+                continue
+            says = f"{wanted.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
+            decided = facts.grade in rules.grade_rank
+            if (held := self._grade_held(self._limits)) is not None:
+                how = "được xếp loại" if decided else "tính ra không quá loại"
+                says += f"; đơn vị {how} «{rules.grades[held].name}»"
+            yield EligibilityFinding(
+                None, wanted.clause, "GRADE", "UNMET", says, "grade", facts.grade_positions
+            )
+            if not decided:
+                yield from (f for f in self.grade().findings if f.effect == "UNMET")
+
+    # Grounds that hold whatever is requested.
+
+    def _finding(self, rule: str | None, clause: str | None, *about: Any) -> EligibilityFinding:  # noqa: ANN401 — its other fields
+        return EligibilityFinding(rule if self._shipped else None, clause, *about)
+
+    def _about_points(
+        self, clause: str | None, effect: Effect, says: str, fact: str = "points"
+    ) -> EligibilityFinding:
+        positions = self.facts.points_positions
+        return self._finding("R-16", clause, "SCORE", effect, says, fact, positions)
+
+    def _about_party(
+        self, rule: str, clause: str | None, effect: Effect, says: str
+    ) -> EligibilityFinding:
+        positions = self.facts.party_positions
+        return self._finding(rule, clause, "PARTY_RATING", effect, says, "party_rating", positions)
+
+    def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
+        award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
+        return _Limits(award=award, grade=grade, steps=steps, excluded=excludes)
+
+    def _add(self, finding: EligibilityFinding, sets: _Limits = _NO_LIMITS) -> None:
+        self._known.append(_Ground(finding, sets))
+        self._deferred |= finding.effect == "DEFERS"
+        if sets is not _NO_LIMITS:
+            self._limits = self._limits.together(sets)
+
+    def _close(self, finding: EligibilityFinding, ceiling: str | None, *, excludes: bool) -> None:
+        """Add a ground that excludes, or else has a ceiling."""
+        if excludes:
+            self._add(finding, _Limits(excluded=True))
+        elif ceiling:
+            says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
+            self._add(finding._replace(effect="UNMET", says=says), self._sets(ceiling))
+
+    def _hint(self, ground: Ground, says: str, fact: str, positions: Positions) -> None:
+        """Add what the council may find a shortcoming in, where shortcomings count (R-20)."""
+        if kind := self.rules.shortcoming.get("LIMITATION"):
+            self._add(self._finding("R-20", kind.clause, ground, "HINT", says, fact, positions))
+
+    def _points(self) -> _Limits:
+        """Return the points as a limit, or note that they or their scale are missing."""
+        points, rules = self.facts.points, self.rules
+        if points is None:
+            says = "Chưa có đủ điểm để xét"
+        elif self._scale is None and any(r.threshold_percent for r in rules.awards + rules.grades):
+            says = "Chưa biết thang điểm của phiếu để tính phần trăm"
         else:
-            rule, clause = "R-17", PARTY_CONDITION
-        says = "Chưa có kết quả xếp loại tổ chức đảng"
-        findings.append(
-            EligibilityFinding(
-                rule, clause, "PARTY_RATING", "PENDING", says, "party_rating", facts.party_positions
+            return _Limits(points)
+        finding = self._about_points(rules.cite(THRESHOLD), "PENDING", says)
+        self._missing.append(_Ground(finding, _Limits(Decimal(0))))
+        self._scale = self._scale or Decimal(100)  # on any scale, no points reach no share
+        return _NO_LIMITS
+
+    def _shortcomings(self) -> None:
+        """Find what lowers: each is a ground, all together lower once (B.III.1.2-3, R-20)."""
+        downgrade = self.rules.downgrade
+        for n, (kind, positions) in enumerate(self.facts.shortcomings):
+            if (rule := self.rules.shortcoming.get(kind)) is None:
+                continue
+            says, fact = f"Có {rule.name}", f"shortcomings[{n}]"
+            finding = self._finding("R-20", rule.clause, kind, "LOWERS", says, fact, positions)
+            if rule.excludes or rule.ceiling:
+                finding = finding._replace(effect="EXCLUDES")
+                self._close(finding, rule.ceiling, excludes=rule.excludes)
+            elif downgrade and downgrade.steps:
+                self._add(finding, _Limits(steps=downgrade.steps))
+
+    def _inspections(self) -> None:
+        """Find what defers; an exception lifts only the very ground it was approved for (R-21)."""
+        for n, (signs, status, exception, positions) in enumerate(self.facts.inspections):
+            rule = self.rules.deferral.get(status)
+            if rule is None or (rule.with_signs_only and not signs):
+                continue
+            effect, says, fact = "DEFERS", f"Đơn vị {rule.name}", f"inspections[{n}]"
+            if exception is not None:
+                effect = "EXCEPTED"
+                says += f"; {exception.authority} chấp thuận ngoại lệ ({exception.document})"
+                positions = (*positions, *exception.positions)  # noqa: PLW2901 — read on, not written
+            self._add(
+                self._finding("R-21", rule.clause, rule.ground, effect, says, fact, positions)
             )
-        )
-        return 0
-    level = regulation.party[rating]
-    least = wanted.party_least
-    if least is not None and regulation.party_rank[rating] > regulation.party_rank[least]:
-        says = (
-            f"Tổ chức đảng xếp loại «{level.name}»; "
-            f"{wanted.name} đòi hỏi «{regulation.party[least].name}»"
-        )
-        findings.append(_party_unmet(facts, says, "party_rating"))
-    ceiling = 0 if level.ceiling is None else regulation.rank[level.ceiling]
-    return max(ceiling, _rater_condition(facts, regulation, wanted, findings))
 
-
-def _party_unmet(facts: Facts, says: str, fact: str) -> EligibilityFinding:
-    """Return the finding that the party rating does not meet an award's condition (R-17)."""
-    positions = facts.party_positions
-    return EligibilityFinding(
-        "R-17", PARTY_CONDITION, "PARTY_RATING", "UNMET", says, fact, positions
-    )
-
-
-def _rater_condition(
-    facts: Facts, regulation: Regulation, wanted: AwardRule, findings: list[EligibilityFinding]
-) -> int:
-    """Return the highest award that a rating by this rater allows (B.III.1.2-2, R-17).
-
-    A rating by anybody else than the text names carries no award that has a party condition.
-    """
-    if facts.rated_by is None or facts.rated_by in PERMITTED:
-        return 0
-    if wanted.party_least is not None:
-        says = f"Tổ chức đảng do {RATERS[facts.rated_by]} xếp loại"
-        findings.append(_party_unmet(facts, says, "rated_by"))
-    return next(n for n, award in enumerate(regulation.awards) if award.party_least is None)
-
-
-def _shortcomings(facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]) -> None:
-    """Find what lowers: each is a ground, all together lower once (B.III.1.2-3, R-20)."""
-    for n, (kind, positions) in enumerate(facts.shortcomings):
-        says = f"Có {regulation.shortcoming[kind].name}"
-        fact = f"shortcomings[{n}]"
-        findings.append(EligibilityFinding("R-20", LOWERING, kind, "LOWERS", says, fact, positions))
-
-
-def _inspections(facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]) -> None:
-    """Find what defers; an exception lifts only the very ground it was approved for (R-21)."""
-    for n, (signs, status, exception, positions) in enumerate(facts.inspections):
-        deferral = regulation.deferral.get(status)
-        if deferral is None or (deferral.with_signs_only and not signs):
-            continue
-        effect: Effect = "DEFERS"
-        says = f"Đơn vị {deferral.name}"
-        if exception is not None:
-            effect = "EXCEPTED"
-            says += f"; {exception.authority} chấp thuận ngoại lệ ({exception.document})"
-            positions = (*positions, *exception.positions)  # noqa: PLW2901 — read on, not written
-        fact = f"inspections[{n}]"
-        findings.append(
-            EligibilityFinding("R-21", DEFERMENT, deferral.ground, effect, says, fact, positions)
-        )
-
-
-def _matters(facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]) -> None:
-    """Find what defers until it is concluded, as far as the regulation names it (R-21).
-
-    A matter the regulation does not name, or in which a violation was concluded, is a hint only.
-    """
-    for n, (kind, violation, positions) in enumerate(facts.matters):
-        fact, deferral = f"matters[{n}]", regulation.matter.get(kind)
-        if violation is False:
-            continue
-        if violation or deferral is None:
-            says = (
-                "Vụ việc đã kết luận có vi phạm: có thể là hạn chế, khuyết điểm, do Hội đồng "
-                "kết luận"
-                if violation
-                else f"Có vụ việc đang được xem xét mà quy định {regulation.id} không lấy làm căn "
-                "cứ chưa xét khen thưởng"
-            )
-            findings.append(
-                EligibilityFinding("R-20", LOWERING, "MATTER", "HINT", says, fact, positions)
-            )
-            continue
-        says = f"Đơn vị {deferral.name}"
-        findings.append(
-            EligibilityFinding("R-21", DEFERMENT, "MATTER", "DEFERS", says, fact, positions)
-        )
-
-
-def _party_exclusion(
-    facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]
-) -> None:
-    """Find an exclusion by party rating, for every award (B.III.1.2-5+1, R-22)."""
-    if facts.party_rating is None:
-        return
-    level = regulation.party[facts.party_rating]
-    if level.excludes:
-        findings.append(
-            EligibilityFinding(
-                "R-22",
-                PARTY_EXCLUSION,
-                "PARTY_RATING",
-                "EXCLUDES",
-                f"Tổ chức đảng xếp loại «{level.name}»",
-                "party_rating",
-                facts.party_positions,
-            )
-        )
-
-
-def _disciplines(facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]) -> None:
-    """Find exclusions by discipline of a leader (B.III.1.2-5+2, R-23).
-
-    A lighter form, or a person who does not lead, is a hint only: the council may find a
-    shortcoming in it (B.III.1.2-3, R-20).
-    """
-    for n, (leader, form, positions) in enumerate(facts.disciplines):
-        name = regulation.discipline[form].name
-        who = "Cán bộ lãnh đạo" if leader else "Cán bộ, công chức, viên chức"
-        fact = f"disciplines[{n}]"
-        if leader and regulation.discipline[form].excludes:
-            says = f"{who} bị thi hành kỷ luật {name}"
-            findings.append(
-                EligibilityFinding(
-                    "R-23", CONDUCT_EXCLUSION, "DISCIPLINE", "EXCLUDES", says, fact, positions
+    def _matters(self) -> None:
+        """Find what defers until it is concluded, as far as the regulation names it (R-21)."""
+        for n, (kind, violation, positions) in enumerate(self.facts.matters):
+            fact, rule = f"matters[{n}]", self.rules.matter.get(kind)
+            if violation:
+                says = f"Vụ việc đã kết luận có vi phạm: {_MAY_BE_A_SHORTCOMING}"
+                self._hint("MATTER", says, fact, positions)
+            elif violation is None and rule is not None:
+                says = f"Đơn vị {rule.name}"
+                self._add(
+                    self._finding("R-21", rule.clause, "MATTER", "DEFERS", says, fact, positions)
                 )
+            elif violation is None and self._shipped:
+                says = (
+                    f"Có vụ việc đang được xem xét mà quy định {self.rules.id} không lấy làm căn "
+                    "cứ chưa xét khen thưởng"
+                )
+                self._hint("MATTER", says, fact, positions)
+
+    def _party(self) -> None:
+        """Find what the party rating closes, or could close (B.III.1.2-2, -5+1, R-17, R-22)."""
+        rules, rating = self.rules, self.facts.party_rating
+        if not rules.party_levels:
+            return
+        if rating is None:
+            levels = rules.party_levels
+            worst = next((level for level in levels if level.excludes), levels[-1])
+            says = "Chưa có kết quả xếp loại tổ chức đảng"
+            finding = self._about_party("R-22", worst.clause, "PENDING", says)
+            each = [self._sets(level.ceiling, excludes=level.excludes) for level in levels]
+            sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
+            self._missing.append(_Ground(finding, sets))
+            return
+        # A rating by the wrong body meets no award's condition.
+        rank = len(_PARTY_RANK) if self._other_rater() else _PARTY_RANK[rating]
+        if rank:
+            self._limits = self._limits.together(_Limits(party=rank))
+        level = rules.party.get(rating)
+        if level and (level.excludes or rules.rank.get(level.ceiling or "") != 0):
+            says = f"Tổ chức đảng xếp loại «{level.name}»"
+            finding = self._about_party("R-22", level.clause, "EXCLUDES", says)
+            self._close(finding, level.ceiling, excludes=level.excludes)
+
+    def _party_name(self, level: PartyLevel) -> str:
+        named = self.rules.party.get(level)
+        return named.name if named else PARTY_LEVELS[level]
+
+    def _other_rater(self) -> str | None:
+        """Return who rated, if the regulation asks for the rating of another (B.III.1.2-2)."""
+        by = self.facts.rated_by
+        if by is None or by in PERMITTED or not self._shipped:
+            return None
+        committee = self.rules.name_of("PARTY")
+        return RATERS[by] if self._shipped else f"nơi không phải {committee}"
+
+    def _disciplines(self) -> None:
+        """Find what a discipline closes (B.III.1.2-5+2, R-23); any other is a hint."""
+        for n, case in enumerate(self.facts.disciplines):
+            named, fact = self.rules.discipline.get(case.form), f"disciplines[{n}]"
+            form = named.name if named else DISCIPLINES[case.form]
+            person = "Cán bộ lãnh đạo" if case.leader else "Cán bộ, công chức, viên chức"
+            rows = _rows_for(case, self.rules)
+            for row in rows:
+                of_chiefs = row.who == "CHIEFS"
+                who = "Người đứng đầu hoặc cấp phó" if of_chiefs and case.chief else person
+                says = f"{who} bị thi hành kỷ luật {form}"
+                finding = self._finding(
+                    "R-23", row.clause, "DISCIPLINE", "EXCLUDES", says, fact, case.positions
+                )
+                if of_chiefs and case.chief is None:
+                    says += "; chưa ghi người đó có phải người đứng đầu hoặc cấp phó hay không"
+                    sets = self._sets(row.ceiling, excludes=row.excludes)
+                    self._missing.append(
+                        _Ground(finding._replace(effect="PENDING", says=says), sets)
+                    )
+                else:
+                    self._close(finding, row.ceiling, excludes=row.excludes)
+            if not rows:
+                says = f"{person} bị kỷ luật {form}: {_MAY_BE_A_SHORTCOMING}"
+                self._hint("DISCIPLINE", says, fact, case.positions)
+
+    def _prosecutions(self) -> None:
+        """Find what criminal proceedings close, from the first stage that is named (R-23)."""
+        rule = self.rules.prosecution
+        for n, (stage, ended, positions) in enumerate(self.facts.prosecutions):
+            if rule is None or ended in rule.lifted_by:
+                continue
+            if ended != "CONVICTED" and not {stage, "INVESTIGATION"} & {*rule.stages}:
+                continue
+            reached = rule.stages.get(stage, PROSECUTIONS[stage])
+            says, fact = (
+                f"Cán bộ, công chức, viên chức của đơn vị bị {reached}",
+                f"prosecutions[{n}]",
             )
+            if ended is not None:
+                says += f", {rule.outcomes.get(ended, PROSECUTION_ENDINGS[ended])}"
+            finding = self._finding(
+                "R-23", rule.clause, "PROSECUTION", "EXCLUDES", says, fact, positions
+            )
+            self._close(finding, rule.ceiling, excludes=rule.ceiling is None)
+
+    def _conditions(self) -> None:
+        """Find the regulation's further grounds, which the ledger knows or a person confirms."""
+        facts = self.facts
+        for rule in self.rules.conditions:
+            if rule.fact == "NO_SELF_SCORE":
+                answer = Confirmation(rule.code, facts.no_self_score, facts.points_positions)
+            else:
+                answers = (answer for answer in facts.confirmed if answer.code == rule.code)
+                answer = next(answers, Confirmation(rule.code, applies=False))
+            if answer.applies is False:
+                continue
+            sets = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
+            says = f"Đơn vị thuộc trường hợp «{condition_name(rule)}»"
+            fact = "no_self_score" if rule.fact else "conditions"
+            finding = EligibilityFinding(
+                None, rule.clause, "CONDITION", "EXCLUDES", says, fact, answer.positions
+            )
+            if answer.applies is None:
+                says = (
+                    f"Chưa xác nhận đơn vị có thuộc trường hợp «{condition_name(rule)}» hay không"
+                )
+                self._missing.append(_Ground(finding._replace(effect="PENDING", says=says), sets))
+                continue
+            self._close(finding, rule.ceiling, excludes=rule.excludes)
+            if rule.steps and not rule.excludes:
+                self._add(finding._replace(effect="LOWERS"), _Limits(steps=rule.steps))
+            elif sets == _NO_LIMITS and not rule.ceiling:
+                self._add(finding._replace(effect="HINT"))
+
+    def _beyond(self, beyond: Beyond) -> None:
+        """Find that the cluster has no place left in a grade, or that the last one is tied."""
+        rank = self.rules.grade_rank[beyond.grade]
+        rule, sets = self.rules.grades[rank], _Limits(grade=rank + 1)
+        says = f"Loại «{rule.name}» không quá {beyond.number} đơn vị; đơn vị "
+        says += "ngang điểm với đơn vị khác ở suất cuối" if beyond.tied else "ở ngoài số đó"
+        finding = EligibilityFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond")
+        if beyond.tied:
+            self._missing.append(_Ground(finding._replace(effect="PENDING"), sets))
         else:
-            says = f"{who} bị kỷ luật {name}: có thể là hạn chế, khuyết điểm, do Hội đồng kết luận"
-            findings.append(
-                EligibilityFinding("R-20", LOWERING, "DISCIPLINE", "HINT", says, fact, positions)
-            )
+            self._add(finding, sets)
 
 
-def _prosecutions(facts: Facts, regulation: Regulation, findings: list[EligibilityFinding]) -> None:
-    """Find exclusions by criminal proceedings; no conviction is needed (B.III.1.2-5+2, R-23)."""
-    proceedings = regulation.prosecution
-    for n, (stage, ended, positions) in enumerate(facts.prosecutions):
-        if ended in proceedings.lifted_by:
-            continue
-        says = f"Cán bộ, công chức, viên chức của đơn vị bị {proceedings.stages[stage]}"
-        if ended is not None:
-            says += f", {proceedings.outcomes[ended]}"
-        fact = f"prosecutions[{n}]"
-        findings.append(
-            EligibilityFinding(
-                "R-23", CONDUCT_EXCLUSION, "PROSECUTION", "EXCLUDES", says, fact, positions
-            )
-        )
+_MAY_BE_A_SHORTCOMING = "có thể là hạn chế, khuyết điểm, do Hội đồng kết luận"
+
+
+def per_cent(points: Decimal, scale: Decimal) -> Decimal:
+    """Return points in per cent of a scale, rounded down to be shown; comparisons are exact.
+
+    >>> per_cent(Decimal("107.99"), Decimal(120))
+    Decimal('89.99')
+    """
+    return (points * 100 / scale).quantize(Decimal("0.01"), ROUND_FLOOR)
+
+
+def _rows_for(case: Discipline, regulation: Regulation) -> list[DisciplineRung]:
+    """Return the rows that may close something for a discipline.
+
+    For each kind of person, a form without a row follows the next lighter one that has a row.
+    """
+    counts = {
+        "ANYONE": True,
+        "LEADERS": case.leader,
+        "CHIEFS": case.leader and case.chief is not False,
+    }
+    heaviest = {
+        row.who: row
+        for row in sorted(regulation.discipline_forms, key=lambda row: _FORM_RANK[row.code])
+        if counts[row.who] and _FORM_RANK[row.code] <= _FORM_RANK[case.form]
+    }
+    return [row for row in heaviest.values() if row.excludes or row.ceiling]

@@ -1,18 +1,20 @@
 """Quota (số lượng, cơ cấu khen thưởng): who is within it, and a tie at its last place (B.III.2).
 
-The quota comes from the annual guidance. It prevents no award, but excess is shown (R-25). Units
-tied for the last place are ordered by the steps of `ties.toml`: points, then the
-share of women, then the council's own order. If no step decides, the tie stays open.
+The quota comes from the annual guidance or from the regulation. It prevents no award, but excess is
+shown (R-25). Units with equal points at the last place are ordered by the regulation's `ties`. If
+no step decides, the tie stays open until the council records an order.
 """
 
 import tomllib
 from collections.abc import Sequence
 from decimal import Decimal
-from functools import cache
+from fractions import Fraction
 from importlib.resources import files
+from math import floor
 from typing import Literal, NamedTuple
 
 from ledger.code_names import name_codes
+from ledger.rulebook.regulation import Regulation, Share, regulation
 from ledger.values import Text, Value
 
 TieState = Literal["NONE", "BY_RULE", "DECIDED", "OPEN"]
@@ -30,34 +32,50 @@ name_codes(TieState, TIES)
 class TieStep(Value):
     """One step by which tied units are ordered, and its source."""
 
-    code: Literal["POINTS", "WOMEN", "COUNCIL"]
+    code: Literal["POINTS", "WOMEN", "BALLOT", "COUNCIL"]
     name: Text
     source: Text
     per_cent: int | None = None
 
 
-class _Ties(Value):
-    steps: tuple[TieStep, ...]
-
-
-@cache
-def tie_steps() -> tuple[TieStep, ...]:
-    """Return the steps in their order (B.III.2, R-25).
+def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
+    """Return a regulation's steps in their order; the council's own order is always one (R-25).
 
     >>> [step.code for step in tie_steps()]
     ['POINTS', 'WOMEN', 'COUNCIL']
     """
-    raw = files(__package__).joinpath("ties.toml").read_text(encoding="utf-8")
-    return _Ties(**tomllib.loads(raw)).steps
+    rules = rules or regulation()
+    steps = tomllib.loads(files(__package__).joinpath("ties.toml").read_text("utf-8"))["steps"]
+    sources = {step["code"]: step["source"] for step in steps if rules.is_shipped}
+    women = f"từ {rules.women_percent} % trở lên" if rules.women_percent else "cao hơn"
+    names = {
+        "POINTS": "tổng điểm cao hơn xếp trước",
+        "WOMEN": f"tập thể có tỷ lệ nữ {women} xếp trước",
+        "BALLOT": "đơn vị được nhiều phiếu hơn xếp trước",
+        "COUNCIL": "Hội đồng quyết định thứ tự bằng văn bản",
+    }
+    return tuple(
+        TieStep(
+            code=code,
+            name=names[code],
+            source=sources.get(code, names[code]),
+            per_cent=rules.women_percent if code == "WOMEN" else None,
+        )
+        for code in dict.fromkeys(("POINTS", *rules.ties, "COUNCIL"))
+    )
 
 
 class Candidate(NamedTuple):
-    """A unit up for a quota: its points, None while not known, and its women among its people."""
+    """A unit up for a quota: its points, None while not known, and its women among its people.
+
+    `votes` is the share of a ballot that it got, None without a ballot.
+    """
 
     unit: str
     points: Decimal | None
     women: int | None = None
     people: int | None = None
+    votes: Fraction | None = None
 
 
 class Places(NamedTuple):
@@ -77,38 +95,64 @@ def over(count: int, quota: int | None) -> int:
     return 0 if quota is None else max(count - quota, 0)
 
 
-def places(candidates: Sequence[Candidate], quota: int, decided: Sequence[str] = ()) -> Places:
+def share_of(limit: Share, among: int) -> int:
+    """Return how many units a share allows: never more than the share, but at least its `least`.
+
+    >>> share_of(Share(share="1/3"), 8), share_of(Share(share="20%", least=1), 4)
+    (2, 1)
+    """
+    written = limit.share.replace(" ", "")
+    share = Fraction(written.removesuffix("%")) / (100 if written.endswith("%") else 1)
+    return max(floor(share * among), limit.least)
+
+
+def places(
+    candidates: Sequence[Candidate],
+    quota: int,
+    decided: Sequence[str] = (),
+    rules: Regulation | None = None,
+) -> Places:
     """Return who is within a quota (B.III.2, R-25); `decided` is the council's order, if any.
 
     >>> tied = [Candidate("A", Decimal("905")), Candidate("B", Decimal("905"))]
     >>> places(tied, 1).state, places(tied, 1, ["B", "A"]).inside
     ('OPEN', ('B',))
     """
+    return contest(candidates, quota, decided, rules)[0]
+
+
+def contest(
+    candidates: Sequence[Candidate], quota: int, decided: Sequence[str], rules: Regulation | None
+) -> tuple[Places, tuple[str, ...]]:
+    """Return who is within a quota, and the tied units that may still get a place."""
     ranked = sorted(candidates, key=lambda c: (c.points is None, -(c.points or 0), c.unit))
     if quota <= 0 or len(ranked) <= quota or ranked[quota - 1].points != ranked[quota].points:
-        return Places(tuple(c.unit for c in ranked[: max(quota, 0)]))
-    at_last = ranked[quota - 1].points
-    alike = [c for c in ranked if c.points == at_last]
-    ahead = [c.unit for c in ranked[: ranked.index(alike[0])]]
+        return Places(tuple(c.unit for c in ranked[: max(quota, 0)])), ()
+    alike = [c for c in ranked if c.points == ranked[quota - 1].points]
+    inside = [c.unit for c in ranked[: ranked.index(alike[0])]]
     tied = tuple(c.unit for c in alike)
-    women, council = tie_steps()[1:]
-    first = [c.unit for c in alike if _share_met(c, women.per_cent or 0)]
-    others = [c.unit for c in alike if c.unit not in first]
-    left = quota - len(ahead)
-    if first and left == len(first):
-        return Places((*ahead, *first), tied, "BY_RULE", women.source)
-    if left > len(first):
-        ahead, left = [*ahead, *first], left - len(first)
-    else:
-        others = first
-    if {*others} <= {*decided}:
-        order = sorted(others, key=list(decided).index)
-        return Places((*ahead, *order[:left]), tied, "DECIDED", council.source)
-    return Places(tuple(ahead), tied, "OPEN")
+    awaited = False
+    for step in tie_steps(rules)[1:]:
+        merits = {c.unit: m for c in alike if (m := _merit(c, step, decided)) is not None}
+        # While a step has not been taken, only the council's order can come before it.
+        awaited = len(merits) < len(alike) or (awaited and step.code != "COUNCIL")
+        if awaited:
+            continue
+        alike.sort(key=lambda c: -merits[c.unit])
+        last = merits[alike[quota - len(inside) - 1].unit]
+        inside += [c.unit for c in alike if merits[c.unit] > last]
+        alike = [c for c in alike if merits[c.unit] == last]
+        if len(inside) + len(alike) == quota:
+            state: TieState = "DECIDED" if step.code == "COUNCIL" else "BY_RULE"
+            return Places((*inside, *(c.unit for c in alike)), tied, state, step.source), ()
+    return Places(tuple(inside), tied, "OPEN"), tuple(c.unit for c in alike)
 
 
-def _share_met(candidate: Candidate, per_cent: int) -> bool:
-    """Return whether women are at least this share of a unit's people, in whole numbers."""
-    if candidate.women is None or not candidate.people:
-        return False
-    return candidate.women * 100 >= per_cent * candidate.people
+def _merit(candidate: Candidate, step: TieStep, decided: Sequence[str]) -> Fraction | int | None:
+    """Return what a step orders by, the greater first; None: the step has not been taken."""
+    if step.code == "BALLOT":
+        return candidate.votes
+    if step.code == "COUNCIL":
+        return -decided.index(candidate.unit) if candidate.unit in decided else None
+    share = Fraction(candidate.women or 0, candidate.people) if candidate.people else 0
+    return share if step.per_cent is None else share * 100 >= step.per_cent

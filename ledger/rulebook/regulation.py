@@ -482,6 +482,10 @@ class Regulation(Value):
     grades: tuple[GradeRule, ...] = ()
     ties: tuple[Literal["WOMEN", "BALLOT", "COUNCIL"], ...] = ("COUNCIL",)
     women_percent: int | None = None
+    tie_sources: Mapping[Literal["POINTS", "WOMEN", "BALLOT", "COUNCIL"], str] = {}
+    """What is cited for a step that decided a tie; without it, the step is said in words."""
+    party_committee_rates: bool = False
+    """Whether only a rating by the party committee in charge meets an award's `party_least`."""
     party_levels: tuple[PartyRung, ...] = ()
     downgrade: Downgrade | None = None
     shortcomings: tuple[ShortcomingName, ...] = ()
@@ -590,6 +594,11 @@ class Regulation(Value):
     def rank(self) -> Mapping[str, int]:
         """Each award's place on the ladder; 0 is the highest."""
         return {award.code: place for place, award in enumerate(self.awards)}
+
+    @cached_property
+    def grade_rank(self) -> Mapping[str, int]:
+        """Each grade's place; 0 is the highest."""
+        return {grade.code: place for place, grade in enumerate(self.grades)}
 
     @cached_property
     def lowest_with_points(self) -> AwardRule:

@@ -1,0 +1,268 @@
+"""Placing (xét theo thứ hạng): the grades and awards that the rules give the units of a cluster.
+
+Grades are cut to their limits first. Then each award is filled from the top, among the units that
+qualify and hold no higher one; titles beside the ladder are filled on their own. A unit that is
+lowered falls from the award that its place gave it, and the next one moves up. A unit that waits
+for a fact keeps its place meanwhile. The result is advice: people nominate and decide.
+"""
+
+from collections.abc import Collection, Mapping, Sequence
+from decimal import Decimal
+from fractions import Fraction
+from typing import Any, NamedTuple
+
+from ledger.rulebook.case import Beyond, Facts
+from ledger.rulebook.eligibility import GradeVerdict, Grounds
+from ledger.rulebook.quota import Candidate, TieState, contest, share_of
+from ledger.rulebook.regulation import AwardRule, Regulation, Share
+
+
+class Entrant(NamedTuple):
+    """A member of a cluster. `votes`: its share of the ballot on each award, where there was one.
+
+    `ranks_by` is the figure that it is ranked by, where that is not its points.
+    """
+
+    unit: str
+    facts: Facts
+    women: int | None = None
+    people: int | None = None
+    votes: Mapping[str, Fraction] = {}
+    ranks_by: Decimal | None = None
+
+
+class AwardPlaces(NamedTuple):
+    """Who gets one award. `number` is None without a limit, or while `unnumbered`.
+
+    `inside` is in order, and lacks the `contending` ones of the `tied` while the tie is open.
+    `moved_up` names, for each unit that is inside only because others are not, those others.
+    `unnumbered`: it goes by place, and nobody has said how many there are. `settled`: no open tie
+    and no missing number, here or at a higher award, can change who is inside.
+    """
+
+    number: int | None
+    inside: tuple[str, ...]
+    tied: tuple[str, ...] = ()
+    state: TieState = "NONE"
+    source: str | None = None
+    contending: tuple[str, ...] = ()
+    moved_up: Mapping[str, tuple[str, ...]] = {}
+    unnumbered: bool = False
+    settled: bool = True
+
+
+class Placing(NamedTuple):
+    """Ranks, grades and awards of a cluster; a unit without points has no rank.
+
+    `grades` are those of the rules, whatever was decided. `grounds` are what the awards went by.
+    `lowered` names the award that a lowered unit's place gave it. `in_per_cent`: the cards have
+    different scales, and were compared in per cent.
+    """
+
+    ranks: Mapping[str, int]
+    grades: Mapping[str, GradeVerdict]
+    awards: Mapping[str, AwardPlaces]
+    grounds: Mapping[str, Grounds]
+    lowered: Mapping[str, str]
+    in_per_cent: bool
+
+
+def has_places(rules: Regulation) -> bool:
+    """Tell whether a regulation gives any award by place or in a limited number."""
+    return any(a.by_place or a.places is not None or a.at_most for a in rules.awards)
+
+
+def comparable(
+    figures: Mapping[str, tuple[Decimal | None, Decimal | None]],
+) -> tuple[dict[str, Decimal], bool]:
+    """Return what units are compared by, from their points and scales, and whether it is per cent.
+
+    >>> comparable({"A": (Decimal(108), Decimal(120)), "B": (Decimal(108), Decimal(150))})
+    ({'A': Decimal('90'), 'B': Decimal('72')}, True)
+    """
+    known = {unit: (points, of) for unit, (points, of) in figures.items() if points is not None}
+    differ = len({of for _, of in known.values() if of}) > 1
+    return {u: p * 100 / of if differ and of else p for u, (p, of) in known.items()}, differ
+
+
+def fill_places(
+    entrants: Sequence[Entrant],
+    rules: Regulation,
+    quotas: Mapping[str, int] | None = None,
+    decided: Mapping[str, Sequence[str]] | None = None,
+) -> Placing:
+    """Return the grades and awards of a cluster.
+
+    `quotas` are the numbers of the annual guidance, which override the regulation's `places`.
+    `decided` is the council's order of tied units, by award.
+    """
+    cluster = _Cluster(entrants, rules, quotas or {}, decided or {})
+    grades = cluster.limit_grades() if rules.grades else {}
+    awards = cluster.fill_titles()
+    ladder = [award for award in rules.awards if not award.beside]
+    on_merit = cluster.fill(ladder, {})
+    lowered, falls_to = {}, {}
+    for unit, grounds in cluster.grounds.items():
+        reached = (code for code, p in on_merit.items() if unit in (*p.inside, *p.contending))
+        if (code := next(reached, None)) and (after := grounds.at_best(code)[1]) != code:
+            lowered[unit], falls_to[unit] = code, after
+        elif code is None and grounds.lowers:
+            falls_to[unit] = None
+    awards |= cluster.fill(ladder, falls_to) if falls_to else on_merit
+    in_order = {award.code: awards[award.code] for award in rules.awards}
+    return Placing(cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent)
+
+
+class _Cluster:
+    """The units of a cluster while their grades and awards are worked out."""
+
+    def __init__(
+        self,
+        entrants: Sequence[Entrant],
+        rules: Regulation,
+        quotas: Mapping[str, int],
+        decided: Mapping[str, Sequence[str]],
+    ) -> None:
+        self.rules, self.quotas, self.decided = rules, quotas, decided
+        self.entrants = {entrant.unit: entrant for entrant in entrants}
+        self.grounds = {entrant.unit: Grounds(entrant.facts, rules) for entrant in entrants}
+        self.figures, self.in_per_cent = comparable(
+            {
+                e.unit: (e.facts.points if e.ranks_by is None else e.ranks_by, e.facts.scale)
+                for e in entrants
+            }
+        )
+        self.ranks: dict[str, int] = {}
+        first_with: dict[Decimal, int] = {}
+        for n, unit in enumerate(sorted(self.figures, key=lambda u: (-self.figures[u], u)), 1):
+            self.ranks[unit] = first_with.setdefault(self.figures[unit], n)
+        self.graded: dict[str, str | None] = {}
+        self.titles: dict[str, AwardPlaces] = {}
+
+    def limit_grades(self) -> dict[str, GradeVerdict]:
+        """Return each unit's grade; those beyond a grade's limit fall to the next."""
+        rules = self.rules
+        grades = {unit: grounds.grade() for unit, grounds in self.grounds.items()}
+        self.graded = {unit: grades[unit].highest for unit in self.ranks}
+        higher = 0
+        for rule in rules.grades:
+            holders = [unit for unit in self.ranks if grades[unit].highest == rule.code]
+            if rule.at_most is None:
+                higher += len(holders)
+                continue
+            number = self._allowed(rule.at_most, higher)
+            within, contending = contest(self._candidates(holders, rule.code), number, (), rules)
+            higher += min(number, len(holders))
+            for unit in {*holders} - {*within.inside}:
+                beyond = Beyond(rule.code, number, tied=unit in contending)
+                self._suppose(unit, beyond=(*self.grounds[unit].facts.beyond, beyond))
+                grades[unit] = self.grounds[unit].grade()
+        for unit in self.ranks:
+            decided = self.grounds[unit].facts.grade
+            self.graded[unit] = decided if decided in rules.grade_rank else grades[unit].highest
+        return grades
+
+    def fill_titles(self) -> dict[str, AwardPlaces]:
+        """Return who gets each title; the lowest first, since a higher one may need it."""
+        for title in reversed([award for award in self.rules.awards if award.beside]):
+            self.titles |= self.fill([title], {})
+            found = self.titles[title.code]
+            for unit in self.ranks.keys() - {*found.inside, *found.contending}:
+                if not found.unnumbered:
+                    self._suppose(unit, lacks=(*self.grounds[unit].facts.lacks, title.code))
+        return dict(self.titles)
+
+    def fill(
+        self, awards: Sequence[AwardRule], falls_to: Mapping[str, str | None]
+    ) -> dict[str, AwardPlaces]:
+        """Return who gets each of these awards, of which a unit gets at most one.
+
+        `falls_to` has the highest award that is left to each lowered unit.
+        """
+        filled: dict[str, AwardPlaces] = {}
+        placed: set[str] = set()
+        given, settled = 0, True
+        undecided: tuple[str, ...] = ()
+        losers = 0
+        for award in awards:
+            units = [u for u in self.ranks if u not in placed and self._open(u, award, falls_to)]
+            number = self._number(award, given)
+            if number is None and award.by_place:
+                break
+            # Those who lose an open tie above stand before all others here; who they are is open.
+            waiting = tuple(unit for unit in undecided if unit in units)
+            free = len(units) if number is None else number
+            held = min(losers, len(waiting), free)
+            others = self._candidates([u for u in units if u not in undecided], award.code)
+            order = self.decided.get(award.code, ())
+            within, contending = contest(others, free - held, order, self.rules)
+            seats = given + free
+            placed |= {*within.inside}
+            given += held + (free - held if contending else len(within.inside))
+            losers -= held
+            if contending:
+                losers += len(contending) - (free - held - len(within.inside))
+            waiting = waiting if held else ()
+            undecided = (*(undecided if losers else ()), *contending)
+            placed |= {*waiting} - {*undecided}
+            settled = settled and not contending
+            out = [unit for unit in self.ranks if unit not in placed and unit not in undecided]
+            moved_up = {
+                unit: tuple(other for other in out if self.ranks[other] < self.ranks[unit])
+                for unit in within.inside
+                if self.ranks[unit] > seats and number is not None
+            }
+            filled[award.code] = AwardPlaces(
+                number, *within, (*waiting, *contending), moved_up, settled=settled
+            )
+        for award in awards[len(filled) :]:
+            number = self._number(award, given)
+            unnumbered = number is None and award.by_place
+            filled[award.code] = AwardPlaces(number, (), unnumbered=unnumbered, settled=False)
+        return filled
+
+    def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
+        """Tell whether a unit takes part in the filling of an award."""
+        grounds, rank = self.grounds[unit], self.rules.rank
+        if unit in falls_to:
+            left = falls_to[unit]
+            if left is None or rank[award.code] < rank[left]:
+                return False
+            if award.code == left:
+                return grounds.admits(left)
+        if award.lowered_only:
+            top = next((a.code for a in self.rules.awards if not a.beside), award.code)
+            return grounds.admits(award.code) and grounds.at_best(top)[0] == award.code
+        return grounds.admits(award.code)
+
+    def _number(self, award: AwardRule, higher: int) -> int | None:
+        """Return how many units may get an award; None: no number is set."""
+        numbers = [self.quotas.get(award.code, award.places)]
+        if award.at_most:
+            numbers.append(self._allowed(award.at_most, higher))
+        return min((number for number in numbers if number is not None), default=None)
+
+    def _allowed(self, limit: Share, higher: int) -> int:
+        """Return the number that a share allows; a share of a grade is of that grade and above."""
+        ranks = self.rules.grade_rank
+        among: Collection[str] = self.entrants
+        if limit.of in ranks:
+            among = [
+                u for u, grade in self.graded.items() if grade and ranks[grade] <= ranks[limit.of]
+            ]
+        elif limit.of in self.rules.rank:
+            among = [unit for unit in self.ranks if self.grounds[unit].admits(limit.of)]
+        count = len(among)
+        if (title := self.titles.get(limit.of)) and title.number is not None:
+            count = min(count, title.number)
+        return max(share_of(limit, count) - (higher if limit.with_higher else 0), 0)
+
+    def _candidates(self, units: Sequence[str], code: str) -> list[Candidate]:
+        entrants = (self.entrants[unit] for unit in units)
+        return [
+            Candidate(e.unit, self.figures[e.unit], e.women, e.people, e.votes.get(code))
+            for e in entrants
+        ]
+
+    def _suppose(self, unit: str, **facts: Any) -> None:  # noqa: ANN401 — any fields of Facts
+        self.grounds[unit] = Grounds(self.grounds[unit].facts._replace(**facts), self.rules)
