@@ -98,7 +98,7 @@ async def _acting(
         Header(
             pattern=ROLE_OF_BODY,
             description="Làm với tư cách nào: CƠ_QUAN:VAI_TRÒ.",
-            examples=["PNV:STANDING_BODY"],
+            examples=["VP:STANDING_BODY"],
         ),
     ],
 ) -> Actor:

@@ -40,7 +40,7 @@ def calendar(
 @router.get(
     "/clusters/{cluster}/findings",
     operation_id="findings_of_cluster",
-    summary="Những việc chưa đúng hướng dẫn của cụm, khối",
+    summary="Những việc chưa đúng quy định của cụm, khối",
     responses=READ,
 )
 def of_cluster(
@@ -54,7 +54,7 @@ def of_cluster(
 @router.get(
     "/units/{unit}/findings",
     operation_id="findings_of_unit",
-    summary="Những việc chưa đúng hướng dẫn về một đơn vị",
+    summary="Những việc chưa đúng quy định về một đơn vị",
     responses=READ,
 )
 def of_unit(
@@ -68,7 +68,7 @@ def of_unit(
 @router.get(
     "/findings",
     operation_id="findings_of_season",
-    summary="Những việc chưa đúng hướng dẫn trong cả năm thi đua",
+    summary="Những việc chưa đúng quy định trong cả năm thi đua",
     responses=READ,
 )
 def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> FindingsView:

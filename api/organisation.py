@@ -42,7 +42,7 @@ def unit_lineage(
 def body_lineage(
     ledger: Asked,
     response: Response,
-    body: Annotated[Code, Path(description="Mã cơ quan.", examples=["PNV"])],
+    body: Annotated[Code, Path(description="Mã cơ quan.", examples=["VP"])],
     cut: AskedFor,
 ) -> Lineage:
     """Return a body's predecessors and successors all the way, under the names of their days."""

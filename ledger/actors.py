@@ -1,7 +1,8 @@
 """Actors: in which role of which body a person acts. A person is a code without a name here."""
 
+from collections.abc import Mapping
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Any
 
 from ledger.code_names import name_codes
 from ledger.fields import Called, CodeOf
@@ -36,21 +37,29 @@ class Role(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the role's name as people say it."""
+        """Return the role's name in words that are true for any office."""
         return _VIET[self]
+
+    def called(self, names: Mapping[Any, str]) -> str:
+        """Return the role's name where bodies have the names that a regulation gives them.
+
+        The roles of the council and of its standing body are called the same everywhere.
+        """
+        own = None if self in {Role.COUNCIL, Role.STANDING_BODY} else names.get(self.value)
+        return own or _VIET[self]
 
 
 _VIET = {
     Role.ADMIN: "Quản trị hệ thống",
-    Role.CITY: "UBND Thành phố",
-    Role.DISTRICT: "UBND quận",
+    Role.CITY: "Cơ quan cấp trên",
+    Role.DISTRICT: "Cơ quan tổ chức thi đua",
     Role.COUNCIL: "Hội đồng TĐKT",
     Role.STANDING_BODY: "Thường trực Hội đồng TĐKT",
     Role.HEAD: "Cụm trưởng, Khối trưởng",
     Role.DEPUTY: "Cụm phó, Khối phó",
     Role.MEMBER: "Đơn vị thành viên",
-    Role.OFFICE: "Văn phòng HĐND và UBND",
-    Role.FINANCE: "Phòng Tài chính - Kế hoạch",
+    Role.OFFICE: "Văn phòng",
+    Role.FINANCE: "Cơ quan tài chính",
     Role.INSPECTORATE: "Thanh tra",
     Role.PARTY_ORG_COMMITTEE: "Ban Tổ chức",
     Role.PARTY_INSPECTION: "Ủy ban Kiểm tra",
@@ -70,7 +79,7 @@ class Actor(Value):
     ]
     body: Annotated[
         Code,
-        Called("Cơ quan, đơn vị", "Mã của nơi người này làm việc.", "PNV"),
+        Called("Cơ quan, đơn vị", "Mã của nơi người này làm việc.", "VP"),
         CodeOf("unit", "body", "council"),
     ]
     role: Annotated[Role, Called("Vai trò", "Vai trò mà người này giữ ở nơi đó.", "STANDING_BODY")]
@@ -80,8 +89,7 @@ def must_not_be_the_citys(code: str, *, under: str | None = None) -> None:
     """Refuse the City's code to any other body, whose decisions would be taken for the City's."""
     if code == CITY:
         raise Refused(
-            f"mã {CITY} dành riêng cho UBND Thành phố, là cơ quan quyết định thành lập cụm, khối; "
-            "hãy chọn mã khác",
+            f"mã {CITY} dành riêng cho cơ quan cấp trên; hãy chọn mã khác",
             under=under,
             field="code",
         )

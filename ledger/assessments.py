@@ -99,7 +99,7 @@ class ExceptionAsked(Value):
         Called(
             "Người có thẩm quyền",
             "Tên cơ quan hoặc chức vụ của người chấp thuận, ghi như trong văn bản.",
-            "Chủ tịch UBND thành phố Hà Nội",
+            "Chủ tịch UBND tỉnh Mẫu",
         ),
     ]
     document: Annotated[

@@ -6,10 +6,7 @@ an act, so that its author sees them together.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import TYPE_CHECKING, NamedTuple, TypeVar, cast
-
-if TYPE_CHECKING:
-    from ledger.rulebook.regulation import Regulation
+from typing import Any, NamedTuple, TypeVar, cast
 
 T = TypeVar("T")
 
@@ -77,8 +74,8 @@ class LedgerError(Exception):
         """All errors; only one unless several were collected."""
         self.regulation: str | None = None
         """The regulation that applies to the act's subject, if known."""
-        self.rules: Regulation | None = None
-        """That regulation, once it has been looked up to show the clauses."""
+        self.rules: Any = None
+        """That `Regulation`, once it has been looked up to show the clauses."""
 
     def tell(self, faults: Sequence[Fault]) -> None:
         """Replace the message by these errors; the first one determines the clause."""

@@ -32,7 +32,7 @@ ClusterCode = Annotated[
     Code, Called("Cụm, khối", "Mã của cụm, khối thi đua.", "CUM-06"), CodeOf("cluster")
 ]
 UnitCode = Annotated[Code, Called("Đơn vị", "Mã của đơn vị.", "PA"), CodeOf("unit")]
-BodyCode = Annotated[Code, Called("Cơ quan", "Mã của cơ quan.", "PNV"), CodeOf("body")]
+BodyCode = Annotated[Code, Called("Cơ quan", "Mã của cơ quan.", "VP"), CodeOf("body")]
 CouncilCode = Annotated[
     Code, Called("Hội đồng", "Mã của Hội đồng TĐKT.", "HDTDKT"), CodeOf("council")
 ]
@@ -57,7 +57,7 @@ DisputeNamed = Annotated[Text, Called("Ý kiến khác nhau"), STREAM]
 BatchNamed = Annotated[Text, Called("Đợt văn bản phê bình, nhắc nhở"), STREAM]
 """Other streams, as events name them."""
 
-Name = Annotated[OneLine, Called("Tên", "Tên đầy đủ, như trong văn bản.", "Phường Quang Trung")]
+Name = Annotated[OneLine, Called("Tên", "Tên đầy đủ, như trong văn bản.", "Trường Tiểu học Mẫu")]
 NameBefore = Annotated[OneLine, Called("Tên cũ")]
 
 PersonCode = Annotated[
@@ -67,7 +67,7 @@ Person = Erasable[PersonCode]
 """A person's code in an event."""
 BodyInWords = Annotated[
     OneLine,
-    Called("Cơ quan", "Tên cơ quan, ghi như trong văn bản.", "Thanh tra quận Hà Đông"),
+    Called("Cơ quan", "Tên cơ quan, ghi như trong văn bản.", "Thanh tra tỉnh Mẫu"),
 ]
 
 Subject = Annotated[
@@ -149,7 +149,7 @@ Scorer = Annotated[
 
 Addressees = Annotated[
     tuple[Code, ...],
-    Called("Nơi nhận", "Mã của từng đơn vị, cơ quan được gửi.", ["PA", "PNV"]),
+    Called("Nơi nhận", "Mã của từng đơn vị, cơ quan được gửi.", ["PA", "VP"]),
     CodeOf("unit", "body", "council"),
     Field(min_length=1),
 ]
@@ -171,7 +171,7 @@ NotifiedOf = Annotated[Position, Called("Theo sự kiện")]
 CouncilOrDistrict = Literal["COUNCIL", "DISTRICT"]
 COUNCIL_OR_DISTRICT: dict[CouncilOrDistrict, str] = {
     "COUNCIL": "Hội đồng TĐKT",
-    "DISTRICT": "UBND quận",
+    "DISTRICT": "Cơ quan tổ chức thi đua",
 }
 name_codes(CouncilOrDistrict, COUNCIL_OR_DISTRICT)
 

@@ -321,7 +321,7 @@ class DocumentRef(Value):
         None
     )
     issuer: Annotated[
-        Text | None, Called("Cơ quan ban hành", "Tên cơ quan ký văn bản.", "UBND quận Hà Đông")
+        Text | None, Called("Cơ quan ban hành", "Tên cơ quan ký văn bản.", "UBND xã Mẫu")
     ] = None
     date: Annotated[PastDay | None, Called("Ngày ban hành", "Ngày ghi trên văn bản.")] = None
     subject: Annotated[

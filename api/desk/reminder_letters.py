@@ -10,6 +10,7 @@ from api.desk.hats import Worn
 from api.desk.sheets import action_for
 from api.pages.rendering import Page, called, clause_said, render
 from ledger.desk.choices import Choices
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import names_in_season
 from ledger.questions.reminder_letter import Overdue, reminder_letter
 from ledger.values import Code, viet_day
@@ -26,13 +27,12 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
     place = {"season": season, "cluster": cluster}
     names = names_in_season(ledger, season, None, None)
     answer = reminder_letter(ledger, season, cluster)
+    rules = rules_at_hand(ledger, season)
 
     def said(one: Overdue) -> str:
         whom = f", của {', '.join(called(unit, names) for unit in one.units)}" if one.units else ""
-        return (
-            f"{one.name}{whom}: hạn {viet_day(one.due)}, quá {one.days} ngày "
-            f"({clause_said(one.clause)})"
-        )
+        under = f" ({clause_said(one.clause, rules)})" if one.clause else ""
+        return f"{one.name}{whom}: hạn {viet_day(one.due)}, quá {one.days} ngày{under}"
 
     owed = [(called(unit, names), [said(one) for one in of]) for unit, of in answer.by_unit]
     if answer.by_head:

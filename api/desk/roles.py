@@ -14,6 +14,7 @@ from api.desk.subjects import subjects
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.acts.rights import granted_role
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import RoleListed, names_now, people
 
 router = APIRouter(
@@ -57,7 +58,7 @@ def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Respons
     return render(
         request,
         "desk/role.html",
-        Page(role.viet),
+        Page(role.called(rules_at_hand(ledger).names)),
         hat=hat,
         names=names_now(ledger),
         role=role,

@@ -74,5 +74,6 @@ def duties_as_workbook(
     duties = duties_asked_for(answer.duties, asked._replace(cluster=cluster), answer.on)
     disputes = disputes_asked_for(answer.disputes, asked._replace(cluster=cluster), answer.on)
     answer = answer.model_copy(update={"duties": duties, "disputes": disputes})
-    sheet = sheet_of_duties(answer, names_in_season(ledger, season, **cut._asdict()))
+    names = names_in_season(ledger, season, **cut._asdict())
+    sheet = sheet_of_duties(answer, names, ledger.regulations.by_id(answer.regulation))
     return download(workbook([sheet], answer.as_of), XLSX, f"viec-muon-{season}.xlsx", answer.as_of)

@@ -19,6 +19,7 @@ from ledger.actors import Role
 from ledger.json_input import in_vietnamese
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView
+from ledger.questions.clauses import event_clauses, rules_at_hand
 from ledger.questions.directory import (
     NamesView,
     SeasonListed,
@@ -217,7 +218,9 @@ def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple
         raise Invalid("; ".join(f"{FIELDS[name]}: {says}" for name, says in asked.faults.items()))
     answer = whole_list(ledger, season, asked.wanted, asked.sorting, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    return sheet_of_events(answer, names), answer.as_of
+    shipped = rules_at_hand(ledger, season).is_shipped
+    clauses = None if shipped else event_clauses(ledger, answer.events)
+    return sheet_of_events(answer, names, clauses), answer.as_of
 
 
 def _chosen(typed: Mapping[str, str], choices: Mapping[str, Mapping[str, str]]) -> list[str]:

@@ -246,7 +246,7 @@ def act(  # noqa: PLR0913 — each is a fact of the table
             for p in parameters
             if p.kind is inspect.Parameter.KEYWORD_ONLY
         }
-        behalf = Called("Ghi thay", _behalf(may), "PNV")
+        behalf = Called("Ghi thay", _behalf(may), "VP")
         body = create_model(
             "".join(part.capitalize() for part in name.replace("-", ".").split(".")),
             __base__=_Body,

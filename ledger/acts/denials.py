@@ -30,7 +30,7 @@ def why_not(
         return missing
     own = [right for right in may if right.role in {by.role, None}]
     if not own:
-        return f"vai trò {by.role.viet} không làm việc này"
+        return f"vai trò {by.role.called(scope.rules.names)} không làm việc này"
     return _of_another(own[0], by, scope, standing)
 
 

@@ -20,6 +20,7 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.ledger import Ledger
 from ledger.questions.directory import bodies_of_kinds, councils_served, roles_of, standing_bodies
 from ledger.refusals import NotAllowed, Refused
+from ledger.topics import clause_about
 from ledger.values import viet_day
 
 __all__ = [
@@ -59,7 +60,7 @@ class PolicyRow(NamedTuple):
 SEASON_LOAD = PolicyRow(
     "season.load",
     "Nạp hồ sơ năm thi đua từ tệp",
-    "C.2",
+    clause_about("council.standing-body"),
     "dòng lệnh: thidua season load",
     (STANDING_BODY,),
 )
@@ -214,7 +215,10 @@ def require(
     if right := held(may, by, on, scope, roles, standing, serves):
         return right
     asked = [r for r in may if r.of != "roles" or _of_roles(scope)]
-    who = ", ".join(dict.fromkeys(r.viet for r in asked)) or "không ai qua giao diện này"
+    who = (
+        ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in asked))
+        or "không ai qua giao diện này"
+    )
     if _elsewhere(scope, serves) and held(may, by, on, scope, roles, standing):
         raise NotAllowed(
             f"ngày {viet_day(on)} {by.body} phục vụ Hội đồng {', '.join(serves)}, không phải Hội "
@@ -225,7 +229,8 @@ def require(
     why = why_not(ledger, may, by, on, scope, roles, standing)
     raise NotAllowed(
         f"«{says}» là việc của {who}; ngày {viet_day(on)} người này không có quyền đó với tư cách "
-        f"{by.role.viet} của {by.body}: {why}{_own_delegations(may, by, scope)}",
+        f"{by.role.called(scope.rules.names)} của {by.body}: {why}"
+        f"{_own_delegations(may, by, scope)}",
         under=clause,
     )
 
@@ -279,10 +284,11 @@ def in_whose_stead(
         if named is not None:
             raise Refused("việc này không ghi thay cơ quan khác được", field="on_behalf_of")
         return None
+    whom = right.behalf.called(scope.rules.names)
     if named is None:
         if right.behalf.required:
             raise Refused(
-                f"phải nêu mã cơ quan mà việc này được ghi thay: {right.behalf.viet}"
+                f"phải nêu mã cơ quan mà việc này được ghi thay: {whom}"
                 f"{_to_name(ledger, right.behalf)}",
                 field="on_behalf_of",
             )
@@ -300,7 +306,7 @@ def in_whose_stead(
         )
     if right.behalf.kinds and body.kind not in right.behalf.kinds:
         raise Refused(
-            f"{named} không thuộc diện được {right.behalf.viet}{_to_name(ledger, right.behalf)}",
+            f"{named} không thuộc diện được {whom}{_to_name(ledger, right.behalf)}",
             field="on_behalf_of",
         )
     serves = councils_served(ledger, named, on, standing_bodies(ledger, on))

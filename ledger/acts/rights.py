@@ -1,7 +1,7 @@
 """Rights: the roles that may submit acts, what these must belong to, and for whom they may act."""
 
 from collections.abc import Mapping
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from ledger.actors import Role
 from ledger.aggregates.body import BodyKind
@@ -27,7 +27,12 @@ class Behalf(NamedTuple):
     @property
     def viet(self) -> str:
         """Return the text for the policy matrix."""
-        named = [*(["Hội đồng TĐKT"] if self.council else []), *(k.viet for k in self.kinds)]
+        return self.called({})
+
+    def called(self, names: Mapping[Any, str]) -> str:
+        """Return the same with the names that a regulation gives to bodies."""
+        named = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
+        named += [names.get(kind.value, kind.viet) for kind in self.kinds]
         whom = ", ".join(named) or "cơ quan khác"
         return f"ghi thay {whom}" if self.required else f"có thể ghi thay {whom}"
 
@@ -52,14 +57,19 @@ class Right(NamedTuple):
 
     @property
     def viet(self) -> str:
-        """Return the text for a refusal."""
+        """Return who has the right, in words that are true for any office."""
+        return self.called({})
+
+    def called(self, names: Mapping[Any, str]) -> str:
+        """Return who has the right, with the names that a regulation gives to bodies."""
         if self.role is None:
             return "chính cơ quan, đơn vị đã ghi, với cùng vai trò"
         if self.role is Role.MEMBER:
             return "chính đơn vị" if self.of == "unit" else "đơn vị thành viên của cụm, khối"
         if self.delegated:
             return f"{self.role.viet} khi được ủy quyền"
-        return f"{self.role.viet} ({self.behalf.viet})" if self.behalf else self.role.viet
+        who = names.get(self.role.value, self.role.viet)
+        return f"{who} ({self.behalf.called(names)})" if self.behalf else who
 
     @property
     def whose(self) -> str:

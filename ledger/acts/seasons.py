@@ -81,6 +81,7 @@ def adopt(
             document=document,
             valid_from=rules.valid_from,
             ended=ending(rules),
+            title=None if rules.is_shipped else rules.title,
         ),
     )
 

@@ -61,7 +61,7 @@ def provide(
 @act(
     "season.report-results",
     "seasons/{season}/result-reports",
-    says="Tổng hợp kết quả, báo cáo UBND",
+    says="Báo cáo tổng hợp kết quả",
     about="council.results",
     may=(STANDING_BODY, COUNCIL),
     stream=SEASON,

@@ -53,10 +53,10 @@ class BodyKind(StrEnum):
 
 
 _VIET = {
-    BodyKind.CITY: "UBND Thành phố",
-    BodyKind.DISTRICT: "UBND quận",
+    BodyKind.CITY: "cơ quan cấp trên",
+    BodyKind.DISTRICT: "cơ quan tổ chức thi đua",
     BodyKind.STANDING_BODY: "cơ quan thường trực Hội đồng TĐKT",
-    BodyKind.OFFICE: "Văn phòng HĐND và UBND",
+    BodyKind.OFFICE: "văn phòng",
     BodyKind.FINANCE: "cơ quan tài chính",
     BodyKind.INSPECTORATE: "cơ quan thanh tra",
     BodyKind.PARTY_COMMITTEE: "cấp ủy",
@@ -69,7 +69,7 @@ name_codes(BodyKind, _VIET)
 KindOfBody = Annotated[BodyKind, Called("Loại", "Loại cơ quan.", "OFFICE")]
 BodyAbove = Annotated[
     Code,
-    Called("Trực thuộc", "Mã của cơ quan cấp trên trực tiếp, nếu có.", "UBNDQ"),
+    Called("Trực thuộc", "Mã của cơ quan cấp trên trực tiếp, nếu có.", "UBND"),
     CodeOf("body"),
 ]
 

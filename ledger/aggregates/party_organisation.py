@@ -23,7 +23,7 @@ PARTY_RATING = clause_about("party.condition")
 
 ManagingBody = Annotated[
     Code,
-    Called("Nơi quản lý", "Mã của cấp ủy quản lý, xếp loại tổ chức đảng này.", "QU"),
+    Called("Nơi quản lý", "Mã của cấp ủy quản lý, xếp loại tổ chức đảng này.", "DU"),
     CodeOf("body"),
 ]
 IsOwn = Annotated[

@@ -39,14 +39,14 @@ name_codes(Status, _STATUSES)
 StatusOfRating = Annotated[Status, Called("Tình trạng", "Xếp loại dự kiến hay chính thức.")]
 RatedBy = Annotated[
     OneLine,
-    Called("Nơi xếp loại", "Tên cấp ủy xếp loại, ghi như trong văn bản.", "Quận ủy Hà Đông"),
+    Called("Nơi xếp loại", "Tên cấp ủy xếp loại, ghi như trong văn bản.", "Đảng ủy xã Mẫu"),
 ]
 RatingBody = Annotated[
-    Code, Called("Mã nơi xếp loại", "Mã của cấp ủy đó, nếu đã có trong sổ.", "QU"), CodeOf("body")
+    Code, Called("Mã nơi xếp loại", "Mã của cấp ủy đó, nếu đã có trong sổ.", "DU"), CodeOf("body")
 ]
 CertifiedBy = Annotated[
     OneLine,
-    Called("Nơi xác nhận", "Tên cấp ủy xác nhận, ghi như trong văn bản.", "Quận ủy Hà Đông"),
+    Called("Nơi xác nhận", "Tên cấp ủy xác nhận, ghi như trong văn bản.", "Đảng ủy xã Mẫu"),
 ]
 UnitsCovered = Annotated[
     tuple[Code, ...],

@@ -79,13 +79,16 @@ class ReprimandDocument(Value):
     kind: Annotated[ReprimandKind, Called("Loại", "Phê bình hay nhắc nhở.")]
     units: Annotated[tuple[UnitCode, ...], Field(min_length=1)]
     issued_by_district: Annotated[
-        bool, Called("Văn bản của quận", "Chỉ văn bản của quận mới dùng để chấm điểm.")
+        bool,
+        Called(
+            "Văn bản của cơ quan tổ chức thi đua", "Văn bản của nơi khác không dùng để chấm điểm."
+        ),
     ] = True
 
     def words(self) -> str:
         """Return the document in plain Vietnamese."""
         kind = _KINDS[self.kind]
-        foreign = "" if self.issued_by_district else " (không phải văn bản của quận)"
+        foreign = "" if self.issued_by_district else " (văn bản của nơi khác)"
         about = f" {kind} {', '.join(self.units)}"
         more = "" if self.document.printed.endswith(about) else about
         return f"{self.document.printed}{more}{foreign}"
@@ -181,7 +184,7 @@ class ReprimandBatch(State, kind="reprimand", called="đợt văn bản phê bì
             )
         if not paper.issued_by_district:
             raise Refused(
-                f"{paper.document.printed} không phải văn bản của quận nên không dùng để chấm điểm",
+                f"{paper.document.printed} là văn bản của nơi khác nên không dùng để chấm điểm",
                 under=MONTHLY_BATCH,
                 field="code",
             )

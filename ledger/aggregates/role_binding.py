@@ -25,7 +25,7 @@ LEADS = frozenset({Role.HEAD, Role.DEPUTY})
 
 BodyOfRole = Annotated[
     Code,
-    Called("Cơ quan", "Mã của cơ quan, Hội đồng hoặc đơn vị nơi giữ vai trò.", "PNV"),
+    Called("Cơ quan", "Mã của cơ quan, Hội đồng hoặc đơn vị nơi giữ vai trò.", "VP"),
     CodeOf("body", "council", "unit"),
 ]
 RoleOfPerson = Annotated[

@@ -55,7 +55,7 @@ Digest = Annotated[str, Field(pattern="^[0-9a-f]{64}$")]
 
 RecipientBody = Annotated[
     Code,
-    Called("Nơi nhận", "Mã của cơ quan nhận báo cáo, thường là UBND.", "UBNDQ"),
+    Called("Nơi nhận", "Mã của cơ quan nhận báo cáo.", "UBND"),
     CodeOf("body"),
 ]
 
@@ -79,6 +79,10 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
         )
 
 
+def _named(regulation: str, title: str | None) -> str:
+    return f"«{title}»" if title else f"quy định {regulation}"
+
+
 class RegulationAdopted(
     Event, topic="season.regulation-adopted.v1", about="council.adopt", called="áp dụng quy định"
 ):
@@ -94,13 +98,15 @@ class RegulationAdopted(
     document: Document | None = None
     served_until: Annotated[Day | None, Called("Quy định áp dụng đến hết ngày")] = None
     instead: Annotated[Code | None, Called("Quy định thay thế")] = None
+    title: Annotated[str | None, Called("Tên quy định")] = None
+    """The title of an issued regulation; shipped ones are known by their ids."""
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
-            f"Áp dụng quy định {self.regulation} từ ngày {viet_day(self.from_day)}{paper} "
-            f"(mã kiểm SHA-256 {self.digest[:12]}…){self._out_of_date()}"
+            f"Áp dụng {_named(self.regulation, self.title)} từ ngày {viet_day(self.from_day)}"
+            f"{paper} (mã kiểm SHA-256 {self.digest[:12]}…){self._out_of_date()}"
         )
 
     def _out_of_date(self) -> str:
@@ -132,7 +138,7 @@ class ResultsAggregated(
     Event,
     topic="season.results-aggregated.v1",
     about="council.results",
-    called="tổng hợp kết quả, báo cáo UBND",
+    called="báo cáo tổng hợp kết quả",
 ):
     """The council, by its standing body, reported the clusters' results to the district (C.2-2)."""
 
@@ -161,6 +167,7 @@ class Adopted(NamedTuple):
     from_day: date
     regulation: str
     digest: str
+    title: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -215,6 +222,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
         document: DocumentRef | None = None,
         valid_from: date | None = None,
         ended: Ended | None = None,
+        title: str | None = None,
     ) -> RegulationAdopted:
         """Adopt the regulation that applies to the season from a date on.
 
@@ -224,7 +232,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
         last = self._open()
         if valid_from and from_day < valid_from:
             raise Refused(
-                f"quy định {regulation} dùng từ ngày {viet_day(valid_from)}; ngày áp dụng "
+                f"{_named(regulation, title)} dùng từ ngày {viet_day(valid_from)}; ngày áp dụng "
                 f"{viet_day(from_day)} ở trước đó, hãy chọn ngày từ {viet_day(valid_from)}",
                 field="from_day",
             )
@@ -235,12 +243,15 @@ class Season(State, kind="season", called="năm thi đua {0}"):
             )
         if same := next((r for r in self.regulations if r.from_day == from_day), None):
             raise Refused(
-                f"từ ngày {viet_day(from_day)} năm thi đua đã áp dụng quy định {same.regulation}",
+                f"từ ngày {viet_day(from_day)} năm thi đua đã áp dụng "
+                f"{_named(same.regulation, same.title)}",
                 field="from_day",
             )
         standing = self.regulation(from_day)
         if standing and (standing.regulation, standing.digest) == (regulation, digest):
-            raise Refused(f"năm thi đua đang áp dụng quy định {regulation}", field="regulation")
+            raise Refused(
+                f"năm thi đua đang áp dụng {_named(regulation, title)}", field="regulation"
+            )
         late = ended if ended and ended.last_day < last else None
         return RegulationAdopted(
             regulation=regulation,
@@ -249,6 +260,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
             document=document,
             served_until=late.last_day if late else None,
             instead=late.instead if late else None,
+            title=title,
         )
 
     def close(self, *, reason: str | None, document: DocumentRef | None = None) -> SeasonClosed:
@@ -271,7 +283,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
         """Report the aggregated results of clusters to the district, in or after the season."""
         faults = Faults(AGGREGATING)
         paper = faults.given(
-            document, "báo cáo tổng hợp gửi UBND phải dẫn văn bản báo cáo", field="document"
+            document, "báo cáo tổng hợp phải dẫn văn bản báo cáo", field="document"
         )
         faults.check(clusters, "phải nêu cụm, khối được tổng hợp", field="clusters")
         faults.refuse()
@@ -304,7 +316,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
                     council=e.council,
                 )
             case RegulationAdopted() as e:
-                adopted = Adopted(e.from_day, e.regulation, e.digest)
+                adopted = Adopted(e.from_day, e.regulation, e.digest, e.title)
                 return replace(self, regulations=tuple(sorted((*self.regulations, adopted))))
             case SeasonClosed():
                 return replace(self, closed=True)

@@ -161,7 +161,7 @@ class Mail(NamedTuple):
         sender, email = parseaddr(settings.mail_from or _BY_DEFAULT)
         if not is_mail_address(email) or len(sender.splitlines()) > 1:
             raise MailUnusable(
-                "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Phòng Nội vụ <thidua@don-vi.vn>»"
+                "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Văn phòng <thidua@don-vi.vn>»"
             )
         of = sender or "Sổ cái thi đua", email, settings.address
         if settings.mail_file:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import GRANTS
+from ledger.documents.legal_basis import legal_basis
 from ledger.documents.office import Letterhead
 from ledger.documents.parts import (
     Annex,
@@ -64,7 +65,7 @@ def award_proposal(
     voted = all(award.ballot_met is not None for award in found)
     judged = ", xét điều kiện và bỏ phiếu" if voted else " và xét điều kiện"
     guidance = register.guidance
-    grounds = [f"Căn cứ {council.rules.known_as};"]
+    grounds = legal_basis(council.rules)
     if guidance:
         grounds.append(f"Căn cứ {guidance.document.printed};")
     return letter.paper(

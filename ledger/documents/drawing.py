@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import NamedTuple, TypedDict
 
 from ledger.actors import Role
-from ledger.aggregates.body import BodyKind
+from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.season import Season
@@ -35,10 +35,10 @@ from ledger.questions.dispute import hearing_file
 from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.explanation import Explanation, explanation
 from ledger.questions.hearing_sheet import HearingSheet, hearing_sheet
-from ledger.questions.in_force import rules_on
 from ledger.questions.log_root import made_from
 from ledger.questions.year import year
 from ledger.refusals import Refused, Unknown
+from ledger.rulebook.regulation import Regulation
 from ledger.workbooks.results import Results, cluster_results
 
 NOTHING_TYPED = Particulars()
@@ -164,7 +164,7 @@ class Drawing:
     @cached_property
     def proof(self) -> str:
         """Return the line by which anybody can find out what a paper was made from."""
-        return made_from(self._ledger, self.position, self.at, self.valid_on)
+        return made_from(self._ledger, self.position, self.at, self.valid_on, self._rules)
 
     @property
     def _moment(self) -> "_Moment":
@@ -211,10 +211,29 @@ class Drawing:
         return names_in_season(self._ledger, self._code, self.position, self.valid_on)
 
     @property
+    def _day(self) -> date:
+        return self._season.within(self.valid_on or date.max)
+
+    @cached_property
+    def _rules(self) -> Regulation:
+        return self._ledger.regulations.of(self._season, self._day)
+
+    @cached_property
     def _district(self) -> str | None:
-        """Return the name of the committee that the council works for; None if it is unknown."""
-        districts = bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
-        return next((self._names[code] for code in districts if code in self._names), None)
+        """Return the name of the body that the council works for; None if it is unknown.
+
+        An office's own regulation names it. Otherwise it is a registered body that exists in the
+        season, first one that serves this council.
+        """
+        if not self._rules.is_shipped and (named := self._rules.names.get("DISTRICT")):
+            return named
+        streams = [f"body/{code}" for code in bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])]
+        histories = self._ledger.journal.histories(streams, Cut(self.position))
+        bodies = [Body.folded(stream, histories[stream]) for stream in streams]
+        there = [b for b in bodies if b.code(1) in self._names and b.exists(self._day)]
+        serving = [b for b in there if self._season.council in b.councils.on(self._day)]
+        free = [b for b in there if not b.councils.on(self._day)]
+        return next((self._names[body.code(1)] for body in (*serving, *free)), None)
 
     def _known(self, cluster: str | None) -> ClusterNames:
         if cluster is None:
@@ -244,9 +263,8 @@ class Drawing:
         return MinutedMeeting(held[-1] if held else None, self.disputes(cluster))
 
     def _council(self) -> ProposingCouncil:
-        rules = rules_on(self._season, self._season.within(self.valid_on or date.max))
         name = self._names.get(self._season.council, self._season.council)
-        return ProposingCouncil(name, self._district or BLANK, self._names, rules)
+        return ProposingCouncil(name, self._district or BLANK, self._names, self._rules)
 
 
 _SETTLED = frozenset({DisputeStage.SETTLED.value})

@@ -23,7 +23,7 @@ class OfficeSettings(Value):
         Called(
             "Cơ quan, tổ chức chủ quản",
             "Dòng trên cùng, bên trái của văn bản.",
-            "UBND phường Quang Trung",
+            "UBND xã Mẫu",
         ),
     ] = None
     name: Annotated[
@@ -40,7 +40,7 @@ class OfficeSettings(Value):
     ] = None
     place: Annotated[
         Text | None,
-        Called("Địa danh", "Ghi trước ngày tháng của văn bản.", "Quang Trung"),
+        Called("Địa danh", "Ghi trước ngày tháng của văn bản.", "Mẫu"),
     ] = None
     signs_as: Annotated[
         tuple[Text, ...],
@@ -81,11 +81,11 @@ class Particulars(Value):
     )
     hall: Annotated[
         Text | None,
-        Called("Địa điểm họp", "Phòng họp, trụ sở.", "Phòng họp tầng 2, UBND phường Quang Trung"),
+        Called("Địa điểm họp", "Phòng họp, trụ sở.", "Phòng họp tầng 2, UBND xã Mẫu"),
     ] = None
     chair: Annotated[
         Text | None,
-        Called("Chủ trì", "Họ tên, chức vụ.", "Nguyễn Văn Mẫu, Chủ tịch UBND phường"),
+        Called("Chủ trì", "Họ tên, chức vụ.", "Nguyễn Văn Mẫu, Chủ tịch UBND xã"),
     ] = None
     secretary: Annotated[
         Text | None, Called("Thư ký", "Họ tên, chức vụ.", "Đỗ Thị Mẫu, công chức Văn phòng")

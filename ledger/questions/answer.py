@@ -12,6 +12,7 @@ from ledger.events import AnyRecorded, EnteredInError, Event, standing, voided
 from ledger.fields import BASIS, STATED, fields_with
 from ledger.ledger import AsOf, Ledger
 from ledger.refusals import Unknown
+from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.values import Code, DocumentRef, Value, viet_moment
 
 Moment = int | datetime | None
@@ -106,7 +107,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
     del fields["command"], fields["commitment"]
     reason, papers, conflict = _shape(type(facts))
-    fields["by"] = _by(by["person"], by["body"], by["role"])
+    fields["by"] = _by(by["person"], by["body"], by["role"], fields["regulation"])
     fields["says"] = facts.words()
     fields["reason"] = own[reason] if reason else None
     fields["documents"] = _documents_in(own, papers) if papers else ()
@@ -116,8 +117,9 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=1_024)
-def _by(person: str, body: str, role: Role) -> By:
-    return By(person=person, body=body, role=role.value, role_name=role.viet)
+def _by(person: str, body: str, role: Role, under: str | None) -> By:
+    called = role.called(regulation(under).names) if under and under in SHIPPED else role.viet
+    return By(person=person, body=body, role=role.value, role_name=called)
 
 
 class _Shape(NamedTuple):

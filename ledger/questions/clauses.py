@@ -1,5 +1,6 @@
 """Query: the text of a clause, and the regulation in whose words something is shown."""
 
+from collections.abc import Collection
 from datetime import date
 
 from ledger.aggregates.season import Season
@@ -73,6 +74,14 @@ def event_clause(ledger: Ledger, event: EventView | AnyRecorded) -> str | None:
     """Return what people call an event's clause; None if it has none to show."""
     rules = rules_of_clause(ledger, event)
     return rules.cited(event.clause) if rules else None
+
+
+def event_clauses(ledger: Ledger, events: Collection[EventView]) -> dict[int, str]:
+    """Return what people call the clauses of events, by position; only those that are shown."""
+    keys = {e.position: (e.clause, e.regulation or e.on) for e in events if e.clause}
+    one_of_each = {keys[e.position]: e for e in events if e.clause}
+    said = {key: event_clause(ledger, event) for key, event in one_of_each.items()}
+    return {position: says for position, key in keys.items() if (says := said[key])}
 
 
 def cite_refusal(ledger: Ledger, answer: LedgerError, season: str | None = None) -> None:

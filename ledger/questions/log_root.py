@@ -5,6 +5,7 @@ from datetime import date, datetime
 from ledger.ledger import Ledger
 from ledger.merkle.proofs import root_from_tiles
 from ledger.merkle.tree import Frontier
+from ledger.rulebook.regulation import Regulation
 from ledger.values import VIETNAM, viet_day
 
 ROOT_DIGITS = 16
@@ -27,16 +28,24 @@ def log_root(ledger: Ledger, position: int) -> bytes:
     return tree.root()
 
 
-def made_from(ledger: Ledger, position: int, at: datetime, valid_on: date | None) -> str:
+def made_from(
+    ledger: Ledger,
+    position: int,
+    at: datetime,
+    valid_on: date | None,
+    rules: Regulation | None = None,
+) -> str:
     """Return the line by which anybody can find out what a paper or a workbook was made from.
 
-    `at` is when the event at the position was recorded.
+    `at` is when the event at the position was recorded. If the season's `rules` are an
+    example, the line says so first.
     """
     root = log_root(ledger, position).hex()[:ROOT_DIGITS]
     shown = " ".join(root[n : n + 4] for n in range(0, ROOT_DIGITS, 4))
     only = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
     day = viet_day(at.astimezone(VIETNAM).date())
-    return (
+    example = rules and rules.paper and rules.paper.example
+    return (f"Xét theo quy định {rules.status}. " if rules and example else "") + (
         f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{only}. "
         f"Mã kiểm sổ cái: {shown}"
     )

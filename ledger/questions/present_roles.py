@@ -12,8 +12,10 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import councils_served, roles_of, standing_bodies
 from ledger.rulebook.leadership import Leads, leaders_called
+from ledger.rulebook.regulation import BODIES
 
 _LEADS: dict[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
 
@@ -60,7 +62,7 @@ NOWHERE = AtWork((), None)
 """What is known of somebody without a role."""
 
 
-_RESTS_ON = frozenset({"role", "unit", "body", "council", "cluster", "season"})
+_RESTS_ON = frozenset({"role", "unit", "body", "council", "cluster", "season", "regulation"})
 
 
 def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) -> AtWork:
@@ -98,7 +100,11 @@ def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork
         councils: Collection[str] = (body,)
         if role is not Role.COUNCIL:
             councils = councils_served(ledger, body, on, standing_bodies(ledger, on))
-        roles.append(granted._replace(seasons=_of_councils(seasons, councils)))
+        its = _of_councils(seasons, councils)
+        if role.value in BODIES and role not in {Role.COUNCIL, Role.STANDING_BODY}:
+            rules = rules_at_hand(ledger, next(iter(its), None), on)
+            granted = granted._replace(title=role.called(rules.names))
+        roles.append(granted._replace(seasons=its))
     own = {season for one in roles for season in one.seasons}
     return AtWork(tuple(roles), next((s.code(1) for s in seasons if s.code(1) in own), None))
 

@@ -47,7 +47,7 @@ STATES: Mapping[PaperState, str] = {
     "WITHDRAWN_UNAPPLIED": "đã thu hồi, chưa trừ điểm",
     "WITHDRAWN_ANSWERED": "đã thu hồi, đã xử lý điểm",
     "WITHDRAWN_UNANSWERED": "đã thu hồi, chưa trả lại điểm",
-    "NOT_DISTRICT": "không phải văn bản của quận, không trừ điểm",
+    "NOT_DISTRICT": "văn bản của nơi khác, không trừ điểm",
     "DUPLICATE": "trùng với văn bản đã chuyển",
 }
 name_codes(PaperState, STATES)

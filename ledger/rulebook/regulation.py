@@ -135,7 +135,7 @@ Lead = Literal["NOTICE", "PREPARATORY"]
 """What is due some days before the year-end conference (B.II.2, B.II.4)."""
 name_codes(Lead, {"NOTICE": "thông báo", "PREPARATORY": "họp trừ bị"})
 
-NamedBody = Literal["DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY"]
+NamedBody = Literal["DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY", "OFFICE", "FINANCE"]
 """A body that a regulation names. DISTRICT is the office itself, CITY the one above."""
 BODIES: Mapping[NamedBody, str] = {
     "DISTRICT": "Cơ quan tổ chức thi đua",
@@ -143,6 +143,8 @@ BODIES: Mapping[NamedBody, str] = {
     "COUNCIL": "Hội đồng TĐKT",
     "STANDING_BODY": "Thường trực Hội đồng TĐKT",
     "PARTY": "Cấp ủy có thẩm quyền",
+    "OFFICE": "Văn phòng",
+    "FINANCE": "Cơ quan tài chính",
 }
 """What they are called where no regulation names them: words that are true for any office."""
 

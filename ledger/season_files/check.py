@@ -196,7 +196,9 @@ class Check:
         except Refused as refused:
             named = _COLUMNS.get(refused.field or "", refused.field or "")
             known = any(column.name == named for column in at.table.layout.columns)
-            self.fault(at._replace(column=named) if known else at, with_clause(refused))
+            self.fault(
+                at._replace(column=named) if known else at, with_clause(refused, self.regulation)
+            )
             return False
         return True
 
@@ -232,9 +234,17 @@ def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
     )
 
 
-def with_clause(refused: Refused) -> str:
-    """Return a refusal's message with its clause."""
-    return f"{refused.says} (điều khoản {refused.under})" if refused.under else refused.says
+def with_clause(refused: Refused, rules: Regulation | None = None) -> str:
+    """Return a refusal's message with its clause, if the regulation has one."""
+    return refused.says + in_brackets(refused.under, rules or regulation())
+
+
+def in_brackets(clause: str | None, rules: Regulation) -> str:
+    """Return a clause as the end of a message; nothing where the regulation is silent."""
+    own = rules.cite(clause)
+    if own is None:
+        return ""
+    return f" (điều khoản {own})" if rules.is_shipped else f" ({rules.cited(own)})"
 
 
 def some(codes: AbstractSet[Any], most: int = 12) -> str:

@@ -21,12 +21,23 @@ from ledger.aggregates.cluster import (
 from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered, UnitRenamed
 from ledger.refusals import Refused
 from ledger.rulebook.binding import Binding, Names
-from ledger.season_files.check import STAND_IN, At, Check, by_act, by_declaring, by_renaming, some
+from ledger.season_files.check import (
+    STAND_IN,
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    by_renaming,
+    in_brackets,
+    some,
+)
 from ledger.tables.table import FileRow, FileTable
+from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
 
 ONE_DAY = timedelta(days=1)
-ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm (điều khoản A.I.1)"
+ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
+_MEMBERS = clause_about("cluster.members")
 
 
 # Clusters
@@ -305,6 +316,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
     for other in earlier:
         if other.reads("from", "to") and days.meet(Days.of(other)):
             says = f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}"
+            says += in_brackets(_MEMBERS, check.regulation)
             check.fault(At(table, row, "from"), says)
             return False
     known = check.known.memberships.get(unit, ())

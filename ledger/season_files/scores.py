@@ -24,7 +24,15 @@ from ledger.events import AnyRecorded
 from ledger.refusals import Refused
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf
-from ledger.season_files.check import At, Check, by_act, by_declaring, some, with_clause
+from ledger.season_files.check import (
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    in_brackets,
+    some,
+    with_clause,
+)
 from ledger.season_files.computing import compared_in, recompute, recompute_joined
 from ledger.season_files.criteria import Tabled
 from ledger.season_files.files import WHOLE_CLUSTER
@@ -34,6 +42,7 @@ from ledger.season_files.members import cluster_stands, in_file
 from ledger.season_files.rules import is_measure
 from ledger.tables.cells import MEASURED
 from ledger.tables.table import FileRow
+from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet
 
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
@@ -168,7 +177,7 @@ def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled:
             try:
                 leaf.check(code, points)
             except Refused as refused:
-                check.fault(At(table, row, "points"), with_clause(refused))
+                check.fault(At(table, row, "points"), with_clause(refused, check.regulation))
 
 
 def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
@@ -180,13 +189,16 @@ def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
         leaf.settled(row["code"], points, Measured(row["unit"], row["measured"]))
     except Refused as refused:
         column = "points" if refused.field == "points" else "measured"
-        check.fault(At(check.files.self_scores, row, column), with_clause(refused))
+        check.fault(
+            At(check.files.self_scores, row, column), with_clause(refused, check.regulation)
+        )
 
 
 def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None:
     """Add errors for criteria that a unit did not score, if all its lines can be read (B.II.1)."""
     if whole:
-        check.fault(at, f"đơn vị chưa chấm tiêu chí {', '.join(codes)} (điều khoản B.II.1)")
+        under = in_brackets(clause_about("score.self"), check.regulation)
+        check.fault(at, f"đơn vị chưa chấm tiêu chí {', '.join(codes)}{under}")
     else:
         says = "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được"
         check.waits(at.table.file, says)

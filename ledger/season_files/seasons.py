@@ -125,7 +125,7 @@ def _open(check: Check, held: Season) -> None:
     except Refused as refused:
         field = "ends_on" if refused.field == "to_day" else refused.field
         at = field if field and field in given.lines else "id"
-        check.season_fault(at, with_clause(refused))
+        check.season_fault(at, with_clause(refused, check.regulation))
 
 
 def _same_season(check: Check, held: Season) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from ledger.aggregates.dispute.hearing import COLLECTIVE
 from ledger.questions.season_duties import LATENESS, SeasonDuties
+from ledger.rulebook.regulation import Regulation, regulation
 from ledger.workbooks.book import Cell
 from ledger.workbooks.sheet import Tab, TabColumn
 
@@ -15,18 +16,23 @@ COLUMNS = (
 )  # fmt: skip
 
 
-def sheet_of_duties(answer: SeasonDuties, names: Mapping[str, str]) -> Tab:
+def sheet_of_duties(
+    answer: SeasonDuties, names: Mapping[str, str], rules: Regulation | None = None
+) -> Tab:
     """Return what the page of late and missing duties shows."""
-    return Tab("Việc muộn, việc còn thiếu", COLUMNS, _rows(answer, names))
+    return Tab("Việc muộn, việc còn thiếu", COLUMNS, _rows(answer, names, rules or regulation()))
 
 
-def _rows(answer: SeasonDuties, names: Mapping[str, str]) -> Iterator[tuple[Cell, ...]]:
+def _rows(
+    answer: SeasonDuties, names: Mapping[str, str], rules: Regulation
+) -> Iterator[tuple[Cell, ...]]:
+    said = rules.cite if rules.is_shipped else rules.cited
     for duty in answer.duties:
         for unit in duty.units or (None,):
             yield (
                 LATENESS[duty.lateness], duty.name, duty.due, duty.days, duty.owed_by.role_name,
                 names.get(duty.cluster, duty.cluster) if duty.cluster else "tất cả",
-                names.get(unit, unit) if unit else None, unit, duty.clause,
+                names.get(unit, unit) if unit else None, unit, said(duty.clause),
                 ", ".join(map(str, duty.done_by)),
             )  # fmt: skip
     for row in answer.disputes:
@@ -35,5 +41,5 @@ def _rows(answer: SeasonDuties, names: Mapping[str, str]) -> Iterator[tuple[Cell
             f"ý kiến khác nhau {row.dispute} chưa giải quyết xong", row.next_step, row.due,
             None, row.turn.role_name if row.turn else None,
             names.get(row.cluster, row.cluster) if row.cluster else None,
-            names.get(unit, unit), unit, COLLECTIVE, None,
+            names.get(unit, unit), unit, said(COLLECTIVE), None,
         )  # fmt: skip

@@ -3,7 +3,7 @@
 So every figure before and after stands in a cell of its own, and can be summed.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from ledger.questions.directory import NamesView
 from ledger.questions.event_list import EventList
@@ -21,12 +21,19 @@ COLUMNS = (
 )  # fmt: skip
 
 
-def sheet_of_events(answer: EventList, names: NamesView) -> Tab:
-    """Return what a list of events shows, with the names of each event's own day."""
-    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names), kept=1)
+def sheet_of_events(
+    answer: EventList, names: NamesView, clauses: Mapping[int, str] | None = None
+) -> Tab:
+    """Return what a list of events shows, with the names of each event's own day.
+
+    `clauses` stand in place of the stored ids, by position.
+    """
+    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names, clauses), kept=1)
 
 
-def _rows(answer: EventList, names: NamesView) -> Iterator[tuple[Cell, ...]]:
+def _rows(
+    answer: EventList, names: NamesView, clauses: Mapping[int, str] | None
+) -> Iterator[tuple[Cell, ...]]:
     for event in answer.events:
         papers = [document.printed for document in event.documents]
         first = (event.position, event.on, names.within(event.says, event.on, papers))
@@ -39,7 +46,7 @@ def _rows(answer: EventList, names: NamesView) -> Iterator[tuple[Cell, ...]]:
             names.on(event.by.body, event.on),
             event.by.person,
             "; ".join(papers),
-            event.clause,
+            event.clause if clauses is None else clauses.get(event.position),
             event.reason,
             event.recorded_at,
             event.days_late,

@@ -47,7 +47,7 @@ def test_the_citys_code_is_the_citys():
     city = given(Body, stream="body/CITY")
     city.when(
         lambda b: b.register("Thanh tra", kind=BodyKind.INSPECTORATE, from_day=date(2024, 1, 1))
-    ).refused(under=None, saying="dành riêng cho UBND Thành phố")
+    ).refused(under=None, saying="dành riêng cho cơ quan cấp trên")
     registered = BodyRegistered(
         name="UBND Thành phố Mẫu", kind=BodyKind.CITY, from_day=date(2024, 1, 1)
     )
@@ -172,7 +172,7 @@ def test_no_body_is_bound_before_it_is_known_or_after_its_end():
 
 def test_its_events_are_told_in_words():
     assert REGISTERED.words() == (
-        "Đăng ký cơ quan Văn phòng HĐND và UBND (Văn phòng HĐND và UBND, trực thuộc UBND) "
+        "Đăng ký cơ quan Văn phòng HĐND và UBND (văn phòng, trực thuộc UBND) "
         "từ ngày 01/01/2024"
     )
     assert RENAMED.words() == (

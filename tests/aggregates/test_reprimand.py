@@ -197,7 +197,7 @@ def test_a_withdrawn_paper_is_not_applicable():
 def test_a_paper_of_the_city_or_a_party_body_is_kept_and_moves_no_points():
     foreign = paper(issued_by_district=False)
     refused_to_apply("VB1", "WA", forwarded(foreign))
-    assert "không phải văn bản của quận" in forwarded(foreign).words()
+    assert "văn bản của nơi khác" in forwarded(foreign).words()
 
 
 # Withdrawing

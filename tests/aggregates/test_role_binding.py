@@ -69,8 +69,8 @@ def test_only_a_role_that_is_held_can_be_ended():
 
 
 def test_its_events_are_told_in_words_and_name_the_unit_of_a_member():
-    assert GRANTED.words() == "Giao vai trò Văn phòng HĐND và UBND của VP từ ngày 01/01/2024"
-    assert ENDED.words() == ("Kết thúc vai trò Văn phòng HĐND và UBND của VP sau ngày 30/06/2024")
+    assert GRANTED.words() == "Giao vai trò Văn phòng của VP từ ngày 01/01/2024"
+    assert ENDED.words() == ("Kết thúc vai trò Văn phòng của VP sau ngày 30/06/2024")
     assert GRANTED.concerns() == ENDED.concerns() == ()
     ended = RoleEnded(body="PX01", role=Role.MEMBER, to_day=date(2024, 6, 30))
     assert MEMBER.concerns() == ended.concerns() == ("PX01",)

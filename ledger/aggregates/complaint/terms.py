@@ -76,7 +76,7 @@ DialogueDay = Annotated[
 ]
 Participants = Annotated[
     tuple[Code, ...],
-    Called("Có mặt", "Mã của từng đơn vị, cơ quan có mặt.", ["PA", "PNV"]),
+    Called("Có mặt", "Mã của từng đơn vị, cơ quan có mặt.", ["PA", "VP"]),
     CodeOf("unit", "body"),
 ]
 Minutes = Annotated[DocumentRef, Called("Biên bản", "Biên bản buổi đối thoại.")]

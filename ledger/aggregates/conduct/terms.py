@@ -38,7 +38,7 @@ Authority = Annotated[
     Called(
         "Người có thẩm quyền",
         "Tên cơ quan hoặc chức vụ của người chấp thuận, ghi như trong văn bản.",
-        "Chủ tịch UBND thành phố Hà Nội",
+        "Chủ tịch UBND tỉnh Mẫu",
     ),
 ]
 
@@ -88,6 +88,6 @@ AssessedBy = Annotated[
     Called(
         "Nơi đánh giá",
         "Tên nơi đã đánh giá đơn vị, ghi như trong văn bản.",
-        "UBND quận Hà Đông",
+        "UBND xã Mẫu",
     ),
 ]

@@ -71,7 +71,7 @@ class Criterion(Value):
 
 ReportedTo = Annotated[
     tuple[Literal["DISTRICT", "COUNCIL"], ...],  # in the order of the published schema
-    Called("Nơi nhận", "Báo cáo gửi UBND quận, Hội đồng TĐKT hoặc cả hai."),
+    Called("Nơi nhận", "Báo cáo gửi cơ quan tổ chức thi đua, Hội đồng TĐKT hoặc cả hai."),
     Field(min_length=1),
 ]
 TableRows = Annotated[

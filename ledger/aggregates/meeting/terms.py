@@ -123,7 +123,7 @@ HostUnit = Annotated[
 ]
 Guests = Annotated[
     tuple[Code, ...],
-    Called("Khách mời", "Mã của từng cơ quan, đơn vị được mời thêm.", ["PNV"]),
+    Called("Khách mời", "Mã của từng cơ quan, đơn vị được mời thêm.", ["VP"]),
     CodeOf("unit", "body"),
 ]
 

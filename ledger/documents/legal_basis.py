@@ -1,0 +1,66 @@
+"""The legal basis (căn cứ) of a paper: the season's regulation, and what that one rests on."""
+
+import re
+
+from ledger.rulebook.construction import SourcePaper
+from ledger.rulebook.regulation import Regulation
+from ledger.values import viet_day
+
+_KINDS = {
+    "QH": "Luật", "NĐ": "Nghị định", "TT": "Thông tư", "NQ": "Nghị quyết", "QĐ": "Quyết định",
+    "QC": "Quy chế", "HD": "Hướng dẫn", "KH": "Kế hoạch",
+}  # fmt: skip
+"""Kinds of documents by the letters with which their symbols begin."""
+_NUMBER_ALONE = re.compile(r"\d+(?:/\d{4})?/(\S+)")
+
+
+def legal_basis(rules: Regulation) -> list[str]:
+    """Return the lines that begin with «Căn cứ». An example or a construction says that it is one.
+
+    >>> from ledger.rulebook.regulation import regulation
+    >>> legal_basis(regulation())
+    ['Căn cứ Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông;']
+    """
+    paper = rules.paper
+    if paper is None:
+        return [f"Căn cứ {rules.known_as} ({rules.status});"]
+    if rules.is_shipped:
+        return [f"Căn cứ {rules.known_as};"]
+    own = _cited(paper) + (f" ({rules.status})" if paper.example else "")
+    return [f"Căn cứ {one};" for one in (*map(_basis, paper.legal_bases), own)]
+
+
+def _basis(written: str) -> str:
+    """Return a legal basis without its first words and its last mark.
+
+    >>> _basis("152/2025/NĐ-CP"), _basis("Căn cứ Luật Thi đua, khen thưởng;")
+    ('Nghị định số 152/2025/NĐ-CP', 'Luật Thi đua, khen thưởng')
+    """
+    text = re.sub(r"(?i)^căn cứ\s+", "", written.strip()).rstrip(" ;.,")
+    alone = _NUMBER_ALONE.fullmatch(text)
+    return f"{_kind(alone[1])} số {text}" if alone else text
+
+
+def _cited(paper: SourcePaper) -> str:
+    """Return a document as it is cited: kind, number, day, who issued it, and its subject."""
+    number = paper.number or ""
+    if number and "/" not in number.removesuffix(f"/{paper.year}"):
+        number += f"/{paper.symbol}"
+    subject = re.sub(r"(?i)^v/v\b", "về việc", paper.subject.strip()).rstrip(" ;.")
+    first, _, rest = subject.partition(" ")
+    if f"{first} {rest}".lower().startswith(("ban hành", "về ")):
+        subject = f"{first.lower()} {rest}"
+    elif subject:
+        subject = f"«{subject}»"
+    parts = (
+        _kind(paper.symbol),
+        number and f"số {number}",
+        f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}",
+        f"của {paper.issuer}",
+        subject,
+    )
+    return " ".join(part for part in parts if part)
+
+
+def _kind(symbol: str) -> str:
+    return _KINDS.get(symbol.partition("-")[0].rstrip("0123456789"), "Văn bản")
