@@ -22,14 +22,13 @@ from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
 from ledger.aggregates.criteria.criteria import OUTSIDE_BASE
-from ledger.aggregates.season import Season
 from ledger.desk import shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed, kept_until
 from ledger.ledger import Ledger
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.criteria_source import criteria_source
 from ledger.questions.directory import names_in_season
-from ledger.questions.in_force import rules_on
 from ledger.values import Code, viet, with_point
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
@@ -49,6 +48,7 @@ class TableRow:
     parent: str
     kind: str
     most: Decimal | None
+    cap: Decimal | None
     depth: int
     rule: tuple[tuple[str, str], ...]
     """What was typed about how its points are computed."""
@@ -69,14 +69,15 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     season, cluster, group = (form.place[name] for name in ("season", "cluster", "group"))
     body = ACTIONS[ACT].body
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    rules = rules_at_hand(ledger, season, ledger.today())
+    if not filled.value("bonus_inside"):
+        filled.typed["bonus_inside"] = ["1" if rules.scale.bonus_inside else "0"]
     rows = list(_rows(filled))
     wrong = [*_wrong(rows, filled)]
     opened = request.query_params.get("criterion") or next(
         (name for name, _ in wrong if ".rule" in name), ""
     )
     open_row = next((row for row in rows if f"{opened}.".startswith(f"{row.name}.")), None)
-    stream = f"season/{season}"
-    state = Season.folded(stream, ledger.journal.history(stream))
     fields = drawn(body, filled, choices=choices, only=body.model_fields.keys() - {_TABLE})
     return render(
         request,
@@ -94,8 +95,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         opens=OPEN,
         fields=fields,
         wrong=[*wrong, *((f.name, f"{f.label}: {s}") for f in fields for s in f.faults)],
-        total=_total(rows, filled),
-        scale=rules_on(state, state.within(ledger.today())).scale.total,
+        total=_sums(rows, filled).get("", Decimal(0)),
+        scale=None if rules.scale.total == "CRITERIA" else rules.scale.total,
+        may_cap=not rules.is_shipped,
         leaves=sum(bool(row.kind) for row in rows),
         twice=shared.typed_twice(ledger, form) if form.id else [],
         page_id=token_hex(8),
@@ -128,6 +130,7 @@ def _rows(filled: Filled) -> Iterator[TableRow]:
             parent=parent,
             kind=filled.value(f"{name}.type"),
             most=_points(filled.value(f"{name}.max")),
+            cap=_points(filled.value(f"{name}.cap")),
             depth=depths[code],
             rule=tuple(rules[name]),
         )
@@ -150,30 +153,33 @@ def cleaned(typed: Typed) -> Typed:
     filled = Filled(typed)
     rows = list(_rows(filled))
     sums = _sums(rows, filled)
-    groups = {f"{row.name}.max": sums.get(row.code) for row in rows if not row.kind}
+    groups = {
+        f"{row.name}.max": sums.get(row.code) if row.code else None for row in rows if not row.kind
+    }
     kept = [(name, value) for name, value in typed if name not in groups]
     return [*kept, *((name, viet(most)) for name, most in groups.items() if most is not None)]
 
 
 def _sums(rows: Sequence[TableRow], filled: Filled) -> Mapping[str, Decimal]:
-    """Return the points of each group: those of its criteria within the scale, if it has any."""
+    """Return the points of each group: those of its criteria within the scale, if it has any.
+
+    A capped group has no more than its cap. The whole table is the group without a code.
+    """
     apart = _apart(filled)
-    above = {row.code: row.parent for row in rows}
+    groups = {row.code: row for row in rows if row.code}
     sums: dict[str, Decimal] = {}
     for row in rows:
         if not row.kind or row.kind in apart or row.most is None:
             continue
-        group, seen = row.parent, {row.code}
-        while group and group not in seen:
-            seen.add(group)
-            sums[group] = sums.get(group, Decimal(0)) + row.most
-            group = above.get(group, "")
+        added, group, seen = row.most, groups.get(row.parent), {row.code}
+        while group and group.code not in seen:
+            seen.add(group.code)
+            so_far = sums.get(group.code, Decimal(0))
+            added = min(added, group.cap - so_far) if group.cap else added
+            sums[group.code] = so_far + added
+            group = groups.get(group.parent)
+        sums[""] = sums.get("", Decimal(0)) + added
     return sums
-
-
-def _total(rows: Sequence[TableRow], filled: Filled) -> Decimal:
-    apart = _apart(filled)
-    return sum((r.most for r in rows if r.kind and r.kind not in apart and r.most), Decimal(0))
 
 
 def _apart(filled: Filled) -> frozenset[str]:
@@ -183,9 +189,10 @@ def _apart(filled: Filled) -> frozenset[str]:
 
 def _points(typed: str) -> Decimal | None:
     try:
-        return Decimal(with_point(typed.strip().replace(" ", "")))
+        number = Decimal(with_point(typed.strip().replace(" ", "")))
     except InvalidOperation:
         return None
+    return number if number.is_finite() else None
 
 
 SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

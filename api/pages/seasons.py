@@ -33,8 +33,8 @@ from ledger.values import SCALE, Code, viet
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
 AWARDS = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT")
-_CROP = Decimal(50)
-"""Bars of the standings begin at a round figure below the lowest total: a multiple of this."""
+_STEPS = 20
+"""Bars of the standings begin at a round figure below the lowest total: one of so many steps."""
 
 
 class BarScale(NamedTuple):
@@ -120,7 +120,10 @@ def standings_page(
             for one in (answer, *verdicts)
         ),
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
-        scale=scale_of([row.figure for row in answer.rows if row.figure is not None]),
+        scale=scale_of(
+            [row.figure for row in answer.rows if row.figure is not None],
+            max((row.out_of for row in answer.rows if row.out_of), default=SCALE),
+        ),
     )
 
 
@@ -184,17 +187,19 @@ def history_page(
     return render(request, "history.html", page, answer=answer, names=names, voids=voids)
 
 
-def scale_of(figures: Sequence[Decimal]) -> BarScale | None:
+def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | None:
     """Return the scale that shows these totals apart; None when there are none.
+
+    `whole` are the points in all of the cards; a total may exceed them.
 
     >>> scale_of([Decimal("938.50"), Decimal("871.25")])
     BarScale(low=Decimal('850'), high=Decimal('1000.00'))
     """
     if not figures:
         return None
-    least = min(figures) - _CROP / 5
-    low = (least / _CROP).to_integral_value(ROUND_FLOOR) * _CROP
-    return BarScale(max(low, Decimal(0)), SCALE)
+    step = (whole / _STEPS).to_integral_value() or Decimal(1)
+    low = ((min(figures) - step / 5) / step).to_integral_value(ROUND_FLOOR) * step
+    return BarScale(max(low, Decimal(0)), max(whole, *figures))
 
 
 def shown(line: LineExplained) -> LineShown:

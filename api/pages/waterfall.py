@@ -1,6 +1,6 @@
 """Waterfall (biểu đồ thác nước): how a total came about, as bars on a cropped axis.
 
-On an axis from zero, 4.5 of 1,000 points would be one pixel wide. So the axis begins near the
+On an axis from zero, 4.5 of a thousand points would be one pixel wide. So the axis begins near the
 lowest figure, and the bars of whole totals carry a mark that the axis is broken. Positions on the
 axis are per cent of its length, so that a page scales the bars but not the text. A decrease is
 hatched, so that the chart is readable in black and white.

@@ -65,7 +65,7 @@ from ledger.terms import (
     UnitCode,
 )
 from ledger.topics import clause_about
-from ledger.values import Code, Value, viet_day
+from ledger.values import Code, Value, viet, viet_day
 
 DISPUTE = "dispute/{season}/{dispute}"
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
@@ -122,6 +122,12 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         after_what(desk, earlier)
     if criterion is not None:
         _must_be_scored(desk, season, card, unit, criterion, kind)
+    desk.faults.check(
+        claimed is None or abs(claimed) <= card.scale.top,
+        f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu",
+        under=clause_about("criteria.scale"),
+        field="claimed",
+    )
     leaf = card.leaves.get(criterion or "")
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     at = meeting_named(desk, season, meeting)

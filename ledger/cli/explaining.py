@@ -53,6 +53,8 @@ def explain_command(
 def _say_explanation(answer: Explanation) -> None:
     layer = f" ({LAYERS[answer.layer]})" if answer.layer else ""
     say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{layer}")
+    if answer.parts and answer.card_scale:
+        say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
     for line in answer.lines:
         moved = [s for s in line.steps if s.layer != "SELF" or s.voided_by]
         if len(answer.lines) > 1 and not moved:

@@ -89,16 +89,16 @@ def scorecard_command(
         f"{'Tổng':<12}{'':>10}{viet(t.own):>10}{viet(t.review):>10}{viet(t.agreed):>12}"
         f"{viet(t.council):>10}"
     )
-    if answer.sums and answer.reach:
+    if answer.sums and answer.reach and answer.card_scale:
         s = answer.sums
         say(
             f"{'Trước quy đổi':<13}{'':>9}{viet(s.own):>10}{viet(s.review):>10}{viet(s.agreed):>12}"
             f"{viet(s.council):>10}"
         )
-        say(
-            f"Tổng được quy đổi về thang 1000 từ {viet(answer.reach)} điểm áp dụng "
-            "cho đơn vị (R-10)"
-        )
+        scale = viet(answer.card_scale.total).removesuffix(",00").replace(".", "")
+        say(f"Tổng được quy đổi về thang {scale} từ {viet(answer.reach)} điểm áp dụng cho đơn vị")
+    if answer.parts and answer.card_scale:
+        say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
     if answer.uncut and answer.scale:
         u = answer.uncut
         say(

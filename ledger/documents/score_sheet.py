@@ -15,7 +15,7 @@ from ledger.documents.parts import (
     Signatures,
     head,
 )
-from ledger.documents.scores import ClusterNames, most, papers, reached, reasons, sums
+from ledger.documents.scores import ClusterNames, most, papers, reached, reasons, sums, whole
 from ledger.questions.directory import short_name
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scorecard import LAYER_FIELDS
@@ -42,7 +42,7 @@ def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> Pr
     table = PrintedTable(
         widths=(12, None, 15, 18, 56),
         head=head("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
-        rows=(*rows, *_totals(card, known.scale, ("SELF",), also=1)),
+        rows=(*rows, *_totals(card, ("SELF",), also=1)),
         size=11,
     )
     notes = (f"Tài liệu chung: {papers(common)}.",) if common else ()
@@ -68,7 +68,7 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
             PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
             PrintedRow(tuple(Cell(name, "center", bold=True) for name in names)),
         ),
-        rows=(*rows, *_totals(card, known.scale, layers)),
+        rows=(*rows, *_totals(card, layers)),
         size=11,
     )
     notes = ("Số in đậm khác với cột đứng trước.",)
@@ -103,14 +103,12 @@ def _heading(
     return PrintedRow((*begin, *figures, *[Cell()] * also), group=True)
 
 
-def _totals(
-    card: Explanation, scale: str, layers: Sequence[str], also: int = 0
-) -> list[PrintedRow]:
+def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[PrintedRow]:
     """Return the total, below the sums that it was cut or rescaled from."""
     rows = []
     for name, most_of_all, points in (
         ("Cộng các tiêu chí", "", card.sums or card.uncut),
-        ("Tổng cộng", scale, card.totals),
+        ("Tổng cộng", whole(card.card_scale.total) if card.card_scale else "", card.totals),
     ):
         if points is not None:
             figures = [getattr(points, LAYER_FIELDS[layer]) for layer in layers]
@@ -137,7 +135,7 @@ def _sheet(
         if card.reach
         else ()
     )
-    cut = (f"{card.scale.says}.",) if card.scale else ()
+    cut = tuple(f"{said.says}." for said in (card.parts, card.scale) if said)
     lacking = (f"Chưa có điểm: {', '.join(card.lacking)}.",) if card.lacking else ()
     answers = letter.table_signatures()
     return letter.paper(

@@ -43,11 +43,6 @@ class ClusterNames:
         """Return «Cụm» or «Khối»."""
         return self.titles[Role.HEAD].partition(" ")[0]
 
-    @property
-    def scale(self) -> str:
-        """Return the total that a card can reach."""
-        return whole(self.rules.scale.total)
-
     def within(self, text: str) -> str:
         """Return a sentence with the names of units and bodies in place of their codes."""
         return self.names.within(text)
@@ -65,6 +60,12 @@ class ClusterScores:
     places: ClusterNames
     standings: Standings
     cards: Mapping[str, Explanation]
+
+    @property
+    def scale(self) -> str:
+        """Return the points in all of the cards; where they differ, each figure once."""
+        totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
+        return "; ".join(map(whole, sorted(totals)))
 
     def unit(self, code: str) -> str:
         """Return the name of a unit."""

@@ -59,7 +59,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
                             Cell("Đơn vị", "center", bold=True, down=2),
                             *over,
                             Cell(
-                                f"Tổng điểm\n{scores.places.scale}",
+                                f"Tổng điểm\n{scores.scale}",
                                 "center",
                                 bold=True,
                                 across=len(layers),
@@ -85,6 +85,11 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
                 (
                     f"{said}. Số in đậm khác với cột đứng trước.",
                     "; ".join(f"{group.code}: {group.name}" for group in groups) + ".",
+                    *(
+                        f"{scores.unit(unit)}: {'; '.join(card.parts.limits)}."
+                        for unit, card in scores.cards.items()
+                        if card.parts and card.parts.limits
+                    ),
                     *((f"{scores.standings.scale.says}.",) if scores.standings.scale else ()),
                 )
             ),

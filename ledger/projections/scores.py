@@ -70,6 +70,8 @@ SCORE = Table(
         ("lacking", "int4"),
         ("whole_layer", "text"),
         ("whole_sum", "numeric(9,2)"),
+        ("scale", "numeric(6,2)"),
+        ("zero", "bool"),
         ("rests_on", "int8"),
         ("position", "int8"),
     ),
@@ -83,6 +85,8 @@ FIGURE = 5
 
 Its last two are the event that the figures rest on and the one that moved the row: they differ when
 the latter declared something entered in error."""
+CARD_SCALE, ZERO = 10, 11
+"""Where in such a row the card's scale is, and whether a criterion is at zero."""
 _LAYERS = ("SELF", "REVIEW", "AGREED", "COUNCIL")
 _TO_REVIEW, _TO_AGREED, _TO_COUNCIL = 2, 3, 4
 _REACHED = {
@@ -221,8 +225,9 @@ class CardDraft(RowBuilder):
             return
         self.fill()
         sums, lacking, whole = self.totals()
+        scale = self.summing.scale.total if self.lines else None
         row = [
-            self.stage.value, *sums, *self.standing(sums), lacking, *whole,
+            self.stage.value, *sums, *self.standing(sums), lacking, *whole, scale, self.has_zero(),
             self.at,
         ]  # fmt: skip
         moved = known[-1] if known and known[:-1] == row else self.at

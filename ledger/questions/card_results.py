@@ -11,7 +11,7 @@ from ledger.events import voided
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, Moment, event_view
 from ledger.questions.scorecard import CardHistory, ScorecardView, cards, scorecard_view
-from ledger.rulebook.scale import Rescaling
+from ledger.rulebook.scale import Rescaling, Summing
 from ledger.values import Points
 
 
@@ -32,6 +32,7 @@ class CardResult(NamedTuple):
     card: ScorecardView
     rescaling: Rescaling | None
     changes: tuple[PointsChange, ...]
+    summing: Summing = Summing()
 
 
 def card_results(
@@ -49,6 +50,7 @@ def card_results(
             scorecard_view(of, season, unit, valid_on),
             of.rescaling,
             _changes(of, f"scorecard/{season}/{unit}"),
+            of.summing,
         )
         for unit, of in found.items()
     }

@@ -15,6 +15,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.notation import notation
+from ledger.rulebook.scale import SHIPPED_SCALE
 from ledger.values import Value, viet
 
 LAST_VERSION = 100_000
@@ -27,12 +28,14 @@ FIELDS = {
     "scored_by": "người chấm",
     "rule": "cách tính",
     "parent": "mục",
+    "cap": "nhóm tính tối đa",
 }
 
 OF_SET = {
     "units": "đơn vị áp dụng",
     "bonus_inside": "điểm thưởng",
     "not_applicable": "tiêu chí không áp dụng",
+    "scale": "thang điểm",
 }
 """What is said of a version as a whole."""
 
@@ -120,6 +123,8 @@ def _of_sets(was: CriteriaSetIssued, now: CriteriaSetIssued) -> Iterator[FieldCo
 def _said_of_set(of: CriteriaSetIssued, name: str) -> str:
     if name == "units":
         return ", ".join(of.units) or "mọi đơn vị"
+    if name == "scale":
+        return (of.scale or SHIPPED_SCALE).says
     if name == "bonus_inside":
         return "trong thang điểm" if of.bonus_inside else "ngoài thang điểm"
     return VIET_TREATMENT[of.not_applicable] if of.not_applicable else "không miễn"
@@ -200,7 +205,7 @@ def _plain(criterion: Criterion, name: str) -> object:
 
 def _said(criterion: Criterion, name: str) -> str:
     value = getattr(criterion, name)
-    if name == "max":
+    if name in {"max", "cap"}:
         return viet(value)
     if name == "rule":
         return f"«{notation(value)}»" if value else "—"

@@ -43,14 +43,15 @@ from ledger.questions.scorecard import (
     LayerPoints,
     LineView,
     ScaleCut,
+    TotalParts,
     card,
     scorecard_view,
     with_scale,
 )
 from ledger.refusals import Unknown
 from ledger.rulebook.formulas import Computed
-from ledger.rulebook.scale import NOTHING, Rescaling, total_of
-from ledger.values import DocumentRef, Points, total
+from ledger.rulebook.scale import NOTHING, Scale, Summing
+from ledger.values import DocumentRef, Points
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
 """The events by which another unit's result changes a card."""
@@ -119,6 +120,8 @@ class Explanation(Answer):
     sums: LayerPoints | None = None
     uncut: LayerPoints | None = None
     scale: ScaleCut | None = None
+    card_scale: Scale | None = None
+    parts: TotalParts | None = None
     lines: tuple[LineExplained, ...]
     way: tuple[TotalStep, ...]
     other: tuple[EventView, ...] = ()
@@ -173,7 +176,7 @@ def explained(
             other.append(EventView(**shown))
             continue
         if position not in by:
-            counted.append((shown, moves))
+            counted.append((recorded.facts, shown, moves))
         caused = causes.get(position, ())
         for layer, code, before, after, how in moves:
             if criterion is None or code == criterion:
@@ -200,7 +203,7 @@ def explained(
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
-        way=tuple(_way(counted, of.rescaling)),
+        way=tuple(_way(counted)),
         other=tuple(other),
         proof=proof_view(ledger, of.cut.position),
     )
@@ -208,7 +211,7 @@ def explained(
 
 _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
-    "reach", "sums", "uncut", "scale",
+    "reach", "sums", "uncut", "scale", "card_scale", "parts",
 )  # fmt: skip
 
 
@@ -219,11 +222,11 @@ def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     return tuple(document for document, times in named.items() if times > most)
 
 
-_Counted = tuple[Mapping[str, Any], Sequence[LineMovement]]
-"""The fields of a valid event's view, and the lines that it sets."""
+_Counted = tuple[Event, Mapping[str, Any], Sequence[LineMovement]]
+"""A valid event, the fields of its view, and the lines that it sets."""
 
 
-def _way(counted: Iterable[_Counted], rescaling: Rescaling | None) -> Iterator[TotalStep]:
+def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
     """Return how the total came about: the self-score, then each move of a line that counts.
 
     Until a line has the figure of its scorer, the unit's own figure counts. Without a valid
@@ -231,11 +234,13 @@ def _way(counted: Iterable[_Counted], rescaling: Rescaling | None) -> Iterator[T
     """
     lines: dict[str, Decimal] = {}
     exact = shown = NOTHING
-    for event, moves in counted:
-        if event["topic"] == SelfScoreSubmitted.topic:
+    summing = Summing()
+    for facts, event, moves in counted:
+        if isinstance(facts, SelfScoreSubmitted):
+            summing = facts.summing()
             lines = {m.criterion: m.after for m in moves}
             exact = sum(lines.values(), NOTHING)
-            was, shown = shown, total_of(lines, rescaling)
+            was, shown = shown, summing.total(lines)
             yield _step(event, None, "SELF", was, shown)
             continue
         if not lines:
@@ -243,7 +248,10 @@ def _way(counted: Iterable[_Counted], rescaling: Rescaling | None) -> Iterator[T
         for layer, criterion, _, after, _ in moves:
             exact += after - lines.get(criterion, NOTHING)
             lines[criterion] = after
-            was, shown = shown, total_of(lines, rescaling) if rescaling else total([exact])
+            was, shown = (
+                shown,
+                summing.scale.cut(exact) if summing.is_plain else summing.total(lines),
+            )
             yield _step(event, criterion, layer, was, shown)
 
 

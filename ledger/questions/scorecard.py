@@ -25,8 +25,8 @@ from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.in_force import rules_on
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.scale import NOTHING, Rescaling, sum_of
-from ledger.values import SCALE, Points, Value, viet, viet_day, viet_moment
+from ledger.rulebook.scale import NOTHING, SHIPPED_SCALE, Rescaling, Scale, Summing, Tally
+from ledger.values import Points, Value, viet, viet_day, viet_moment
 
 LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
 """The field of an answer that holds a layer's points, by the code of the layer."""
@@ -58,6 +58,21 @@ class LineView(LayerPoints):
     """What a line of a locked card would be computed as now, where the council has not decided."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class TotalParts:
+    """What the total of the last complete layer is made of, each part as it counts.
+
+    `limits` says in Vietnamese what a limit cut, the limit on the total aside.
+    """
+
+    layer: str
+    base: Points
+    bonus: Points
+    penalty: Points
+    limits: tuple[str, ...] = ()
+    says: str
+
+
 class ScaleCut(Value):
     """By which clause totals were cut to the scale, and by what units are ranked then."""
 
@@ -66,13 +81,17 @@ class ScaleCut(Value):
     says: str
 
 
-def scale_cut(rules: Regulation) -> ScaleCut:
-    """Return how a regulation limits totals to its scale."""
+def scale_cut(rules: Regulation, of_card: Scale | None = None) -> ScaleCut:
+    """Return how totals are limited: those of one card, or else all under a regulation."""
+    scale = of_card or rules.scale
+    if scale.highest is not None:
+        within = f"khoảng từ 0 đến {viet(scale.highest)} điểm"
+    elif scale.total == "CRITERIA":
+        within = "thang điểm của từng phiếu"
+    else:
+        within = f"thang {viet(scale.total)} điểm"
     by = "tổng đã giới hạn" if rules.scale.ranked == "CAPPED" else "tổng trước khi giới hạn"
-    says = (
-        f"Tổng điểm được giới hạn trong thang {viet(rules.scale.total)} điểm; "
-        f"đơn vị được xếp hạng theo {by}"
-    )
+    says = f"Tổng điểm được giới hạn trong {within}; đơn vị được xếp hạng theo {by}"
     return ScaleCut(clause=rules.scale.clause, regulation=rules.id, says=says)
 
 
@@ -89,9 +108,9 @@ class ScorecardView(Answer):
     lines: tuple[LineView, ...]
     totals: LayerPoints
     reach: Points | None = None
-    """What the lines within the scale can give together, where the totals are rescaled to 1000."""
+    """What the lines within the scale can give together, where the totals are rescaled."""
     sums: LayerPoints | None = None
-    """The sums of the lines before rescaling, where the totals are rescaled."""
+    """The plain sums of the lines, where the totals are rescaled or a limit cut a part."""
     uncut: LayerPoints | None = None
     """The totals before they were cut to the scale, where one was."""
     scale: ScaleCut | None = None
@@ -99,6 +118,10 @@ class ScorecardView(Answer):
     figure: Points | None = None
     layer: str | None = None
     lacking: tuple[str, ...] = ()
+    card_scale: Scale | None = None
+    """The card's scale with its limits; None before there is a self-score."""
+    parts: TotalParts | None = None
+    """Given where the scale is not the shipped one."""
 
 
 class CardHistory(NamedTuple):
@@ -114,6 +137,7 @@ class CardHistory(NamedTuple):
     issued: CriteriaSetIssued | None
     rescaling: Rescaling | None = None
     evidence: tuple[AnyRecorded, ...] = ()
+    summing: Summing = Summing()
 
 
 def card(
@@ -149,7 +173,12 @@ def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
         facts = recorded.facts
         if isinstance(facts, SelfScoreSubmitted) and recorded.position not in gone:
             issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
-            return of._replace(criteria=facts.criteria, issued=issued, rescaling=facts.rescaling)
+            return of._replace(
+                criteria=facts.criteria,
+                issued=issued,
+                rescaling=facts.rescaling,
+                summing=facts.summing(),
+            )
     return of
 
 
@@ -189,7 +218,7 @@ def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
     history = ledger.journal.histories([stream], Cut(of.as_of.position))[stream]
     season = Season.folded(stream, history)
     rules = rules_on(season, season.within(of.valid_on or date.max))
-    return of.model_copy(update={"scale": scale_cut(rules)})
+    return of.model_copy(update={"scale": scale_cut(rules, of.card_scale)})
 
 
 _NO_CARD = ("EMPTY", None, None, None, None, None, None)
@@ -214,6 +243,9 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
             agreed=agreed, council=council, position=position, name=name, parent=parent,
             heading=False, due=due.get(code),
         )  # fmt: skip
+    limited = of.summing.scale.limits_parts and any(
+        _limits(of.summing.tally(figures)) for figures in _whole_layers(lines).values()
+    )
     return ScorecardView(
         season=season,
         unit=unit,
@@ -225,11 +257,13 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
         lines=_in_tree(lines, of),
         totals=LayerPoints(own=sums[0], review=sums[1], agreed=sums[2], council=sums[3]),
         reach=of.rescaling.reach if of.rescaling else None,
-        sums=_sums(lines, None) if of.rescaling else None,
-        uncut=_uncut(lines, of.rescaling, sums),
+        sums=_sums(lines, Summing()) if of.rescaling or limited else None,
+        uncut=_uncut(lines, of.summing, sums),
         figure=figure,
         layer=layer,
         lacking=_lacking(lines, layer),
+        card_scale=of.summing.scale if lines else None,
+        parts=_parts(lines, of.summing),
         as_of=cut_view(of.at),
         valid_on=valid_on,
     )
@@ -256,25 +290,51 @@ def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
     return found
 
 
-def _sums(lines: dict[str, LineView], rescaling: Rescaling | None) -> LayerPoints:
+def _whole_layers(lines: dict[str, LineView]) -> dict[str, dict[str, Decimal]]:
+    """Return the figures of each layer that lacks none, the lowest layer first."""
+    layers = {
+        layer: {code: getattr(line, name) for code, line in lines.items()}
+        for layer, name in LAYER_FIELDS.items()
+    }
+    return {layer: of for layer, of in layers.items() if of and None not in of.values()}
+
+
+def _sums(lines: dict[str, LineView], summing: Summing) -> LayerPoints:
     """Return the sum of each complete layer, before it is limited to the scale."""
+    whole = _whole_layers(lines).items()
+    return LayerPoints(**{LAYER_FIELDS[layer]: summing.uncut(figures) for layer, figures in whole})
 
-    def summed(layer: str) -> Decimal | None:
-        figures = {c: getattr(line, layer) for c, line in lines.items()}
-        whole = figures and None not in figures.values()
-        return sum_of(figures, rescaling) if whole else None
 
-    return LayerPoints(**{layer: summed(layer) for layer in LAYER_FIELDS.values()})
+def _limits(tally: Tally) -> tuple[str, ...]:
+    return tuple(limit.says for limit in tally.limits if limit.of != "TOTAL")
+
+
+def _parts(lines: dict[str, LineView], summing: Summing) -> TotalParts | None:
+    """Return the parts of the last complete layer's total; None on the shipped scale."""
+    if summing.scale == SHIPPED_SCALE and not summing.gives_surplus:
+        return None
+    if not (whole := _whole_layers(lines)):
+        return None
+    layer, figures = whole.popitem()
+    tally = summing.tally(figures)
+    counted = (
+        f"Điểm các tiêu chí {viet(tally.base)}, điểm thưởng {viet(tally.bonus)}, "
+        f"điểm trừ {viet(abs(tally.penalty))}"
+    )
+    return TotalParts(
+        layer=layer, base=tally.base, bonus=tally.bonus, penalty=tally.penalty,
+        limits=_limits(tally), says=". ".join((counted, *_limits(tally))),
+    )  # fmt: skip
 
 
 def _uncut(
-    lines: dict[str, LineView], rescaling: Rescaling | None, totals: Sequence[Decimal | None]
+    lines: dict[str, LineView], summing: Summing, totals: Sequence[Decimal | None]
 ) -> LayerPoints | None:
     """Return the sums before they were limited to the scale; None if no limit applied."""
-    whole = (NOTHING, SCALE)
+    whole = (NOTHING, summing.scale.top)
     if not any(total in whole for total in totals):
         return None  # only a total at an end of the scale may have been cut
-    sums = _sums(lines, rescaling)
+    sums = _sums(lines, summing)
     found = (sums.own, sums.review, sums.agreed, sums.council)
     cut = any(t is not None and t != s for t, s in zip(totals, found, strict=True))
     return sums if cut else None
@@ -303,7 +363,7 @@ def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...
                     name=criterion.name,
                     parent=criterion.parent,
                     heading=True,
-                    max=criterion.max,
+                    max=criterion.cap or criterion.max,
                 )
             )
     return tuple(ordered)

@@ -23,7 +23,7 @@ from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.scorecard import LayerPoints, ScaleCut, scale_cut
+from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints, ScaleCut, scale_cut
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
@@ -48,6 +48,8 @@ class Standing(LayerPoints):
     lacking: int = 0
     left_on: date | None = None
     position: int | None = None
+    out_of: Points | None = None
+    """The points in all of the unit's card."""
 
 
 class Standings(Answer):
@@ -79,11 +81,18 @@ class Score(NamedTuple):
     whole_layer: str | None
     whole_sum: Decimal | None
     position: int | None
+    scale: Decimal | None = None
+    """The card's points in all."""
 
     @property
     def figure(self) -> Decimal | None:
         """Return the total of the last complete layer."""
-        return None if self.whole_sum is None else total([self.whole_sum])
+        if self.whole_sum is None or self.whole_layer is None:
+            return None
+        if self.scale is None:  # on the shipped scale
+            return total([self.whole_sum])
+        found: Decimal = getattr(self, LAYER_FIELDS[self.whole_layer])
+        return found
 
     @property
     def uncut(self) -> Decimal | None:
@@ -172,7 +181,7 @@ def ranked(
             rank=None, unit=unit, name=names.get(unit, ""), stage=score.stage, own=score.own,
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
-            position=score.position,
+            position=score.position, out_of=score.scale,
         )  # fmt: skip
         found.append((score.ranks_by(rules), row))
     found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
@@ -196,7 +205,7 @@ def _now(
         at = head_of(connection)
         scores = connection.execute(
             "select unit, stage, self, review, agreed, council, lacking, whole_layer, whole_sum,"
-            " position from reading.score where season = %s and unit = any(%s)",
+            " position, scale from reading.score where season = %s and unit = any(%s)",
             (season, units),
         ).fetchall()
         names = connection.execute(
@@ -226,8 +235,22 @@ def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[st
     found: dict[str, Score] = {}
     for stream, history in histories:
         for (_, unit), row in in_memory(CardDraft, stream, history)["score"].items():
-            stage, own, review, agreed, council, _, _, lacking, layer, whole, _, position = row
+            (
+                stage,
+                own,
+                review,
+                agreed,
+                council,
+                _,
+                _,
+                lacking,
+                layer,
+                whole,
+                scale,
+                *_,
+                position,
+            ) = row
             found[unit] = Score(
-                stage, own, review, agreed, council, lacking, layer, whole, position
+                stage, own, review, agreed, council, lacking, layer, whole, position, scale
             )
     return found

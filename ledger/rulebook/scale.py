@@ -130,6 +130,22 @@ class Scale(Value):
         limits = self.bonus_highest, self.penalty_highest, self.surplus_highest
         return bool(self.caps) or limits != (None, None, None)
 
+    @property
+    def says(self) -> str:
+        """Return in Vietnamese the points in all and every limit.
+
+        >>> Scale(total="100", highest="110").says
+        '100,00 điểm; tổng không quá 110,00'
+        """
+        limits = {
+            "tổng": self.highest,
+            "điểm thưởng": self.bonus_highest,
+            "thưởng vượt chỉ tiêu": self.surplus_highest,
+            "điểm trừ": self.penalty_highest,
+        } | {f"nhóm {cap.group}": cap.cap for cap in self.caps}
+        said = (f"{of} không quá {viet(most)}" for of, most in limits.items() if most is not None)
+        return "; ".join((f"{viet(self.total)} điểm", *said))
+
     def cut(self, summed: Decimal) -> Decimal:
         """Return a sum cut to between 0 and the highest total."""
         return min(max(summed, NOTHING), self.top)
@@ -198,6 +214,11 @@ class Summing(NamedTuple):
     def is_plain(self) -> bool:
         """Return whether the total is the sum of the lines, until that is cut to the scale."""
         return self.rescaling is None and not self.scale.limits_parts
+
+    @property
+    def gives_surplus(self) -> bool:
+        """Return whether a leaf gives bonus for exceeding its plan."""
+        return any(leaf.span()[1] > leaf.max for leaf in self.leaves.values())
 
     def is_sum(self, total: Decimal | None) -> bool:
         """Tell whether a total is certainly the exact sum of the lines, and can be added to."""

@@ -97,7 +97,8 @@ def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
     before = len(check.faults)
     table = check.files.criteria
     tree = [
-        CriterionRow(row["code"], row["parent"], row["max"] or NOTHING, row["type"]) for row in rows
+        CriterionRow(row["code"], row["parent"], row["max"] or NOTHING, row["type"], row["cap"])
+        for row in rows
     ]
     last = {row["code"]: row for row in rows}
     for problem in scale_problems(tree, check.sums, bonus_inside=bonus_inside(check)):

@@ -47,7 +47,7 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.printed_sums import differs
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_forms import Issued, find_self_scores
-from ledger.tables.self_scores import MAXIMUM, SELF_SCORES
+from ledger.tables.self_scores import CAP, MAXIMUM, SELF_SCORES
 from ledger.tables.sheets import Cell, UnreadableFile
 from ledger.tables.table import (
     Column,
@@ -145,6 +145,7 @@ CRITERIA = Layout(
         Column("scored_by", _a_scorer, blank=True, headings=("Người chấm",)),
         _spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
         _spare("rule", a_rule, "Cách tính"),
+        _spare("cap", points, *CAP),
     ),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES)
@@ -328,7 +329,8 @@ def _differing_totals(criteria: FileTable) -> Iterator[str]:
         near = [(row["cluster"], row["group"]) for row in rows[max(before - 1, 0) : before + 1]]
         sums = [
             sum(
-                (Decimal(r["max"] or 0) for r in rows if (r["cluster"], r["group"]) == table
+                (Decimal(r["cap"] or r["max"] or 0) for r in rows
+                 if (r["cluster"], r["group"]) == table
                  and not r["parent"] and r["type"] not in outside),
                 Decimal("0.00"),
             )
@@ -379,6 +381,7 @@ def criterion_of(row: FileRow) -> Criterion:
         type=row["type"],
         scored_by=row["scored_by"],
         rule=of_type(row["rule"], row["type"]),
+        cap=row["cap"],
     )
 
 

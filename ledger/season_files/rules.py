@@ -3,6 +3,7 @@
 The notation is described in `ledger.rulebook.notation`.
 """
 
+import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -17,14 +18,14 @@ from ledger.rulebook.formulas import (
     Rule,
     UnitTarget,
 )
-from ledger.rulebook.notation import BOUNDS, FORMULAS
+from ledger.rulebook.notation import BOUNDS, FORMULAS, LOWER, SURPLUS
 from ledger.tables.cells import BadCell, a_code, measured, points, words
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
 
 ACCEPTED = (
-    "target 100 PX01=50; leader 100 PX01=50 PX03=-; lookup HTXS=60 HTT=45; bands 50=30 80=60; "
-    "each -2 start=20 min=5 max=15; pass_fail"
+    "target 100 PX01=50; target 2 lower surplus:10; leader 100 PX01=50 PX03=-; "
+    "lookup HTXS=60 HTT=45; bands 50=30 80=60; each -2 start=20 min=5 max=15; pass_fail"
 )
 COUNTED = frozenset({"per_occurrence", "bonus", "penalty"})
 
@@ -37,6 +38,8 @@ def a_rule(cell: Cell, _: Answers = NOTHING_ANSWERED) -> Rule:
     >>> from ledger.rulebook.notation import notation
     >>> notation(a_rule("each -2,5 start=20"))
     'each -2.50 start=20.00'
+    >>> notation(a_rule("target Surplus:10% 2,5 lower"))
+    'target 2.5 lower surplus:10'
     """
     word, *rest = words(cell).split()
     read = _READERS.get(word.casefold())
@@ -47,6 +50,14 @@ def a_rule(cell: Cell, _: Answers = NOTHING_ANSWERED) -> Rule:
 
 def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
     def read(parts: Sequence[str]) -> Rule:
+        lower = [part for part in parts if part.casefold() == LOWER]
+        surplus = [part for part in parts if part.casefold().startswith(SURPLUS)]
+        percent = "".join(surplus)[len(SURPLUS) :].removesuffix("%")
+        if surplus and not re.fullmatch(r"[1-9][0-9]?|100", percent):
+            raise BadCell(
+                "mức thưởng vượt chỉ tiêu phải là một số nguyên từ 1 đến 100", "surplus:10"
+            )
+        parts = [part for part in parts if part not in {*lower, *surplus}]
         common = [part for part in parts if "=" not in part]
         if len(common) > 1:
             raise BadCell("có hai chỉ tiêu chung", ACCEPTED)
@@ -56,6 +67,8 @@ def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
                 "kind": "quantitative",
                 "formula": formula,
                 "target": measured(common[0]) if common else None,
+                "lower_is_better": True if lower else None,
+                "surplus_percent": int(percent) if surplus else None,
                 "targets": [
                     UnitTarget(unit=a_code(unit), target=None if t == "-" else measured(t))
                     for unit, t in own

@@ -15,7 +15,7 @@ from ledger.refusals import Invalid
 from ledger.tables.damage import damage, no_value
 from ledger.tables.questions import NOTHING_ANSWERED, Answers, Key
 from ledger.tables.sheets import Cell
-from ledger.values import SCALE, code, text
+from ledger.values import MOST_POINTS, code, text
 
 Reader = Callable[[Cell, Answers], object]
 
@@ -172,8 +172,8 @@ def points(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal:
     ledger.tables.cells.BadCell: có quá 2 chữ số thập phân
     """
     number = _number(cell, answers, POINTS, _POINTS_PLACES)
-    if abs(number) > SCALE:
-        raise BadCell("nằm ngoài khoảng từ -1000 đến 1000", POINTS)
+    if abs(number) > MOST_POINTS:
+        raise BadCell("nằm ngoài khoảng từ -9999,99 đến 9999,99", POINTS)
     return number.quantize(Decimal("0.01")) + Decimal("0.00")  # −0.00 becomes 0.00
 
 

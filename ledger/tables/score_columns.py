@@ -12,6 +12,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import NO, YES, at_header, choose, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
@@ -41,13 +42,15 @@ class SumRow(NamedTuple):
     """A row with a printed sum: of a group by its code, or else a total.
 
     `scopes` are the lines that it may add up, the likeliest first. A row that is not `sure` only
-    begins like a total: it is one if its figures agree.
+    begins like a total: it is one if its figures agree. `summing` is that of the unit's card,
+    where it is known: a sum may also be printed as it counts.
     """
 
     row: SheetRow
     group: str
     scopes: Sequence[Sequence[ScoreLine]]
     sure: bool = True
+    summing: Summing | None = None
 
 
 def total_in_words(row: SheetRow) -> str:
@@ -262,10 +265,20 @@ class ScoreSheet:
             right = [
                 one for parts in scopes for one in self._right(printed, column, parts, at) if one
             ]
+            if column == "points" and printed.summing:
+                right.append(self._counted(printed, printed.summing, at))
             first = self._right(printed, column, scopes[0], at)[0]
             if abs(said) not in {abs(one) for one in (first, *right)}:
                 what = f"mục {printed.group}" if printed.group else "tổng cộng"
                 yield differs(self.sheet.name, printed.row.number, what, said, first)
+
+    def _counted(self, printed: SumRow, summing: Summing, at: int) -> Decimal:
+        """Return a sum as it counts on the card: a group's within its cap, or the card's total."""
+        lines = printed.scopes[0]
+        figures = {line.criterion.code: self._points(line, at) or _NONE for line in lines}
+        if printed.group:
+            return summing._replace(rescaling=None).uncut(figures)
+        return summing.total(figures)
 
     def _right(
         self, printed: SumRow, column: str, parts: Mapping[str, Decimal], at: int

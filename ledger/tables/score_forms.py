@@ -20,6 +20,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
@@ -84,6 +85,7 @@ class Issued(NamedTuple):
     season: str | None = None
     version: Callable[[str], int | None] = lambda _: None
     years: Sequence[int] = ()
+    summing: Callable[[str], Summing | None] = lambda _: None
 
 
 def find_self_scores(
@@ -95,7 +97,7 @@ def find_self_scores(
     lines = (find_header(sheet.rows, known, needed) for sheet in sheets.visible)
     if any(header and needed <= header.places.keys() for header in lines):
         layout = accepting_names(SELF_SCORES, {"unit": issued.units})
-        read = partial(read_lines, issued.criteria)
+        read = partial(read_lines, issued.criteria, summing_of=issued.summing)
         return find_table(layout, sheets, answers, years=issued.years, read=read)
     needed = frozenset(("name", "points"))
     forms = [(s, h) for s in sheets.visible if (h := find_header(s.rows, FORM, needed))]
@@ -333,7 +335,8 @@ class _Form:
             groups = groups_of(before[-1].criterion, self.criteria) if before else []
             scopes = [lines, before, *(below(code, lines, self.criteria) for code in groups)]
             found.append(SumRow(row, "", [scope for scope in scopes if scope], sure))
-        return found
+        summing = self.issued.summing(self.unit)
+        return [one._replace(summing=summing) for one in found]
 
     def _account(self, others: Sequence[SheetRow]) -> None:
         """Add an error for each other row that has points; name the rest, and unread columns."""

@@ -11,6 +11,7 @@ from functools import cache
 
 from ledger.aggregates.criteria import Criterion
 from ledger.refusals import Invalid
+from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns
 from ledger.tables.cells import NearName, words
 from ledger.tables.damage import no_value
@@ -32,6 +33,7 @@ def read_lines(
     reading: TableReading,
     sheet: Sheet,
     header: Header,
+    summing_of: Callable[[str], Summing | None] = lambda _: None,
 ) -> None:
     """Read the lines of a sheet, once it is clear which column has their points."""
     chosen = with_chosen_columns(reading, sheet, header, ("measured", "on"))
@@ -40,7 +42,7 @@ def read_lines(
         return
     beside = {_BESIDE[h]: at for at, h in enumerate(map(plain, header.headings)) if h in _BESIDE}
     places = {**beside, **chosen.places}
-    lines, sums = _sorted(criteria_of, reading, sheet, chosen)
+    lines, sums = _sorted(criteria_of, summing_of, reading, sheet, chosen)
     scores = ScoreSheet(reading, sheet, chosen, places, lines, sums)
     if (judged := scores.judged()) is None:
         return
@@ -54,6 +56,7 @@ def read_lines(
 
 def _sorted(
     criteria_of: Callable[[str], Sequence[Criterion]],
+    summing_of: Callable[[str], Summing | None],
     reading: TableReading,
     sheet: Sheet,
     header: Header,
@@ -91,12 +94,14 @@ def _sorted(
     sums: list[SumRow] = []
     for row, unit, code, n in others:
         if code in table_of(unit):
-            sums.append(SumRow(row, code, [below(code, of_unit.get(unit, ()), table_of(unit))]))
+            within = below(code, of_unit.get(unit, ()), table_of(unit))
+            sums.append(SumRow(row, code, [within], summing=summing_of(unit)))
         else:  # a total without a unit is that of the lines before it, after it, or of all
             around = [unit] if unit else dict.fromkeys(owners[max(n - 1, 0) : n + 1])
             scopes = [of_unit.get(one, []) for one in around]
             scopes += [lines] if not unit and n in {0, len(lines)} else []
-            sums += _total(row, header, scopes)
+            summing = summing_of(next(iter(around))) if around else None
+            sums += [one._replace(summing=summing) for one in _total(row, header, scopes)]
     return lines, [one for one in sums if all(one.scopes)]
 
 

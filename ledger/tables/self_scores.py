@@ -26,6 +26,7 @@ EVIDENCE = (
     "Tài liệu chứng minh", "Minh chứng", "Tài liệu minh chứng", "Tài liệu kiểm chứng",
     "Căn cứ chấm điểm", "Căn cứ",
 )  # fmt: skip
+CAP = ("Nhóm tính tối đa", "Tính tối đa", "Mức trần")
 NOTE = ("Ghi chú", "Giải trình")
 ACHIEVED = ("Kết quả đạt được", "Mức đạt được", "Kết quả thực hiện", "Kết quả")
 

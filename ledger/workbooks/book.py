@@ -169,6 +169,11 @@ def set_height(
     return height
 
 
+def short_points(points: Decimal | None) -> Decimal | int | None:
+    """Return points as a whole number where they are one, which is shorter to read."""
+    return int(points) if points is not None and points == int(points) else points
+
+
 def cells_in(column: int, rows: Sequence[int]) -> str:
     """Return the cells of a column in some rows, as the arguments of a function.
 

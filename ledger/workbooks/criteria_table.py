@@ -15,8 +15,6 @@ from ledger.aggregates.scorecard.stages import Layer
 from ledger.code_names import names_of
 from ledger.questions.card_results import CardResult
 from ledger.questions.scorecard import LAYER_FIELDS, LineView
-from ledger.rulebook.scale import Rescaling, sum_of, total_of
-from ledger.values import SCALE
 from ledger.workbooks.book import (
     GREY,
     HEAD_GREY,
@@ -27,7 +25,9 @@ from ledger.workbooks.book import (
     cells_in,
     print_on_a4,
     set_height,
+    short_points,
 )
+from ledger.workbooks.rule_formulas import total_formula
 
 KEPT = (("Mục", 7.0), ("Tiêu chí", 40.0), ("Điểm tối đa", 8.0))
 _FIGURE = 8.0
@@ -59,12 +59,19 @@ class CriteriaTable(NamedTuple):
             page.set_column(n, n, width)
         height += self._head(book, page) + _criteria(book, page, lines)
         rescaled = any(of.rescaling for _, of in self.cards)
-        cut = any(of.card.uncut for _, of in self.cards)
+        cut = any(of.card.uncut or (of.card.parts and of.card.parts.limits) for _, of in self.cards)
         last = _FIRST + len(lines)
-        under = _labels(book, page, last, scaled=rescaled or cut)
+        scales = {of.summing.scale.total for _, of in self.cards}
+        scale = scales.pop() if len(scales) == 1 else None
+        under = _labels(book, page, last, scale, scaled=rescaled or cut)
         for n, (_, of) in enumerate(self.cards):
             _Unit(book, page, lines, of, len(KEPT) + n * _LAYERS).draw(under)
         notes = [f"{ABSENT}: tiêu chí không áp dụng cho đơn vị."] * rescaled
+        notes += [
+            f"{unit}: {'; '.join(of.card.parts.limits)}."
+            for unit, of in self.cards
+            if of.card.parts and of.card.parts.limits
+        ]
         notes.append("Số in đậm khác với bước chấm trước nó.")
         for n, says in enumerate(notes, start=under["recorded"] + 1):
             look = book.look(border=0, text_wrap=False, italic=True)
@@ -122,17 +129,14 @@ def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineView]) -> flo
         most = -line.max if line.max is not None and line.type == "penalty" else line.max
         book.write(page, row, 0, line.criterion, **look)
         book.write(page, row, 1, line.name, **look)
-        book.write(page, row, 2, _whole(most), **look)
+        book.write(page, row, 2, short_points(most), **look)
         height += set_height(page, row, [Wrapped(line.name, KEPT[1][1], line.heading)])
     return height
 
 
-def _whole(points: Decimal | None) -> Decimal | int | None:
-    """Return points as a whole number where they are one, which is shorter to read."""
-    return int(points) if points is not None and points == int(points) else points
-
-
-def _labels(book: Book, page: Worksheet, last: int, *, scaled: bool) -> dict[str, int]:
+def _labels(
+    book: Book, page: Worksheet, last: int, scale: Decimal | None, *, scaled: bool
+) -> dict[str, int]:
     """Write what the rows under the table are, and return where each is."""
     says = {"sum": "Cộng các mục"} if scaled else {}
     says |= {"total": "TỔNG CỘNG", "recorded": "Tổng ghi trong sổ cái"}
@@ -140,7 +144,7 @@ def _labels(book: Book, page: Worksheet, last: int, *, scaled: bool) -> dict[str
     for row, (what, name) in enumerate(says.items(), start=last):
         look = {"bold": what == "total", "italic": what == "recorded", "align": "center"}
         page.merge_range(row, 0, row, 1, name, book.look(**look))
-        book.write(page, row, 2, _whole(SCALE) if what == "total" else None, **look)
+        book.write(page, row, 2, short_points(scale) if what == "total" else None, **look)
         page.set_row(row, _UNDER)
         under[what] = row
     return under
@@ -201,15 +205,15 @@ class _Unit(NamedTuple):
             return
         counted = {code: figure for code, figure in figures.items() if figure is not None}
         top = [rows[line.criterion] for line in self.lines.values() if line.parent is None]
-        whole, rescaling = f"SUM({cells_in(column, top)})", self.of.rescaling
+        whole = f"SUM({cells_in(column, top)})"
+        summed = sum(counted.values(), Decimal(0))
         if "sum" in under:
-            self._formula(under["sum"], column, f"={whole}", sum(counted.values(), Decimal(0)))
+            self._formula(under["sum"], column, f"={whole}", summed)
             whole = xl_rowcol_to_cell(under["sum"], column)
-        if rescaling is not None:
-            whole = _rescaled(whole, rescaling, rows, column)
-        total = total_of(counted, rescaling)
-        if total != sum_of(counted, rescaling):
-            whole = f"MAX(0,MIN({SCALE},{whole}))"
+        summing = self.of.summing._replace(rescaling=self.of.rescaling)
+        total = summing.total(counted)
+        if total != summed or not summing.is_plain:
+            whole = total_formula(summing, {code: rows[code] for code in counted}, column)
         self._formula(under["total"], column, f"={whole}", total, bold=True)
         self.book.write(self.page, under["recorded"], column, recorded, italic=True)
         both = [xl_rowcol_to_cell(under[row], column) for row in ("total", "recorded")]
@@ -230,15 +234,3 @@ class _Unit(NamedTuple):
             if line.parent == code:
                 found += self._leaves(line.criterion) if line.heading else [line.criterion]
         return found
-
-
-def _rescaled(whole: str, rescaling: Rescaling, rows: Mapping[str, int], column: int) -> str:
-    """Return the formula that rescales a sum to the scale (R-10), and rounds it down once.
-
-    What is outside the scale is added unchanged. Rounding to six places first removes the errors of
-    floating point.
-    """
-    apart = f"SUM({cells_in(column, [rows[code] for code in rescaling.outside if code in rows])})"
-    apart = apart if rescaling.outside else "0"
-    within = f"({whole}-{apart})*{SCALE}/{rescaling.reach}"
-    return f"ROUNDDOWN(ROUND({within}+{apart},6),2)"

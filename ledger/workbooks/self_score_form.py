@@ -28,9 +28,10 @@ from ledger.rulebook.formulas import (
     Rule,
 )
 from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import SHIPPED_SCALE
 from ledger.tables import self_scores
 from ledger.tables.score_forms import MARKS
-from ledger.values import SCALE, viet, viet_day, with_point
+from ledger.values import viet, viet_day, with_point
 from ledger.workbooks.book import (
     GREY,
     HEAD_GREY,
@@ -40,8 +41,9 @@ from ledger.workbooks.book import (
     Wrapped,
     cells_in,
     set_height,
+    short_points,
 )
-from ledger.workbooks.rule_formulas import points_formula
+from ledger.workbooks.rule_formulas import points_formula, total_formula
 
 HEAD = 5
 """The row of the headings; above them are title, unit, help, and how much is missing."""
@@ -110,7 +112,8 @@ class _Drawing:
     def __init__(self, form: SelfScoreForm, book: Book) -> None:
         self.form, self.book = form, book
         issued = form.criteria.issued
-        self.leaves = issued.leaves(form.criteria.unit)
+        self.summing = issued.summing(form.criteria.unit)
+        self.leaves = self.summing.leaves
         self.criteria = [*_applying(issued.sets[issued.latest].criteria, self.leaves)]
         self.rows = {c.code: HEAD + 1 + n for n, c in enumerate(self.criteria)}
         computed = any(leaf.rule for leaf in self.leaves.values())
@@ -192,10 +195,10 @@ class _Drawing:
         """Write the total and the places for signatures; return the last row."""
         center = {"bold": True, "align": "center"}
         self.page.merge_range(row, 0, row, 1, "TỔNG CỘNG", self.book.look(**center))
-        self.book.write(self.page, row, _MOST, int(SCALE), **center)
+        self.book.write(self.page, row, _MOST, short_points(self.summing.scale.total), **center)
         for column in (_RESULT, _EVIDENCE, _NOTE):
             self.book.write(self.page, row, column, None)
-        self._sum(row, None, {"bold": True})
+        self._total(row)
         self.page.set_row(row, 20)
         bold = self.book.look(border=0, **center)
         plain = self.book.look(border=0, italic=True, align="center")
@@ -209,6 +212,16 @@ class _Drawing:
         self.height += 130
         return row + 4
 
+    def _total(self, row: int) -> None:
+        """Write the total: on the shipped scale the plain sum, on any other what would count."""
+        if self.summing.scale == SHIPPED_SCALE:
+            self._sum(row, None, {"bold": True})
+            return
+        formula = total_formula(self.summing, {c: self.rows[c] for c in self.leaves}, _POINTS)
+        known = self.summing.total({c: self._counted(c) or Decimal(0) for c in self.leaves})
+        look = self.book.look(num_format=POINTS, bold=True)
+        self.page.write_formula(row, _POINTS, f"={formula}", look, float(known))
+
     def _sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
         """Write the sum of what stands directly below a heading, or at the top."""
         below = [self.rows[c.code] for c in self.criteria if c.parent == above]
@@ -220,7 +233,7 @@ class _Drawing:
 
     def _heading(self, criterion: Criterion) -> None:
         look = {"bold": True, "bg_color": GREY}
-        row = self._named(criterion, criterion.max, "", look)
+        row = self._named(criterion, criterion.cap or criterion.max, "", look)
         for column in (_RESULT, _EVIDENCE, _NOTE):
             self.book.write(self.page, row, column, None, **look)
         self._sum(row, criterion.code, look)
@@ -246,8 +259,7 @@ class _Drawing:
         row = self.rows[criterion.code]
         self.book.write(self.page, row, _CODE, criterion.code, **look)
         self.book.write(self.page, row, _NAME, criterion.name, **look)
-        whole = int(most) if most is not None and most == int(most) else most
-        self.book.write(self.page, row, _MOST, whole, align="center", **look)
+        self.book.write(self.page, row, _MOST, short_points(most), align="center", **look)
         texts = [Wrapped(criterion.name, self.widths[_NAME], "bold" in look)]
         texts.append(Wrapped(papers, self.widths[_EVIDENCE]))
         self.height += set_height(self.page, row, texts, least=20)
@@ -315,6 +327,10 @@ class _Drawing:
         target = rule.target_of(self.form.criteria.unit) if isinstance(rule, Quantitative) else None
         if target:
             says += f" Chỉ tiêu: {target.replace('.', ',')}."
+        if isinstance(rule, Quantitative) and rule.lower_is_better:
+            says += " Càng thấp càng tốt."
+        if leaf.span()[1] > leaf.max:
+            says += f" Vượt chỉ tiêu được thưởng đến {viet(leaf.span()[1] - leaf.max)} điểm."
         if leaf.compares:
             says += " Điểm được tính sau, so với các đơn vị khác."
         return says

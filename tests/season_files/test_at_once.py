@@ -29,8 +29,8 @@ FIGURES = [
         "khoảng từ 0,00 đến 400,00 (điều khoản B.I)"
     ),
     (
-        "self_scores.csv, dòng 3, cột points: «4400» nằm ngoài khoảng từ -1000 đến 1000; "
-        "chấp nhận: số có tối đa hai chữ số thập phân, như 12,5 hoặc 12.50"
+        "self_scores.csv, dòng 3, cột points: «4400.00» tiêu chí I.2: 4.400,00 điểm nằm ngoài "
+        "khoảng từ 0,00 đến 450,00 (điều khoản B.I)"
     ),
     (
         "self_scores.csv, dòng 6, cột points: «600.01» tiêu chí I: 600,01 điểm nằm ngoài "

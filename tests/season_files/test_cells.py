@@ -36,8 +36,8 @@ CELLS = {
     "thousands and decimals": (
         scores("480.5", '"1.000,50"'),
         (
-            "self_scores.csv, dòng 2, cột points: «1.000,50» nằm ngoài khoảng từ -1000 đến 1000; "
-            f"chấp nhận: {LINES}"
+            "self_scores.csv, dòng 2, cột points: «1000.50» tiêu chí I.1: 1.000,50 điểm nằm ngoài "
+            "khoảng từ 0,00 đến 500,00 (điều khoản B.I)"
         ),
     ),
     "thousands by a space": (
@@ -63,10 +63,10 @@ CELLS = {
         f"self_scores.csv, dòng 2, cột points: «4E2» không phải là số; chấp nhận: {LINES}",
     ),
     "far too many points": (
-        scores("480.5", "4800"),
+        scores("480.5", "48000"),
         (
-            "self_scores.csv, dòng 2, cột points: «4800» nằm ngoài khoảng từ -1000 đến 1000; "
-            f"chấp nhận: {LINES}"
+            "self_scores.csv, dòng 2, cột points: «48000» nằm ngoài khoảng từ -9999,99 đến "
+            f"9999,99; chấp nhận: {LINES}"
         ),
     ),
     "no points": (

@@ -24,7 +24,7 @@ from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, points
 from ledger.tables.damage import no_value
 from ledger.tables.headings import is_figure, is_total, numbered, plain
 from ledger.tables.printed_sums import differs, figure
-from ledger.tables.self_scores import FORM
+from ledger.tables.self_scores import CAP, FORM
 from ledger.values import viet
 
 ACT = "criteria.issue"
@@ -38,6 +38,7 @@ COLUMNS = (
     ),
     Column("scored_by", a_code, optional=True, headings=("Người chấm", "Đơn vị chấm")),
     Column("rule", a_rule, optional=True, headings=("Cách tính",)),
+    Column("cap", points, optional=True, headings=CAP),
 )
 _STYLES = {"I": r"[IVXL]+", "A": r"[A-Z]", "1": r"[0-9]+", "a": r"[a-zđ]"}
 """The ways to number rows, each by its first number."""
@@ -56,6 +57,7 @@ class _Read(NamedTuple):
     type: str
     scored_by: str
     rule: Any
+    cap: str
     row: OfficeRow
 
 
@@ -76,7 +78,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     leaves = [row for row in rows.values() if row.code not in above]
     form.read.append(
         f"{len(rows)} dòng, trong đó {len(leaves)} tiêu chí có điểm, "
-        f"cộng lại {viet(_sums(leaves)[0])} điểm"
+        f"cộng lại {viet(_sums(_counting(rows))[0])} điểm"
     )
     if not any(row.text("type") for part in table.parts for row in table.rows(part)):
         form.read.append("tệp không ghi cách chấm và người chấm; hãy xem lại ở phiếu")
@@ -161,7 +163,7 @@ class _Numbering:
 
 def _read(row: OfficeRow, code: str, rows: Mapping[str, _Read]) -> _Read:
     """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
-    name, most = row.text("name"), row.value("max")
+    name, most, cap = row.text("name"), row.value("max"), row.value("cap")
     above = code.rpartition(".")[0]
     parent = row.text("parent").rstrip(".") or (above if above in rows else "")
     kind = next((k for word, k in _KINDS.items() if plain(name).startswith(word)), "")
@@ -176,6 +178,7 @@ def _read(row: OfficeRow, code: str, rows: Mapping[str, _Read]) -> _Read:
         type=kind,
         scored_by=row.value("scored_by") or "SELF",
         rule=of_type(row.value("rule"), kind),
+        cap="" if cap is None else str(abs(cap)).replace(".", ","),
         row=row,
     )
 
@@ -199,8 +202,12 @@ def _compare(
     for one in rows.values():
         below.setdefault(one.parent, []).append(one)
     sums = {code: _sums(within) for code, within in below.items()}
-    whole = _sums([one for one in rows.values() if one.code not in below])
-    checks = [(rows[c].row, f"mục {c}", sums[c][::-1]) for c in rows if c in below]
+    whole = _sums(_counting(rows))
+    checks = [
+        (row.row, f"mục {c}", (*sums[c][::-1], figure(row.cap) or sums[c][0]))
+        for c, row in rows.items()
+        if c in below
+    ]
     for row, last in totals:
         groups = (one for c in sums if c and last.startswith(f"{c}.") for one in sums[c])
         checks.append((row, "tổng cộng", (*whole[:2], *groups)))
@@ -208,6 +215,22 @@ def _compare(
         printed = figure(row.text("max"), table.answers.decimal)
         if printed is not None and abs(printed) not in right:
             table.remarks.append(differs(row.part.sheet.name, row.number, what, printed, right[0]))
+
+
+def _counting(rows: Mapping[str, _Read]) -> list[_Read]:
+    """Return the leaves; a capped group stands in the place of its own, with its cap."""
+    groups = {row.parent for row in rows.values()}
+    capped: set[str] = set()
+    found = []
+    for row in rows.values():
+        if row.parent in capped:
+            capped.add(row.code)
+        elif row.code not in groups:
+            found.append(row)
+        elif row.cap:
+            capped.add(row.code)
+            found.append(row._replace(max=row.cap))
+    return found
 
 
 def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value
