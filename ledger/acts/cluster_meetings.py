@@ -331,7 +331,9 @@ def _meet(  # noqa: PLR0913 — each is a fact of the meeting
                 UnitCame(
                     unit=unit,
                     came=(came := (parts.get(unit) or ("OTHER",)) if unit in present else ()),
-                    right=not lacking(kind.value, unit, came, head=head, host=host)
+                    right=not lacking(
+                        kind.value, unit, came, head=head, host=host, rules=desk.scope.rules
+                    )
                     if came
                     else None,
                 )

@@ -76,6 +76,7 @@ def introduce(
             season=for_season,
             on=on,
             quorate=held.quorate,
+            quorum_of=held.quorum_of,
             meeting=held.stream,
             document=document,
         ),
@@ -104,8 +105,14 @@ def assign(
     season: SeasonCode | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Assign a member Head or Deputy; without a last day for the whole term."""
-    years = rules(desk).leadership.term_years
+    """Assign a member Head or Deputy; without a last day for the whole term.
+
+    Where the regulation sets no term, that is until the end of the season.
+    """
+    term, of = rules(desk).leadership, desk.scope.season_state
+    years = term.term_years if term else None
+    if to_day is None and term is None and of is not None:
+        to_day = of.ends_on
     return desk.decide(
         Cluster,
         CLUSTER.format(cluster=cluster),

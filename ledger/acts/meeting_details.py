@@ -123,7 +123,13 @@ def detail(
     return desk.decide(
         Meeting,
         stream,
-        lambda m: m.detail(came, head=head, council_observer=council_observer, document=document),
+        lambda m: m.detail(
+            came,
+            head=head,
+            council_observer=council_observer,
+            document=document,
+            rules=desk.scope.rules,
+        ),
         relies_on={of.stream: of.version} if of else {},
     )
 

@@ -25,6 +25,7 @@ from ledger.aggregates.meeting.terms import (
 from ledger.fields import NEW_CODE
 from ledger.journal.journal import Receipt
 from ledger.refusals import NotAllowed
+from ledger.rulebook.quorum import share_needed
 from ledger.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
 from ledger.topics import clause_about
 from ledger.values import Code
@@ -138,7 +139,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             members, relies_on = of.roster(day), {of.stream: of.version}
     strangers = [None if code in members else code for code in present]
     registered(desk, strangers, "present", under=clause_about("cluster.quorum"))
-    share = rules(desk).quorum
+    share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(members, present, chair, absent_in_writing, standing_body_present)
     return desk.decide(
         Meeting,
@@ -148,7 +149,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             cluster=cluster,
             held_on=day,
             attendance=attendance,
-            quorum_of=(share.present, share.of),
+            quorum_of=share,
             ended_on=ended_on,
             minutes=minutes,
         ),

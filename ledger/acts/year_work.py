@@ -315,7 +315,8 @@ def _remind(
     of, on = desk.scope.cluster_state, desk.mandate.on
     by_helper = desk.mandate.by.role is not Role.STANDING_BODY
     now, _ = desk.ledger.cut(None)
-    asked = duties_of(dossier(Upto(desk.ledger.journal, now), season, cluster, on))
+    read = Upto(desk.ledger.journal, now)
+    asked = duties_of(dossier(read, season, cluster, on, regulations=desk.ledger.regulations))
     places = [(within, n) if within else () for n in range(len(owed))]
     for one, place in zip(owed, places, strict=True):
         with desk.faults.at(*place):

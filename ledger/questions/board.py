@@ -59,7 +59,7 @@ class WorkView:
     """
 
     name: str
-    clause: str
+    clause: str | None
     cluster: str | None
     units: tuple[str, ...]
     owed_by: str
@@ -116,7 +116,11 @@ def boards(
         raise unknown_season(ledger, season)
     cut = Cut(upto.position, valid_on)
     years = [
-        _Year(of.cluster.code(1), of.unnamed_until, [d for d in duties(of) if _is_near(d, on)])
+        _Year(
+            of.cluster.code(1),
+            of.unnamed_until if of.rules.leads else None,
+            [d for d in duties(of) if _is_near(d, on)],
+        )
         for of in dossiers_of_season(ledger, season, cut, on)
     ]
     found = [_divided(ledger, season, by, years, on) for by in roles]

@@ -17,8 +17,8 @@ from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.dossier import AtOnce, ByClass, Dossier, Upto, dossier
 from ledger.questions.duties import VIET_STATE, Duty, duties
 from ledger.questions.findings import Finding, findings
-from ledger.questions.in_force import rules_on, status_in
 from ledger.refusals import Unknown
+from ledger.rulebook.validity import status_on
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -37,12 +37,13 @@ class DutyView:
     `due` is the last day in time, `boundary` the day on which an act is still not late, `opens` the
     first day of a window. `days`: how many days late, too early or overdue. `done_by` are the
     positions of the events that met it, `rests_on` that of the one that set its day, `reminded_by`
-    those of the reminders of it.
+    those of the reminders of it. `special` is the later day for special cases, and `note` says that
+    or that the days off are not official yet.
     """
 
     duty: str
     name: str
-    clause: str
+    clause: str | None
     owed_by: OwedBy
     unit: str | None = None
     due: date | None = None
@@ -55,17 +56,20 @@ class DutyView:
     done_by: tuple[int, ...] = ()
     rests_on: int | None = None
     reminded_by: tuple[int, ...] = ()
+    special: date | None = None
+    note: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class FindingView:
     """One finding: `arose_on` and `cured_on` are effective dates; it is open until it is cured.
 
-    `cluster` is None for one that is the same for every cluster of the season.
+    `cluster` is None for one that is the same for every cluster of the season. `clause` is None
+    where the regulation is silent; `rule` is empty under a regulation that an office issued.
     """
 
     finding: str
-    clause: str
+    clause: str | None
     rule: str
     says: str
     cluster: str | None = None
@@ -151,7 +155,7 @@ def subscribed(ledger: Ledger, season: str, cluster: str) -> Calendar:
     """
     cut, _ = ledger.cut(None, None)
     read = _Noting(Upto(ledger.journal, cut))
-    of = dossier(read, season, cluster, ledger.today())
+    of = dossier(read, season, cluster, ledger.today(), regulations=ledger.regulations)
     return _calendar(AsOf(read.last.position, read.last.recorded_at), of, None)
 
 
@@ -180,7 +184,7 @@ def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
     return Calendar(
         as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
         name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
-        regulation_status=status_in(of.season, of.on),
+        regulation_status=status_on(of.rules, of.season.within(of.on)),
         conference_on=of.conference.day if of.conference else None,
         conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
         ended_on=of.cluster.to_day, duties=tuple(map(_duty_view, found)),
@@ -192,7 +196,7 @@ def findings_of_cluster(
 ) -> FindingsView:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
     at, of = _seen(ledger, season, cluster, as_of, valid_on)
-    return _answer(at, valid_on, of.season, of.on, _finding_views(of), cluster=cluster)
+    return _answer(ledger, at, valid_on, of.season, of.on, _finding_views(of), cluster=cluster)
 
 
 def findings_of_unit(
@@ -208,7 +212,7 @@ def findings_of_unit(
         raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
     found = tuple(f for f in _once(known) if f.unit == unit)
     last = known[-1]
-    return _answer(at, valid_on, last.season, last.on, found, unit=unit)
+    return _answer(ledger, at, valid_on, last.season, last.on, found, unit=unit)
 
 
 def findings_of_season(
@@ -222,7 +226,7 @@ def findings_of_season(
         raise unknown_season(ledger, season)
     found = _once(_dossiers(ledger, season, cut))
     of_season = Season.folded(stream, history)
-    return _answer(at, valid_on, of_season, valid_on or ledger.today(), found)
+    return _answer(ledger, at, valid_on, of_season, valid_on or ledger.today(), found)
 
 
 def _once(dossiers: Iterable[Dossier]) -> tuple[FindingView, ...]:
@@ -259,7 +263,8 @@ def _seen(
     cut, at = ledger.cut(as_of, valid_on)
     if not ledger.journal.history(f"season/{season}", cut):
         raise unknown_season(ledger, season)
-    return at, dossier(Upto(ledger.journal, cut), season, cluster, valid_on or ledger.today())
+    read, on = Upto(ledger.journal, cut), valid_on or ledger.today()
+    return at, dossier(read, season, cluster, on, regulations=ledger.regulations)
 
 
 def _dossiers(
@@ -270,9 +275,10 @@ def _dossiers(
     one = len(clusters) == 1
     read = Upto(ledger.journal, cut) if one else AtOnce(ledger.journal, season, cut)
     by_class: ByClass = {}
+    day = on or cut.valid_on or ledger.today()
     for cluster in clusters:
         try:
-            of = dossier(read, season, cluster, on or cut.valid_on or ledger.today(), by_class)
+            of = dossier(read, season, cluster, day, by_class, regulations=ledger.regulations)
         except Unknown:
             continue  # it was recorded after the point in time
         if unit is None or any(m.unit == unit for m in of.members):
@@ -310,6 +316,7 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
 
 
 def _answer(
+    ledger: Ledger,
     at: AsOf,
     valid_on: date | None,
     season: Season,
@@ -319,10 +326,11 @@ def _answer(
     cluster: str | None = None,
     unit: str | None = None,
 ) -> FindingsView:
-    rules = rules_on(season, on)
+    rules = ledger.regulations.of(season, on)
     return FindingsView(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
-        on=on, regulation=rules.id, regulation_status=status_in(season, on), findings=found,
+        on=on, regulation=rules.id, regulation_status=status_on(rules, season.within(on)),
+        findings=found,
     )  # fmt: skip
 
 
@@ -352,5 +360,5 @@ def _duty_view(duty: Duty) -> DutyView:
         opens=due.opens if due else None, state=duty.state,
         state_name=VIET_STATE[duty.state].format(days=duty.days),
         days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
-        reminded_by=duty.reminded_by,
+        reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
     )  # fmt: skip

@@ -16,6 +16,7 @@ from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.calendar import duties_of_cluster
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.eligibility import eligibilities
 from ledger.refusals import Unknown
@@ -72,7 +73,7 @@ class ClusterMeeting(Answer):
     disputes: tuple[DisputeRow, ...]
     """Those that are open."""
     agenda: tuple[AgendaItem, ...]
-    """What the guidance asks such a meeting to cover."""
+    """What such a meeting usually covers; the shipped regulations ask for it."""
     held: tuple[HeldThere, ...]
     planned: str | None = None
     """The code of a meeting that was reported to the council and is not held yet."""
@@ -142,7 +143,7 @@ def _members(
     streams = {unit: f"scorecard/{season}/{unit}" for unit in units}
     known = ledger.journal.histories([*streams.values(), *(f"award/{season}/{u}" for u in units)])
     best = _best(ledger, season, units) if awards else {}
-    head = cluster.holder("HEAD", on, season)
+    head, rules = cluster.holder("HEAD", on, season), rules_at_hand(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
     found = []
     for unit, stream in streams.items():
@@ -153,7 +154,7 @@ def _members(
             MemberThere(
                 unit=unit,
                 leads=leads.get(unit),
-                sends=lacking(kind.value, unit, (), head=head, host=None),
+                sends=lacking(kind.value, unit, (), head=head, host=None, rules=rules),
                 stage=card.stage,
                 own=card.sum(Layer.SELF)[0],
                 total=total,

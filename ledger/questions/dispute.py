@@ -5,16 +5,15 @@ from datetime import date
 from functools import partial
 
 from ledger.aggregates.dispute import (
-    FLAWS,
     CouncilBallotRecorded,
     DisagreementEscalated,
     DisagreementReopened,
     Dispute,
     DisputeStage,
-    Flaw,
     HearingFile,
     HearingFileFrozen,
     Matter,
+    flaw_words,
 )
 from ledger.aggregates.meeting import Meeting
 from ledger.events import AnyRecorded, standing, voided
@@ -25,6 +24,7 @@ from ledger.questions.dossier import Upto
 from ledger.questions.findings import READING
 from ledger.questions.hearing import papers, prepared, reproduced
 from ledger.refusals import Unknown
+from ledger.rulebook.quorum import too_few
 from ledger.values import DocumentRef, Points, Value
 
 NOT_REPORTED = "Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết."
@@ -129,7 +129,11 @@ def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tupl
         # An event declared in error later counts in no round, so the whole history says what is.
         state = Dispute.folded(stream, history[:end], gone)
         of_ballot = state.ballot.flaws if state.ballot else ()
-        flaws = dict.fromkeys((*of_ballot, *_without_quorum(ledger, state), *state.flaws))
+        flaws = [
+            *(flaw_words(flaw, state.ballot) for flaw in of_ballot),
+            *_without_quorum(ledger, state),
+            *(flaw_words(flaw, state.ballot) for flaw in state.flaws),
+        ]
         found.append(
             RoundView(
                 round=state.round,
@@ -141,18 +145,18 @@ def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tupl
                 events=tuple(event_view(r, by.get(r.position)) for r in history[first:end]),
                 ballot=state.ballot,
                 told=state.notified,
-                flaws=tuple(FLAWS[flaw] for flaw in flaws),
+                flaws=tuple(dict.fromkeys(flaws)),
             )
         )
     return tuple(found)
 
 
-def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[Flaw, ...]:
+def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
     """Return the flaw of a decision whose session had no quorum."""
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
     held = Meeting.folded(session, ledger.journal.histories([session])[session])
-    return () if held.quorate else ("NO_QUORUM",)
+    return () if held.quorate else (f"phiên họp {too_few(held.quorum_of)}",)
 
 
 def hearing_file(

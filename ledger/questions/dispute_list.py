@@ -154,7 +154,7 @@ class _Clusters:
 
     def __init__(self, ledger: Ledger, season: Season, cut: Cut, on: date) -> None:
         self._journal, self._cut, self._on = ledger.journal, cut, on
-        self._season = season
+        self._season, self._regulations = season, ledger.regulations
         self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
         standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
         self._standing_body = standing.get(season.council)
@@ -192,14 +192,16 @@ class _Clusters:
             return None
         if cluster not in self._deadlines:
             read = Upto(self._journal, self._cut)
-            of = dossier(read, self._season.code(1), cluster, self._on)
+            of = dossier(
+                read, self._season.code(1), cluster, self._on, regulations=self._regulations
+            )
             day = of.day_of("YEAREND", of.conference)
             before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
             at_conference = _Deadline(day, "hội nghị tổng kết")
             met = of.sitting(MeetingKind.PREPARATORY)
             self._deadlines[cluster] = {
                 DisputeStage.RAISED: _Deadline(before.last, "họp trừ bị")
-                if before and not (met and met.valid)
+                if before and of.agreement_clause and not (met and met.valid)
                 else at_conference,
                 DisputeStage.ESCALATED: at_conference,
             }

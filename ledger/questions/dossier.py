@@ -6,11 +6,11 @@ they may bring documents of this one (R-28). Events declared entered in error ar
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
-from functools import cached_property, lru_cache
-from typing import Any, NamedTuple, Protocol, TypeVar
+from functools import cached_property
+from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import (
@@ -23,11 +23,12 @@ from ledger.aggregates.scorecard import ScorecardClosed, SelfScoreMissing, SelfS
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Event, Recorded, standing, voided
 from ledger.journal.journal import Cut, Journal
-from ledger.questions.in_force import rules_on
+from ledger.journal.regulations import Regulations
 from ledger.questions.standings import MemberPlace, places
 from ledger.refusals import Unknown
 from ledger.rulebook.deadlines import Due, due_in_season
-from ledger.rulebook.regulation import Duty, Regulation, regulation
+from ledger.rulebook.regulation import Deadline, Duty, Regulation, regulation
+from ledger.topics import clause_about
 
 E = TypeVar("E", bound=Event)
 
@@ -145,6 +146,8 @@ class Dossier:
     """The positions of events that were declared entered in error."""
     by_class: ByClass = field(default_factory=dict)
     """The events of each stream that was asked for, by their class."""
+    by_id: Callable[[str], Regulation] = regulation
+    """Finds the regulations that the season adopted."""
 
     @property
     def starts_on(self) -> date:
@@ -164,12 +167,45 @@ class Dossier:
     @cached_property
     def rules(self) -> Regulation:
         """Return the season's regulation on the day."""
-        return rules_on(self.season, self.on)
+        adopted = self.season.regulation(self.on)
+        return self.by_id(adopted.regulation) if adopted else regulation()
+
+    def asked(self, *topics: str) -> str | None:
+        """Return the clause that names the first of these topics; None: no clause names any."""
+        named = (topic for topic in topics if self.rules.asks_for(topic))
+        return next((self.rules.cite(clause_about(topic)) for topic in named), None)
+
+    def deadline(self, duty: Duty) -> Deadline | None:
+        """Return the regulation's day of the year for this kind of season; None: it sets none."""
+        return self.rules.deadline(duty, school=self.season.kind == "SCHOOL")
+
+    @property
+    def notice_clause(self) -> str | None:
+        """Return the clause by which reviewed scores are made known; None: they need not be."""
+        lead = self.rules.lead("NOTICE")
+        clause = lead.clause if lead else self.asked("score.notice")
+        return clause if self.rules.scoring.review else None
+
+    @property
+    def agreement_clause(self) -> str | None:
+        """Return the clause by which the cluster meets to agree scores; None: it need not."""
+        lead = self.rules.lead("PREPARATORY")
+        clause = lead.clause if lead else self.asked("score.agree")
+        return clause if self.rules.scoring.agreed else None
+
+    @property
+    def self_score_clause(self) -> str | None:
+        """Return the clause by which units score themselves; None: they need not."""
+        named = self.deadline("SELF_SCORE")
+        clause = named.clause if named else self.asked("score.self")
+        return clause if self.rules.scoring.self else None
 
     def due(self, duty: Duty) -> Due | None:
         """Return the due date in the season; None if the season has no such day."""
         school = self.season.kind == "SCHOOL"
-        return _due(duty, self.starts_on, self.ends_on, school, self.rules.id)
+        return due_in_season(
+            duty, self.starts_on, self.ends_on, school=school, regulation=self.rules
+        )
 
     def of(self, kind: type[E] | tuple[type[E], ...], *streams: str) -> Iterator[Recorded[E]]:
         """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
@@ -276,12 +312,6 @@ class Dossier:
         return kinds
 
 
-@lru_cache(maxsize=1_024)
-def _due(duty: Duty, first: date, last: date, school: bool, rules: str) -> Due | None:  # noqa: FBT001
-    """Return the same, worked out once for all clusters of a season."""
-    return due_in_season(duty, first, last, school=school, regulation=regulation(rules))
-
-
 def _classed(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
     found: dict[type, list[Any]] = {}
     for recorded in history:
@@ -290,11 +320,18 @@ def _classed(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
 
 
 def dossier(
-    read: DossierSources, season: str, cluster: str, on: date, by_class: ByClass | None = None
+    read: DossierSources,
+    season: str,
+    cluster: str,
+    on: date,
+    by_class: ByClass | None = None,
+    *,
+    regulations: Regulations | None = None,
 ) -> Dossier:
     """Return the recorded events of a cluster's year, as of a day.
 
     Dossiers of one season may share `by_class`, since most of what they look at is the season's.
+    Without `regulations`, an issued regulation is read from the same sources.
     Unknown: there is no such season or cluster at the point in time.
     """
     own = [f"season/{season}", f"cluster/{cluster}"]
@@ -333,7 +370,13 @@ def dossier(
         elsewhere=elsewhere,
         void=frozenset().union(*map(voided, found.values())),
         by_class={} if by_class is None else by_class,
+        by_id=(regulations or regulations_in(read)).by_id,
     )
+
+
+def regulations_in(read: DossierSources) -> Regulations:
+    """Return a look-up of regulations by id, for those who have sources but no ledger."""
+    return Regulations(cast("Journal", read))  # finding by id needs only `histories`
 
 
 def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:

@@ -21,7 +21,6 @@ from ledger.questions.directory import NamesView
 from ledger.questions.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.findings import Finding, findings
 from ledger.questions.foreseen import unit_of
-from ledger.questions.in_force import rules_on
 from ledger.questions.standings import places
 from ledger.refusals import Unknown
 
@@ -46,7 +45,7 @@ class ForeseenFinding(NamedTuple):
     """
 
     code: str
-    clause: str
+    clause: str | None
     says: str
     season: str
     regulation: str
@@ -216,7 +215,7 @@ def _findings(
 
     def of(read: DossierSources, cluster: str) -> Sequence[Finding]:
         try:
-            return findings(dossier(read, code, cluster, today))
+            return findings(dossier(read, code, cluster, today, regulations=after.regulations))
         except Unknown:
             return ()  # the act itself begins the season or the cluster
 
@@ -224,7 +223,7 @@ def _findings(
     for cluster in clusters:
         for finding in _new(of(now, cluster), of(then, cluster)):
             where.setdefault(finding, []).append(cluster)
-    rules = rules_on(season, today).id
+    rules = after.regulations.of(season, today).id
     return [
         ForeseenFinding(
             f.code, f.clause, f.says, code, rules, (*within,), (f.unit,) if f.unit else ()

@@ -50,7 +50,7 @@ from ledger.aggregates.scorecard.movements import movements
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import canonical
-from ledger.questions.dossier import DossierSources, dossier
+from ledger.questions.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.findings import READING, findings
 from ledger.refusals import Unknown
 from ledger.values import DocumentRef
@@ -100,7 +100,8 @@ def procedure_heard(
     """
     season = stream.split("/")[1]
     try:
-        of = dossier(readings(Cut(at, on)), season, cluster, on)
+        known = regulations_in(readings(Cut(at)))
+        of = dossier(readings(Cut(at, on)), season, cluster, on, regulations=known)
     except Unknown:
         return None
     matter = Dispute.folded(stream, of.streams.get(stream, ())).matter
@@ -116,7 +117,7 @@ def procedure_heard(
         on=on,
         reading=READING,
         findings=tuple(
-            FindingHeard(**asdict(f))
+            FindingHeard(**asdict(f) | {"rule": f.rule or None})
             for f in findings(of)
             if f.unit in matter.parties or positions & {*f.positions}
         ),

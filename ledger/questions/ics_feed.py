@@ -8,6 +8,7 @@ RFC 5545 itself, so every text is given to it as one (vText).
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from hashlib import sha256
 from itertools import groupby
@@ -16,6 +17,7 @@ import icalendar
 
 from ledger.ledger import Ledger
 from ledger.questions.calendar import Calendar, DutyView
+from ledger.rulebook.regulation import SHIPPED, Regulation
 from ledger.values import VIETNAM, viet_day
 
 METHOD = "PUBLISH"
@@ -35,11 +37,12 @@ def ledger_mark(ledger: Ledger) -> str:
     return sha256(f"{first.stream} {first.recorded_at.isoformat()}".encode()).hexdigest()[:16]
 
 
-def ics(answer: Calendar, ledger: str = "") -> bytes:
+def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> bytes:
     """Return the calendar as a text/calendar body, in UTF-8.
 
     `ledger` is the mark of the ledger that it is of. It stands in every UID, which is unique in the
-    world (RFC 5545, 3.8.4.7): somebody may subscribe to the calendars of two ledgers.
+    world (RFC 5545, 3.8.4.7): somebody may subscribe to the calendars of two ledgers. `rules` is
+    the calendar's regulation: clauses of an issued one are given as people cite them.
     """
     feed = icalendar.Calendar()
     feed.add("prodid", "-//So cai thi dua//Lich nghia vu//VI")
@@ -54,6 +57,8 @@ def ics(answer: Calendar, ledger: str = "") -> bytes:
     feed.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
     feed.add("x-published-ttl", icalendar.vDuration(REFRESH))  # bare, it would be "6:00:00"
     for due, duties in _grouped(answer.duties):
+        if rules and not rules.is_shipped:
+            duties[0] = replace(duties[0], clause=rules.cited(duties[0].clause))
         feed.add_component(_event(answer, due, duties, f"{ledger}.thidua".lstrip(".")))
     return bytes(feed.to_ical())
 
@@ -100,7 +105,10 @@ def _says(answer: Calendar, duties: list[DutyView]) -> Iterator[str]:
     owed = dict.fromkeys(
         f"{d.owed_by.role_name} {d.owed_by.code or ''}".strip() for d in duties
     )  # fmt: skip
-    yield f"Điều khoản {first.clause}. Trách nhiệm: {', '.join(owed)}."
+    label = "Điều khoản" if answer.regulation in SHIPPED else "Căn cứ:"
+    yield f"{label} {first.clause}. Trách nhiệm: {', '.join(owed)}."
+    if first.note:
+        yield f"Lưu ý: {first.note}."
     for duty in duties:
         whose = f"{duty.unit}: " if duty.unit else ""
         done = f", ngày {viet_day(duty.done_on)}" if duty.done_on else ""

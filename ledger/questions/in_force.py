@@ -1,6 +1,6 @@
 """Which regulation applies to a season, and is it still in force on the season's days?"""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from typing import NamedTuple
 
@@ -35,7 +35,9 @@ class Stretch(NamedTuple):
     late: OutOfDate
 
 
-def out_of_date_in(season: Season) -> Iterator[Stretch]:
+def out_of_date_in(
+    season: Season, by_id: Callable[[str], Regulation] = regulation
+) -> Iterator[Stretch]:
     """Yield the periods of a season in which its regulation is not in force, in order."""
     if season.starts_on is None or season.ends_on is None:
         return
@@ -45,5 +47,5 @@ def out_of_date_in(season: Season) -> Iterator[Stretch]:
         from_day = max(adopted.from_day, season.starts_on)
         if from_day > to_day:
             continue
-        if late := out_of_date(regulation(adopted.regulation), to_day):
+        if late := out_of_date(by_id(adopted.regulation), to_day):
             yield Stretch(adopted.from_day, max(late.since, from_day), late)

@@ -17,7 +17,7 @@ class Overdue:
 
     code: str
     name: str
-    clause: str
+    clause: str | None
     due: date
     days: int
     units: tuple[str, ...] = ()

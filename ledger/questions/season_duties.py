@@ -25,6 +25,7 @@ LATENESS: dict[str, str] = {
 name_codes(Lateness, LATENESS)
 _OF_STATE: dict[str, Lateness] = {
     "MISSING": "MISSING", "LATE": "LATE", "AFTER_CUTOFF": "LATE", "NOT_YET_DUE": "COMING",
+    "SPECIAL": "LATE",
 }  # fmt: skip
 
 
@@ -37,7 +38,7 @@ class DutyOfMany:
 
     lateness: Lateness
     name: str
-    clause: str
+    clause: str | None
     cluster: str | None
     units: tuple[str, ...]
     owed_by: OwedBy

@@ -36,6 +36,7 @@ from ledger.questions.answer import (
 from ledger.questions.standings import places
 from ledger.refusals import Unknown
 from ledger.rulebook.deadlines import yearly_day
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated
 
 
@@ -147,6 +148,7 @@ def year(
     ]
     due = worked.self_score_due
     of = Season.folded(streams[0], of_season)
+    rules = ledger.regulations.of(of, valid_on or ledger.today())
     members = [p.unit for p in places(state, of, valid_on)]
     outcomes = _outcomes(ledger, season, cluster, members, known)
     lists = _lists(worked, (*of_year, *reported), {**voiders(of_year), **voiders(of_season)})
@@ -158,7 +160,7 @@ def year(
         name=state.names.last,
         self_score_due=_in_season(due[0], of) if due else None,
         self_score_due_by=due[1] if due else None,
-        meetings=_meetings(ledger, season, cluster, outcomes, known),
+        meetings=_meetings(ledger, season, cluster, outcomes, known, rules),
         **lists,
     )
 
@@ -218,7 +220,12 @@ def _outcomes(
 
 
 def _meetings(
-    ledger: Ledger, season: str, cluster: str, outcomes: Mapping[str, list[_Outcome]], cut: Cut
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    outcomes: Mapping[str, list[_Outcome]],
+    cut: Cut,
+    rules: Regulation,
 ) -> tuple[MeetingView, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
     streams = ledger.journal.streams(f"meeting/{season}/", cut)
@@ -227,7 +234,7 @@ def _meetings(
         kind = _kind(history, cluster)
         if kind is not None:
             meeting = Meeting.folded(stream, history)
-            shown = _meeting(meeting, kind, history, outcomes.get(stream, ()))
+            shown = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
             found.append((history[0].position, shown))
     return tuple(shown for _, shown in sorted(found, key=lambda pair: pair[0]))
 
@@ -246,6 +253,7 @@ def _meeting(
     kind: MeetingKind,
     history: Sequence[AnyRecorded],
     came_of: Iterable[_Outcome],
+    rules: Regulation,
 ) -> MeetingView:
     by = voiders(history)
     held = meeting.held_on is not None
@@ -269,11 +277,11 @@ def _meeting(
         guests=sat.guests if sat else (),
         standing_body_present=sat.standing_body_present if sat else None,
         observer=any(r.facts.council_observer for r in detailed) if detailed else None,
-        observer_clause=observer_clause(kind.value),
+        observer_clause=observer_clause(kind.value, rules),
         delegates=tuple(delegates.values()),
         untold=tuple(unit for unit in meeting.present if unit not in delegates),
         treated=meeting.treated,
-        untreated=untreated(kind.value, meeting.treated) if held else (),
+        untreated=untreated(kind.value, meeting.treated, rules) if held else (),
         events=tuple(event_view(r, by.get(r.position)) for r in history),
         outcomes=tuple(
             event_view(o.recorded, o.voided_by)

@@ -3,17 +3,21 @@
 "Trong quý I" includes the last day of the quarter. "Trước ngày X" does not include X; an act on X
 itself is reported as done on the boundary day (R-06). Days before the conference are calendar days
 without the day of the conference (R-13, R-14). All days are effective dates in Vietnam; no function
-here reads the clock.
+here reads the clock. Where the regulation sets no day, the answer is None.
 """
 
 from calendar import monthrange
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
-from ledger.rulebook.regulation import Duty, Lead, Regulation
+from ledger.rulebook.regulation import DayOfYear, Deadline, Duty, Lead, Regulation
+from ledger.rulebook.working_days import before_working_days, certain
 
-Timing = Literal["IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE"]
-"""Whether an act was in time; TOO_EARLY is only possible if there is a first day."""
+Timing = Literal["IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "SPECIAL"]
+"""Whether an act was in time; TOO_EARLY is only possible if there is a first day.
+
+SPECIAL: after the last day, but within the later one that special cases have.
+"""
 
 _ONE_DAY = timedelta(days=1)
 
@@ -21,13 +25,17 @@ _ONE_DAY = timedelta(days=1)
 class Due(NamedTuple):
     """A due day: the last day in time, and the day that is still no lateness (the boundary day).
 
-    The two differ only where the clause says "trước ngày". `opens` is the first day of a window.
+    The two differ only where the clause says "trước ngày". `opens` is the first day of a window,
+    `special` the last day for special cases. `certain` is False where working days were counted in
+    a year whose days off are not official yet.
     """
 
-    clause: str
+    clause: str | None
     last: date
     boundary: date
     opens: date | None = None
+    special: date | None = None
+    certain: bool = True
 
 
 class Timeliness(NamedTuple):
@@ -37,21 +45,19 @@ class Timeliness(NamedTuple):
     days: int = 0
 
 
-def due(duty: Duty, *, year_starts: date, regulation: Regulation) -> Due:
+def due(duty: Duty, *, year_starts: date, regulation: Regulation) -> Due | None:
     """Return when something is due in a year (A.II.2.3.a, A.II.3.1.a, A.II.3.2.a, A.II.3.3.a, C.4).
 
-    `year_starts` is the first day of the year the clause's months are counted in: 1 January for a
-    calendar season, the first day of the school year for clusters of schools (R-32). A day a month
-    does not have is the month's last.
+    `year_starts` is the first day of a season of twelve months: 1 January for a calendar season,
+    any other for a school year.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> str(due("MIDYEAR", year_starts=date(2024, 1, 1), regulation=regulation()).last)
     '2024-07-29'
     """
-    deadline = regulation.deadline(duty)
-    month = _shifted(year_starts, deadline.month - 1)
-    day = _in_month(month, deadline.day)
-    return Due(deadline.clause, day if deadline.inclusive else day - _ONE_DAY, day)
+    first = year_starts.replace(day=1)
+    last = _shifted(first, 12) - _ONE_DAY
+    return due_in_season(duty, first, last, school=first.month != 1, regulation=regulation)
 
 
 _CLOSING: frozenset[Duty] = frozenset({"PARTY_CUTOFF", "YEAREND"})
@@ -63,8 +69,9 @@ def due_in_season(
 ) -> Due | None:
     """Return when something is due in a season; None where no day of the season is that day.
 
-    The months of a calendar season are those of the calendar that fall into it. Those of a `school`
-    season are counted from its first month (R-32).
+    The months of a season are those of the calendar that fall into it. Unless the regulation means
+    its days as printed, those of a `school` season are counted from its first month (R-32). A day
+    that a month lacks is the month's last.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> half = date(2025, 7, 1), date(2025, 12, 31)
@@ -72,16 +79,42 @@ def due_in_season(
     >>> str(due_in_season("YEAREND", *half, school=False, regulation=regulation()).last)
     '2025-12-30'
     """
-    years = range(first.year, last.year + 1)
-    starts = [first] if school else [date(year, 1, 1) for year in years]
-    days = [due(duty, year_starts=start, regulation=regulation) for start in starts]
+    deadline = regulation.deadline(duty, school=school)
+    if deadline is None:
+        return None
+    counted = school and regulation.year.days == "FROM_START"
+    start = first if counted else date(first.year, 1, 1)
+    years = 1 if counted else last.year - first.year + 1
+    if deadline.after_season:
+        later = (_in_year(deadline, _shifted(start, 12 * n)) for n in range(years + 2))
+        return next((when for when in later if when.boundary > last), None)
+    days = [_in_year(deadline, _shifted(start, 12 * n)) for n in range(years)]
     within = [when for when in days if first <= when.last and when.boundary <= last]
     if duty not in _CLOSING:
         return within[0] if within else None
     if within:
         return within[-1]
     early = days[-1].boundary - last
-    return days[-1]._replace(last=days[-1].last - early, boundary=last)
+    return Due(deadline.clause, days[-1].last - early, last)
+
+
+def _in_year(deadline: Deadline, starts: date) -> Due:
+    """Return the days of a deadline in the twelve months from `starts`.
+
+    The first day may lie in the year before, and the day for special cases in the year after.
+    """
+
+    def day_of(named: Deadline | DayOfYear, years: int = 0) -> date:
+        return _in_month(_shifted(starts, 12 * years + named.month - 1), named.day)
+
+    day, opens, special = day_of(deadline), deadline.opens, deadline.special
+    return Due(
+        deadline.clause,
+        day if deadline.inclusive else day - _ONE_DAY,
+        day,
+        day_of(opens, -1 if day_of(opens) > day else 0) if opens else None,
+        day_of(special, 1 if day_of(special) < day else 0) if special else None,
+    )
 
 
 def yearly_day(day: date, first: date, last: date) -> date | None:
@@ -101,7 +134,7 @@ def yearly_day(day: date, first: date, last: date) -> date | None:
     return next((found for found in years if first <= found <= last), None)
 
 
-def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due:
+def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due | None:
     """Return when something is due before the year-end conference (B.II.2 R-13, B.II.4 R-14).
 
     >>> from ledger.rulebook.regulation import regulation
@@ -109,12 +142,19 @@ def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due:
     '2024-12-19'
     """
     before = regulation.lead(lead)
+    if before is None:
+        return None
+    if before.working_days:
+        day = before_working_days(conference, before.days)
+        return Due(before.clause, day, day, certain=certain(day, conference))
     day = conference - timedelta(days=before.days + before.clear_days)
     return Due(before.clause, day, day)
 
 
-def reprimand_window(month: date, regulation: Regulation) -> Due:
+def reprimand_window(month: date, regulation: Regulation) -> Due | None:
     """Return the days on which the batch of a month is passed on, any day of it given (C.3-2)."""
+    if not regulation.windows:
+        return None
     window = regulation.windows[0]
     last = month.replace(day=window.last_day)
     return Due(window.clause, last, last, month.replace(day=window.first_day))
@@ -123,11 +163,12 @@ def reprimand_window(month: date, regulation: Regulation) -> Due:
 def in_batch_of(month: str, issued: date, regulation: Regulation) -> bool:
     """Tell whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
 
-    It is of that month, or too late for the batch before: issued once that could be sent.
+    It is of that month, or too late for the batch before: issued once that could be sent. Where no
+    days are set for batches, any batch may bring any document.
     """
     first = date.fromisoformat(f"{month}-01")
-    earliest = reprimand_window(_shifted(first, -1), regulation).opens or first
-    return earliest <= issued < _shifted(first, 1)
+    before = reprimand_window(_shifted(first, -1), regulation)
+    return before is None or (before.opens or first) <= issued < _shifted(first, 1)
 
 
 def reprimand_months(first: date, last: date) -> tuple[date, ...]:
@@ -151,6 +192,8 @@ def timeliness(on: date, when: Due) -> Timeliness:
         return Timeliness("TOO_EARLY", (when.opens - on).days)
     if on <= when.last:
         return Timeliness("IN_TIME")
+    if when.special is not None and on <= when.special:
+        return Timeliness("SPECIAL", (on - when.last).days)
     if on <= when.boundary:
         return Timeliness("ON_BOUNDARY_DAY")
     return Timeliness("LATE", (on - when.last).days)

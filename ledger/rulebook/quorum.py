@@ -1,4 +1,4 @@
-"""Quorum (đủ số dự họp): at least 2/3 of the members take part (A.I.3).
+"""Quorum (đủ số dự họp): the share of the members that must take part (A.I.3).
 
 Members are the units on the roster of the day of the meeting, Head and Deputy included; units
 count, not persons. Delegates of the council and invited guests (A.II.3.N-2) are no members (R-05).
@@ -7,7 +7,7 @@ count, not persons. Delegates of the council and invited guests (A.II.3.N-2) are
 from typing import NamedTuple
 
 from ledger.refusals import Refused
-from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.regulation import Regulation, regulation
 from ledger.topics import clause_about
 
 COLLECTIVE = clause_about("cluster.quorum")
@@ -35,10 +35,11 @@ class Quorum(NamedTuple):
             )
 
 
-def quorum(*, present: int, members: int, regulation: Regulation) -> Quorum:
-    """Return the count, in whole numbers: 3 × present ≥ 2 × members (A.I.3, R-05).
+def quorum(*, present: int, members: int, regulation: Regulation, council: bool = False) -> Quorum:
+    """Return the count, in whole numbers, for a cluster or the `council` (A.I.3, R-05).
 
-    `present` counts members only. A cluster without members has no quorum.
+    `present` counts members only. A cluster without members has no quorum. Where the regulation
+    sets no share, nobody is needed.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> quorum(present=5, members=7, regulation=regulation())
@@ -48,6 +49,24 @@ def quorum(*, present: int, members: int, regulation: Regulation) -> Quorum:
     """
     if not 0 <= present <= members:
         raise ValueError(f"{present} present of {members} members")
-    share = regulation.quorum
-    needed = -(-members * share.present // share.of)
-    return Quorum(members, present, needed)
+    part, whole = share_needed(regulation, council=council)
+    return Quorum(members, present, -(-members * part // whole))
+
+
+def share_needed(regulation: Regulation, *, council: bool = False) -> tuple[int, int]:
+    """Return how many out of how many members must come; (0, 1) where the regulation is silent.
+
+    The shipped regulations have one quorum for the clusters and the council.
+    """
+    share = regulation.council if council and not regulation.is_shipped else regulation.quorum
+    return (share.present, share.of) if share else (0, 1)
+
+
+def too_few(share: tuple[int, int] | None) -> str:
+    """Return in Vietnamese that a share was not reached; by default the default regulation's.
+
+    >>> too_few((3, 4))
+    'không đủ 3/4 thành viên'
+    """
+    part, whole = share or share_needed(regulation())
+    return f"không đủ {part}/{whole} thành viên"

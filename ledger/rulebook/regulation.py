@@ -15,7 +15,7 @@ from hashlib import sha256
 from importlib.resources import files
 from typing import Annotated, Any, Literal, Self, get_args
 
-from pydantic import Field, model_validator
+from pydantic import ConfigDict, Field, model_validator
 
 from ledger.code_names import name_codes
 from ledger.fields import Called
@@ -127,9 +127,14 @@ name_codes(ProsecutionOutcome, PROSECUTION_ENDINGS)
 OutcomeOfCase = Annotated[ProsecutionOutcome, Called("Kết quả", "Vụ việc kết thúc thế nào.")]
 
 Duty = Literal[
-    "MODELS", "SIGNING", "MIDYEAR", "PARTY_CUTOFF", "YEAREND", "SELF_SCORE", "REVIEW", "FILE"
-]
-"""What is due by a day of the year. REVIEW is the council's verification of the scores."""
+    "MODELS", "SIGNING", "MIDYEAR", "PARTY_CUTOFF", "YEAREND", "SELF_SCORE", "REVIEW", "FILE",
+    "REPORT_HALF_YEAR", "REPORT_YEAR",
+]  # fmt: skip
+"""What is due by a day of the year.
+
+REVIEW is the council's verification of the scores, FILE the file for an award, and the two reports
+are each member's own.
+"""
 
 Lead = Literal["NOTICE", "PREPARATORY"]
 """What is due some days before the year-end conference (B.II.2, B.II.4)."""
@@ -424,6 +429,8 @@ class Deadline(Parameter):
     `after_season`: the day lies after the season's end. `applies_to` names a kind of season.
     """
 
+    model_config = ConfigDict(validate_by_name=True)
+
     code: Duty
     name: str
     month: Annotated[int, Field(ge=1, le=12)]
@@ -584,13 +591,17 @@ class Regulation(Value):
             elif isinstance(value, tuple):
                 yield from ((name, entry) for entry in value if isinstance(entry, Parameter))
 
-    def deadline(self, duty: Duty) -> Deadline:
-        """Return the day of the year by which something is due."""
-        return next(d for d in self.deadlines if d.code == duty)
+    def deadline(self, duty: Duty, *, school: bool = False) -> Deadline | None:
+        """Return the day of the year by which something is due; None: the regulation sets none.
 
-    def lead(self, lead: Lead) -> LeadTime:
-        """Return how long before the year-end conference something is due."""
-        return next(t for t in self.leads if t.code == lead)
+        A row for the kind of season comes before one for all seasons.
+        """
+        rows = {d.applies_to: d for d in self.deadlines if d.code == duty}
+        return rows.get("SCHOOL" if school else "CALENDAR") or rows.get(None)
+
+    def lead(self, lead: Lead) -> LeadTime | None:
+        """Return how long before the year-end conference something is due; None: no day is set."""
+        return next((t for t in self.leads if t.code == lead), None)
 
     @cached_property
     def rank(self) -> Mapping[str, int]:

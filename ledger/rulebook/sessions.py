@@ -4,13 +4,16 @@ The guidance asks for leaders and the emulation section at the signing and the y
 (A.II.3.1.c-2, A.II.3.3.c-2), at the mid-year conference for the section of every unit and leaders
 of the Head and of the host only (A.II.3.2.c-2), at the preparatory meeting for the section of every
 member, the Head itself being there (B.II.4). Who stays away, or sends others, is a finding.
+Another regulation asks for these only by a clause on that very topic; without a regulation, the
+functions answer for the guidance.
 """
 
 from collections.abc import Iterable
 from typing import Literal
 
 from ledger.code_names import name_codes
-from ledger.topics import clause_about
+from ledger.rulebook.regulation import Regulation
+from ledger.topics import ClauseAbout, clause_about
 
 PARTICIPATION = clause_about("meeting.attendance")
 
@@ -103,8 +106,28 @@ _ITEMS: dict[str, tuple[AgendaItem, ...]] = {
 }
 
 
+def _asked(clause: str | None, rules: Regulation | None) -> bool:
+    return isinstance(clause, ClauseAbout) and (rules is None or rules.asks_for(clause.topic))
+
+
+def names_delegates(meeting: str, rules: Regulation | None) -> bool:
+    """Tell whether the regulation says whom the units send to a kind of meeting.
+
+    A clause on agreeing scores does so only together with one on attendance.
+    """
+    return _asked(DELEGATES.get(meeting), rules) and (
+        meeting != "PREPARATORY" or _asked(PARTICIPATION, rules)
+    )
+
+
 def lacking(
-    meeting: str, unit: str, came: Iterable[str], *, head: str | None, host: str | None
+    meeting: str,
+    unit: str,
+    came: Iterable[str],
+    *,
+    head: str | None,
+    host: str | None,
+    rules: Regulation | None = None,
 ) -> tuple[Part, ...]:
     """Return whom else a unit should have sent.
 
@@ -116,6 +139,8 @@ def lacking(
     >>> lacking("MIDYEAR", "PX02", ["SECTION"], head="PX02", host=None)
     ('LEADER',)
     """
+    if not names_delegates(meeting, rules):
+        return ()
     asked: tuple[Part, ...] = ()
     if meeting in {"SIGNING", "YEAREND"} or (meeting == "MIDYEAR" and unit in {head, host}):
         asked = ("LEADER", "SECTION")
@@ -125,15 +150,20 @@ def lacking(
     return tuple(part for part in asked if part not in sent)
 
 
-def observer_clause(meeting: str) -> str | None:
+def observer_clause(meeting: str, rules: Regulation | None = None) -> str | None:
     """Return the clause that asks for the council's member who follows the cluster; None: none.
 
     A.II.3.1.c-1, A.II.3.2.c-1 and A.II.3.3.c-1 ask for one at the three conferences.
     """
-    return OBSERVED.get(meeting)
+    clause = OBSERVED.get(meeting)
+    if not _asked(clause, rules):
+        return None
+    return rules.cite(clause) if rules else clause
 
 
-def untreated(meeting: str, treated: Iterable[AgendaItem]) -> tuple[AgendaItem, ...]:
+def untreated(
+    meeting: str, treated: Iterable[AgendaItem], rules: Regulation | None = None
+) -> tuple[AgendaItem, ...]:
     """Return what a conference had to cover and was not recorded to have covered.
 
     By A.II.3.1.b, A.II.3.2.b and A.II.3.3.b.
@@ -141,5 +171,7 @@ def untreated(meeting: str, treated: Iterable[AgendaItem]) -> tuple[AgendaItem, 
     >>> untreated("YEAREND", ["YEAR_ASSESSED", "AWARDS_DELIBERATED"])
     ('LEADERSHIP_INTRODUCED',)
     """
+    if not _asked(CONTENTS.get(meeting), rules):
+        return ()
     done = set(treated)
     return tuple(item for item in _ITEMS.get(meeting, ()) if item not in done)

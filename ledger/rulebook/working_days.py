@@ -75,6 +75,18 @@ def after_working_days(day: date, count: int) -> date:
     return day
 
 
+def before_working_days(day: date, count: int) -> date:
+    """Return the working day that lies so many working days before a day.
+
+    >>> str(before_working_days(date(2025, 2, 4), 3))
+    '2025-01-23'
+    """
+    while count:
+        day -= _ONE_DAY
+        count -= works(day)
+    return day
+
+
 @cache
 def years() -> Mapping[int, Year]:
     """Return the years whose official schedule was compared."""

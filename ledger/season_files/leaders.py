@@ -1,6 +1,6 @@
 """Check and plan the terms in leaders.csv of cluster Heads and Deputies (cụm, khối trưởng, phó)."""
 
-from datetime import timedelta
+from datetime import date, timedelta
 
 from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
 from ledger.events import AnyRecorded
@@ -45,13 +45,18 @@ def _assign(check: Check, row: FileRow) -> None:
             row["unit"],
             row["role"],
             from_day=days.first,
-            to_day=days.last,
+            to_day=days.last or _whole_term(check, days.first),
             season=check.season,
-            term_years=check.regulation.leadership.term_years,
         ),
         on=days.first,
         behalf=check.council,
     )
+
+
+def _whole_term(check: Check, first: date) -> date:
+    """Return the last day of a term; the season's, where the regulation sets no term."""
+    term = check.regulation.leadership
+    return years_later(first, term.term_years) - timedelta(days=1) if term else check.days[1]
 
 
 def _held(check: Check, row: FileRow) -> bool:
@@ -82,8 +87,7 @@ def _same_term(check: Check, row: FileRow, held: Binding[Leader]) -> None:
     if row["from"] != held.from_day:
         check.differs(At(table, row, "from"), held.from_day, by, by_declaring(by))
         return
-    years = check.regulation.leadership.term_years
-    last = row["to"] or years_later(row["from"], years) - timedelta(days=1)
+    last = row["to"] or _whole_term(check, row["from"])
     if last in {held.to_day, by.facts.to_day if by else None}:
         return
     unit, role = held.what[:2]

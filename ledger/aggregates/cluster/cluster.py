@@ -36,6 +36,7 @@ from ledger.refusals import Faults, Refused
 from ledger.rulebook.binding import in_order, years_later
 from ledger.rulebook.delegation import DELEGATION, in_writing
 from ledger.rulebook.leadership import LEADERSHIP, VIET_LEADS, Leader, Leads
+from ledger.rulebook.quorum import too_few
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
 
@@ -198,6 +199,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
         quorate: bool = True,
         meeting: str | None = None,
         document: DocumentRef | None = None,
+        quorum_of: tuple[int, int] | None = None,
     ) -> LeadershipIntroduced:
         """Introduce a member as Head or Deputy of a coming season, at a meeting held on a day."""
         faults = Faults(LEADERSHIP)
@@ -214,7 +216,7 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
             )
         faults.check(
             quorate,
-            f"cuộc họp không đủ 2/3 thành viên nên không giới thiệu {VIET_LEADS[role]} được",
+            f"cuộc họp {too_few(quorum_of)} nên không giới thiệu {VIET_LEADS[role]} được",
             under=COLLECTIVE,
             field="meeting",
         )
@@ -232,14 +234,20 @@ class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
         to_day: date | None = None,
         season: str | None = None,
         document: DocumentRef | None = None,
-        term_years: int = 1,
+        term_years: int | None = 1,
     ) -> LeadershipAssigned:
         """Assign a member Head or Deputy; without a last day, for the whole term (A.I.2).
 
         A longer or shorter term is accepted and shown. The previous holder for the same season must
         be ended first, by an earlier act or by `hand_over` in the same one.
         """
-        last = to_day or years_later(from_day, term_years) - ONE_DAY
+        if to_day is None and term_years is None:
+            raise Refused(
+                "quy định không đặt nhiệm kỳ; hãy ghi ngày cuối, hoặc năm thi đua",
+                under=LEADERSHIP,
+                field="to_day",
+            )
+        last = to_day or years_later(from_day, term_years or 0) - ONE_DAY
         faults = Faults(LEADERSHIP)
         with faults.at():
             self._member(unit, from_day)

@@ -38,6 +38,7 @@ from ledger.aggregates.dispute.hearing import (
     Vote,
     decision_flaws,
     figures_in_words,
+    flaw_words,
 )
 from ledger.aggregates.dispute.terms import Kind, Outcome
 
@@ -80,4 +81,5 @@ __all__ = [
     "Vote",
     "decision_flaws",
     "figures_in_words",
+    "flaw_words",
 ]

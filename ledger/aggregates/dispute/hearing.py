@@ -35,6 +35,8 @@ from ledger.code_names import name_codes, names_of
 from ledger.events import ERASABLE
 from ledger.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
 from ledger.refusals import Faults, Refused
+from ledger.rulebook.quorum import share_needed, too_few
+from ledger.rulebook.regulation import regulation
 from ledger.terms import (
     LAYERS,
     SCORECARD_STAGES,
@@ -65,7 +67,7 @@ FLAWS: dict[Flaw, str] = {
     "NOT_AS_VOTED": "quyết định khác với kết quả biểu quyết của Hội đồng",
     "PARTY_NOT_TOLD": "còn đơn vị trong cuộc chưa được thông báo quyết định",
     "NO_MEETING": "không gắn với phiên họp Hội đồng đã tổ chức",
-    "NO_QUORUM": "phiên họp không đủ 2/3 thành viên",
+    "NO_QUORUM": "phiên họp không đủ số thành viên",
     "NOT_ALL_MEMBERS": "chưa đủ ý kiến của tất cả thành viên",
     "NOT_A_MEMBER": "có phiếu của người không phải thành viên",
     "OWN_UNIT": "có thành viên thuộc đơn vị trong cuộc biểu quyết",
@@ -147,7 +149,7 @@ class SessionHeard(Value):
     members: Annotated[tuple[Code, ...], Called("Thành viên")]
     present: Annotated[tuple[Code, ...], Called("Có mặt")]
     absent_in_writing: Annotated[tuple[Code, ...], Called("Vắng, gửi ý kiến bằng văn bản")] = ()
-    quorate: Annotated[bool, Called("Đủ 2/3")]
+    quorate: Annotated[bool, Called("Đủ số dự họp")]
 
 
 class OpenHeard(Value):
@@ -161,8 +163,8 @@ class FindingHeard(Value):
     """A procedure finding at the time, with its rule, clause, events and first day."""
 
     code: Annotated[Code, Called("Mã"), FOR_PROGRAMS]
-    clause: Annotated[Text, Called("Điều khoản")]
-    rule: Annotated[Text, Called("Cách hiểu")]
+    clause: Annotated[Text | None, Called("Điều khoản")] = None
+    rule: Annotated[Text | None, Called("Cách hiểu")] = None
     says: Annotated[Text, Called("Nội dung")]
     unit: UnitCode | None = None
     positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
@@ -304,7 +306,8 @@ class CouncilBallotRecorded(
     """The council's ballot over all its members: by member if known, always by count.
 
     `flaws` are its flaws; `interested` are the parties that had a member among those who voted.
-    `figure` are the disputed line's points when a motion on points was put.
+    `figure` are the disputed line's points when a motion on points was put. `quorum_of` is the
+    share that the session fell short of, unless it is that of the shipped regulations.
     """
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
@@ -314,6 +317,7 @@ class CouncilBallotRecorded(
     ballot: CouncilBallot
     votes: MembersVotes = ()
     flaws: Annotated[tuple[BallotFlaw, ...], Called("Điểm cần lưu ý")] = ()
+    quorum_of: Annotated[tuple[int, int] | None, Called("Tỷ lệ phải có mặt")] = None
     interested: InterestedUnits = ()
     conflict: Conflicted = None
     document: Document | None = None
@@ -342,12 +346,20 @@ class CouncilBallotRecorded(
         motion = f"; {self.motion_words()}" if self.motion else ""
         writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
         kept = f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
-        flaws = f"; lưu ý: {'; '.join(FLAWS[f] for f in self.flaws)}" if self.flaws else ""
+        noted = "; ".join(flaw_words(flaw, self) for flaw in self.flaws)
+        flaws = f"; lưu ý: {noted}" if noted else ""
         who = f" ({', '.join(self.interested)})" if self.interested else ""
         return (
             f"Hội đồng biểu quyết về {self.matter.words()}: {self.ballot.words()}{writing}"
             f"{motion}{kept}{flaws}{who}"
         )
+
+
+def flaw_words(flaw: Flaw, ballot: CouncilBallotRecorded | None) -> str:
+    """Return a flaw in Vietnamese; that of the quorum with the share that the ballot tells."""
+    if flaw != "NO_QUORUM" or ballot is None:
+        return FLAWS[flaw]
+    return f"phiên họp {too_few(ballot.quorum_of)}"
 
 
 class CouncilSession(NamedTuple):
@@ -356,6 +368,7 @@ class CouncilSession(NamedTuple):
     stream: str
     members: Sequence[str]
     quorate: bool
+    quorum_of: tuple[int, int] | None = None
 
 
 def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
@@ -391,6 +404,7 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
         ("NOT_A_MEMBER", session is not None and not {*voters} <= {*session.members}),
         ("OWN_UNIT", bool(interested)),
     ]
+    short_of = session.quorum_of if session and not session.quorate else None
     return CouncilBallotRecorded(
         matter=matter,
         round=round_,
@@ -400,6 +414,7 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
         ballot=count,
         votes=tuple(votes),
         flaws=tuple(flaw for flaw, stands in found if stands),
+        quorum_of=None if short_of == share_needed(regulation()) else short_of,
         interested=interested,
         conflict="OWN_UNIT" if interested else None,
         document=document,

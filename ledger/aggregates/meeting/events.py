@@ -86,7 +86,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
 
     `ended_on` is the last day of a meeting that took several. Others who came are `guests`: they
     may speak but do not count. The quorum is `quorum_of[0]` out of every `quorum_of[1]` units; a
-    unit is present if anyone represents it.
+    unit is present if anyone represents it. Where the regulation sets no quorum, it is 0 out of 1.
     """
 
     follows = (MeetingProposed,)
@@ -105,14 +105,14 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     present_count: Annotated[int, Called("Số có mặt")]
     members_count: Annotated[int, Called("Số thành viên")]
     quorum_of: Annotated[tuple[int, int], Called("Tỷ lệ phải có mặt")]
-    quorate: Annotated[bool, Called("Đủ 2/3")]
+    quorate: Annotated[bool, Called("Đủ số dự họp")]
     minutes: Minutes | None = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         until = f" đến ngày {viet_day(self.ended_on)}" if self.ended_on else ""
         part, whole = self.quorum_of
-        enough = "đủ" if self.quorate else "không đủ"
+        enough = f", {'đủ' if self.quorate else 'không đủ'} {part}/{whole}" if part else ""
         came = "có" if self.standing_body_present else "không có"
         of_council = self.kind is MeetingKind.COUNCIL  # there the standing body is at home
         standing = "" if of_council else f"; {came} đại diện Thường trực Hội đồng"
@@ -123,8 +123,8 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         )
         return (
             f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}, "
-            f"{self.chair} chủ trì: {self.present_count} trên {self.members_count} thành viên dự, "
-            f"{enough} {part}/{whole}{standing}{writing}"
+            f"{self.chair} chủ trì: {self.present_count} trên {self.members_count} thành viên dự"
+            f"{enough}{standing}{writing}"
             f"{_by(self.minutes)}"
         )
 

@@ -31,6 +31,7 @@ from ledger.aggregates.meeting.terms import MeetingKind, Objection
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.binding import in_order
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, AgendaItem, Part, lacking
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
@@ -85,6 +86,7 @@ class Meeting(State, kind="meeting", called="cuộc họp {1}, năm {0}"):
     host: str | None = None
     invited: tuple[str, ...] = ()
     treated: tuple[AgendaItem, ...] = ()
+    quorum_of: tuple[int, int] | None = None
 
     def propose(
         self,
@@ -220,6 +222,7 @@ class Meeting(State, kind="meeting", called="cuộc họp {1}, năm {0}"):
         head: str | None,
         council_observer: bool,
         document: DocumentRef | None = None,
+        rules: Regulation | None = None,
     ) -> AttendanceDetailed:
         """Record who came from each unit; who else should have come is computed from the clause."""
         kind, cluster, held_on = self._was_held(PARTICIPATION)
@@ -246,7 +249,9 @@ class Meeting(State, kind="meeting", called="cuộc họp {1}, năm {0}"):
                     unit=d.unit,
                     came=tuple(dict.fromkeys(d.came)),
                     right=d.right if d.came else None,
-                    lacking=lacking(kind.value, d.unit, d.came, head=head, host=self.host)
+                    lacking=lacking(
+                        kind.value, d.unit, d.came, head=head, host=self.host, rules=rules
+                    )
                     if d.came
                     else (),
                 )
@@ -356,6 +361,7 @@ class Meeting(State, kind="meeting", called="cuộc họp {1}, năm {0}"):
                     members=e.members,
                     present=e.present,
                     quorate=e.quorate,
+                    quorum_of=e.quorum_of,
                 )
             case _:
                 return self

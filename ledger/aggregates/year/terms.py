@@ -79,6 +79,7 @@ VIET_DUTY = {
     "NOTICE": "thông báo kết quả chấm điểm",
     "PREPARATORY": "tổ chức họp trừ bị",
     "SELF_SCORE": "gửi điểm tự chấm",
+    "FILE": "gửi hồ sơ khen thưởng",
     "HALF_YEAR": "báo cáo 6 tháng",
     "YEAR": "báo cáo 01 năm",
     "ATTENDANCE": "dự đầy đủ, đúng thành phần các cuộc họp, hoạt động",

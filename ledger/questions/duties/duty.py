@@ -9,16 +9,17 @@ from ledger.actors import Role
 from ledger.events import AnyRecorded
 from ledger.questions.dossier import Dossier
 from ledger.rulebook.deadlines import Due, timeliness
+from ledger.values import viet_day
 
 State = Literal[
     "NOT_YET_DUE", "IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "AFTER_CUTOFF", "MISSING",
-    "OPEN", "DONE",
+    "OPEN", "DONE", "SPECIAL",
 ]  # fmt: skip
 """How a duty stands. OPEN and DONE: no day is set for it, and it is not done, or is.
 
 AFTER_CUTOFF: information that came later than the day up to which it was to tell (R-19: the
 guidance names no day for sending it, so it is not late). MISSING: the day has passed, and it is not
-done.
+done. SPECIAL: done by the later day that special cases have.
 """
 VIET_STATE: dict[State, str] = {
     "NOT_YET_DUE": "chưa đến hạn",
@@ -26,6 +27,7 @@ VIET_STATE: dict[State, str] = {
     "ON_BOUNDARY_DAY": "đã làm đúng vào ngày mốc",
     "TOO_EARLY": "đã làm, sớm {days} ngày",
     "LATE": "đã làm, muộn {days} ngày",
+    "SPECIAL": "đã làm, muộn {days} ngày, còn trong hạn của trường hợp đặc biệt",
     "AFTER_CUTOFF": "đã có, sau mốc tính thông tin {days} ngày",
     "MISSING": "quá hạn {days} ngày, chưa làm",
     "OPEN": "chưa làm, không quy định thời hạn",
@@ -55,7 +57,7 @@ class Duty:
     code: str
     part: str = ""
     name: str
-    clause: str
+    clause: str | None
     owed: Owed
     unit: str | None = None
     due: Due | None = None
@@ -84,6 +86,15 @@ class Duty:
         """Return the last day in time; the latest possible date if none is set."""
         return self.due.last if self.due else date.max
 
+    @property
+    def note(self) -> str | None:
+        """Return in Vietnamese what else there is to know of the due day."""
+        if self.due and self.due.special:
+            return f"trường hợp đặc biệt: đến hết ngày {viet_day(self.due.special)}"
+        if self.due and not self.due.certain:
+            return "tính theo ngày làm việc khi chưa có lịch nghỉ chính thức"
+        return None
+
 
 @dataclass(frozen=True)
 class Fulfilment:
@@ -97,7 +108,7 @@ def duty(
     of: Dossier,
     code: str,
     name: str,
-    clause: str,
+    clause: str | None,
     owed: Owed,
     when: Due | None,
     done: Fulfilment | None,

@@ -4,7 +4,8 @@ Duties are computed, never stored: the due date from the regulation, the fulfilm
 So a due date moves with the date of the conference, and a duty is overdue until the ledger has the
 event that meets it. Duties without a date in the guidance are listed without one. A cluster has no
 duties that fell due before it was established or after it was dissolved, unless they were done. A
-duty never prevents an act.
+duty never prevents an act. There is a duty only where the regulation sets a day for it or has a
+clause on its topic.
 """
 
 from collections import defaultdict
@@ -14,6 +15,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from ledger.actors import Role
+from ledger.aggregates.award import AwardNominated, AwardProposed, FileReceived
 from ledger.aggregates.cluster import LeadershipAssigned, LeadershipIntroduced
 from ledger.aggregates.criteria import CriteriaSetIssued, CriteriaSetReported
 from ledger.aggregates.meeting import MeetingKind
@@ -39,6 +41,7 @@ from ledger.aggregates.year import (
     Reminded,
     ReportSubmitted,
 )
+from ledger.aggregates.year.terms import VIET_PERIOD, Period
 from ledger.events import AnyRecorded, Event, Recorded
 from ledger.questions.dossier import Dossier, Sitting
 from ledger.questions.duties.duty import Duty, Fulfilment, Owed, done_by, done_by_all, duty
@@ -53,6 +56,7 @@ from ledger.rulebook.deadlines import (
 )
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.regulation import Duty as DutyCode
+from ledger.topics import clause_about
 
 CONFERENCES: dict[DutyCode, MeetingKind] = {
     "SIGNING": MeetingKind.SIGNING,
@@ -113,6 +117,9 @@ UNDATED = frozenset({"ATTENDANCE"})
 
 
 def _head(of: Dossier, day: date | None) -> Owed:
+    """Return the Head; the standing body where the regulation has no review by a Head."""
+    if not of.rules.scoring.review:
+        return _standing(of)
     return Owed(role=Role.HEAD, code=of.head_on(day or of.on))
 
 
@@ -120,41 +127,54 @@ def _standing(of: Dossier) -> Owed:
     return Owed(role=Role.STANDING_BODY, code=of.season.council)
 
 
+def _named(of: Dossier, code: DutyCode, name: str, topic: str) -> tuple[str, str | None]:
+    """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
+    deadline = of.deadline(code)
+    return (deadline.name, deadline.clause) if deadline else (name, of.asked(topic))
+
+
 # The parts of the year
 
 
 def leadership(of: Dossier) -> Iterator[Duty]:
-    """Head and Deputy at the season's start (A.I.2), or the cluster's, if that came later."""
+    """Head and Deputy at the season's start (A.I.2), or the cluster's, if that came later.
+
+    That day and the Deputy are the shipped regulations'. Others can only ask for a Head.
+    """
+    term, shipped = of.rules.leadership, of.rules.is_shipped
+    clause = term.clause if term else of.asked("cluster.leadership")
+    if clause is None or not of.rules.scoring.review:
+        return
     first = max(of.starts_on, of.cluster.from_day or of.starts_on)
-    when = Due("A.I.2", first, first)
+    when = Due(clause, first, first) if shipped else None
     owed = Owed(role=Role.COUNCIL, code=of.season.council)
     for role, name in VIET_LEADS.items():
+        if role == "DEPUTY" and not shipped:
+            continue
         terms = [
             r for r in of.of(LeadershipAssigned, "cluster")
             if r.facts.role == role and r.facts.season in {None, of.code}
             and r.facts.from_day <= of.ends_on and r.facts.to_day >= of.starts_on
         ]  # fmt: skip
         done = done_by(terms, lambda e: max(e.from_day, first))
-        yield duty(
-            of, f"LEADERSHIP_{role}", f"Phân công {name}", "A.I.2", owed, when, done
-        )  # fmt: skip
+        yield duty(of, f"LEADERSHIP_{role}", f"Phân công {name}", clause, owed, when, done)
 
 
 def conferences(of: Dossier) -> Iterator[Duty]:
     """The three conferences of a year (A.II.3), and what is agreed with the council before two.
 
-    One without quorum is none: «Phiên họp … được tiến hành khi có ít nhất 2/3 thành viên dự họp»
-    (A.I.3).
+    One without quorum is none (A.I.3).
     """
     for code, kind in CONFERENCES.items():
         when = of.due(code)
-        named = of.rules.deadline(code)
+        name, clause = _named(of, code, kind.viet.capitalize(), f"meeting.{code.lower()}")
         sitting = of.sitting(kind)
-        if when is None and sitting is None:
+        if when is None and sitting is None and (of.deadline(code) or clause is None):
             continue  # the season has no such day, and nobody speaks of the conference
         owed = _head(of, when.last if when else None)
-        yield duty(of, code, named.name, named.clause, owed, when, _held(sitting))
-        if kind is not MeetingKind.YEAREND:
+        if clause:
+            yield duty(of, code, name, clause, owed, when, _held(sitting))
+        if kind is not MeetingKind.YEAREND and of.asked("meeting.concurrence"):
             yield from _concurrence(of, code, kind, sitting)
 
 
@@ -168,11 +188,12 @@ def _concurrence(
 ) -> Iterator[Duty]:
     day = sitting.day if sitting else None
     last = of.day_of(code, sitting)
-    when = Due("A.II.3.N-3", last, last) if last else None
+    clause = of.asked("meeting.concurrence")
+    when = Due(clause, last, last) if last else None
     agreed = [r for r in sitting.agreed if r.facts.on_day == day] if sitting else []
     yield duty(
         of, f"CONCURRENCE_{kind.value}", f"Thống nhất với Hội đồng nội dung, thời gian {kind.viet}",
-        "A.II.3.N-3", _head(of, day), when, done_by(agreed),
+        clause, _head(of, day), when, done_by(agreed),
         rests_on=sitting.word.position if sitting and sitting.word else None,
     )  # fmt: skip
 
@@ -181,8 +202,11 @@ def criteria(of: Dossier) -> Iterator[Duty]:
     """The criteria, issued by the Head and reported (B.I); the guidance sets no day."""
     owed = _head(of, None)
     issued = list(of.of(CriteriaSetIssued, "criteria"))
-    yield duty(of, "CRITERIA", "Ban hành bộ tiêu chí", "B.I", owed, None, done_by(issued))
-    for version in issued:
+    if clause := of.asked("criteria.scale"):
+        yield duty(of, "CRITERIA", "Ban hành bộ tiêu chí", clause, owed, None, done_by(issued))
+    clause = of.asked("criteria.report")
+    office = of.rules.name_of("DISTRICT")
+    for version in issued if clause and of.rules.scoring.review else ():
         group = version.stream.split("/")[3]
         reports = [
             r for r in of.of(CriteriaSetReported, version.stream)
@@ -192,7 +216,7 @@ def criteria(of: Dossier) -> Iterator[Duty]:
             done_by(r for r in reports if to in r.facts.to) for to in ("DISTRICT", "COUNCIL")
         )
         yield duty(
-            of, "CRITERIA_REPORT", "Báo cáo bộ tiêu chí với UBND quận và Hội đồng", "B.I", owed,
+            of, "CRITERIA_REPORT", f"Báo cáo bộ tiêu chí với {office} và Hội đồng", clause, owed,
             None, done, part=f"{group}-{version.facts.version}", rests_on=version.position,
         )  # fmt: skip
 
@@ -206,6 +230,8 @@ def reprimands(of: Dossier) -> Iterator[Duty]:
     batches = [r for r in known if r.stream.split("/")[1] == of.code]
     for month in reprimand_months(of.starts_on, of.ends_on):
         when = reprimand_window(month, of.rules)
+        if when is None:
+            return
         if when.last < of.starts_on or (when.opens or when.last) > of.ends_on:
             continue  # the season began after the month's days, or ended before them
         of_month = f"{month:%Y-%m}"
@@ -224,7 +250,10 @@ _RATED: tuple[type[Event], ...] = (
 
 
 def party_ratings(of: Dossier) -> Iterator[Duty]:
-    """The rating of each member's party organisation, as of the end of 30/11 (C.4, R-19)."""
+    """The rating of each member's party organisation, as of the cutoff day (C.4, R-19)."""
+    _, clause = _named(of, "PARTY_CUTOFF", "", "party.rating")
+    if clause is None:
+        return
     when = of.due("PARTY_CUTOFF")
     by_unit: dict[str, list[AnyRecorded]] = defaultdict(list)
     for rating in of.of(_RATED, "party-rating"):
@@ -232,8 +261,7 @@ def party_ratings(of: Dossier) -> Iterator[Duty]:
             by_unit[unit].append(rating)
     for unit in of.members_on(when.last if when else of.ends_on):
         yield duty(
-            of, "PARTY_RATING", "Cung cấp xếp loại tổ chức đảng",
-            of.rules.deadline("PARTY_CUTOFF").clause,
+            of, "PARTY_RATING", "Cung cấp xếp loại tổ chức đảng", clause,
             Owed(role=Role.PARTY_ORG_COMMITTEE), when,
             done_by(by_unit[unit]), cutoff=True, unit=unit,
         )  # fmt: skip
@@ -241,73 +269,97 @@ def party_ratings(of: Dossier) -> Iterator[Duty]:
 
 def papers(of: Dossier) -> Iterator[Duty]:
     """What the signing conference adopts and signs (A.II.3.1.b), within its own time."""
+    at_signing = of.asked("meeting.signing-content")
     when = of.due("SIGNING")
     first = when.last if when else of.starts_on
     owed = _head(of, first)
     adopted = list(of.of(DocumentAdopted, "year"))
-    for kind in ADOPTED:
+    clause = at_signing or of.asked("year.programme")
+    for kind in ADOPTED if clause else ():
         of_kind = [r for r in adopted if r.facts.kind == kind]
         yield duty(
-            of, f"ADOPT_{kind}", f"Thông qua {VIET_ADOPTED[kind]}", "A.II.3.1.b", owed,
-            None if kind == "PROGRAMME" else when, done_by(of_kind, lambda e: e.adopted_on),
+            of, f"ADOPT_{kind}", f"Thông qua {VIET_ADOPTED[kind]}", clause, owed,
+            when if at_signing and kind != "PROGRAMME" else None,
+            done_by(of_kind, lambda e: e.adopted_on),
         )  # fmt: skip
     pledges = [r for r in adopted if r.facts.kind == "PLEDGE"]
-    for unit in of.members_on(first):
+    clause = at_signing or of.asked("year.pledge")
+    for unit in of.members_on(first) if clause else ():
         signed = [r for r in pledges if unit in r.facts.signers]
         yield duty(
-            of, "PLEDGE", "Ký giao ước thi đua", "A.II.3.1.b",
+            of, "PLEDGE", "Ký giao ước thi đua", clause,
             Owed(role=Role.MEMBER, code=unit), when, done_by(signed, lambda e: e.adopted_on),
             unit=unit,
         )  # fmt: skip
 
 
 def models(of: Dossier) -> Iterator[Duty]:
-    """Each member's models and topics, registered with the council and the Head (A.II.2.3.a)."""
+    """Each member's models and topics (A.II.2.3.a).
+
+    The shipped regulations have them registered with both the council and the Head.
+    """
+    name, clause = _named(of, "MODELS", "Đăng ký mô hình, chuyên đề thi đua", "model.register")
     when = of.due("MODELS")
-    if when is None:
-        return  # a season without a January asks for none
+    if clause is None or (when is None and of.deadline("MODELS")):
+        return  # a season without that day asks for none
     known = list(of.of(ModelRegistered, "year"))
-    for unit in of.members_on(when.last):
+    for unit in of.members_on(when.last if when else of.ends_on):
         own = [r for r in known if r.facts.unit == unit]
+        both = [[r for r in own if to in r.facts.sent_to] for to in ("COUNCIL", "HEAD")]
         done = done_by_all(
-            done_by((r for r in own if to in r.facts.sent_to), lambda e: e.registered_on)
-            for to in ("COUNCIL", "HEAD")
+            done_by(sent, lambda e: e.registered_on)
+            for sent in (both if of.rules.is_shipped else [own])
         )
         yield duty(
-            of, "MODELS", of.rules.deadline("MODELS").name, when.clause,
-            Owed(role=Role.MEMBER, code=unit), when, done, unit=unit,
-        )  # fmt: skip
+            of, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit
+        )
 
 
 def periodic_reports(of: Dossier) -> Iterator[Duty]:
-    """The Head's reports of six months and of the year (A.II.2.1.a); the guidance sets no day."""
-    sent = [r for r in of.of(ReportSubmitted, "year") if r.facts.of_cluster]
-    for period, name in (("HALF_YEAR", "6 tháng"), ("YEAR", "01 năm")):
-        done = done_by((r for r in sent if r.facts.period == period), lambda e: e.sent_on)
-        yield duty(
-            of, f"REPORT_{period}", f"Báo cáo định kỳ {name}", "A.II.2.1.a", _head(of, None), None,
-            done,
-        )  # fmt: skip
+    """The reports of six months and of the year (A.II.2.1.a).
+
+    Where the regulation sets a day, each member owes its own; else the Head owes the cluster's.
+    """
+    for period, code in _REPORTS.items():
+        sent = [r for r in of.of(ReportSubmitted, "year") if r.facts.period == period]
+        name, clause = _named(of, code, f"Báo cáo định kỳ {VIET_PERIOD[period]}", "year.report")
+        if when := of.due(code):
+            for unit in of.members_on(when.last):
+                own = (r for r in sent if r.facts.unit == unit and not r.facts.of_cluster)
+                yield duty(
+                    of, code, name, clause, Owed(role=Role.MEMBER, code=unit), when,
+                    done_by(own, lambda e: e.sent_on), unit=unit,
+                )  # fmt: skip
+        elif clause and not of.deadline(code):
+            done = done_by((r for r in sent if r.facts.of_cluster), lambda e: e.sent_on)
+            yield duty(of, code, name, clause, _head(of, None), None, done)
+
+
+_REPORTS: dict[Period, DutyCode] = {"HALF_YEAR": "REPORT_HALF_YEAR", "YEAR": "REPORT_YEAR"}
 
 
 def self_scores(of: Dossier) -> Iterator[Duty]:
-    """Each member's self-score, by the day the cluster's own rules set (B.II.1, R-11).
+    """Each member's self-score, by the regulation's day or else the cluster's own (B.II.1, R-11).
 
     A unit that left before the season's end is listed if it sent one while it was a member.
     """
-    rules = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
-    last = rules[-1] if rules and rules[-1].facts.self_score_due else None
-    named_day = last.facts.self_score_due if last else None
-    day = yearly_day(named_day, of.starts_on, of.ends_on) if named_day else None
-    when = Due("B.II.1", day, day) if day else None
+    name, _ = _named(of, "SELF_SCORE", "Gửi điểm tự chấm", "score.self")
+    clause, when, rests_on = of.self_score_clause, of.due("SELF_SCORE"), None
+    own = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    if when is None and own and own[-1].facts.self_score_due and of.rules.scoring.self:
+        day = yearly_day(own[-1].facts.self_score_due, of.starts_on, of.ends_on)
+        clause = of.rules.cite(clause_about("score.self"))
+        when, rests_on = Due(clause, day, day) if day else None, own[-1].position
+    elif clause is None:
+        return
     stay = of.members_on(of.ends_on)
     for unit in dict.fromkeys([*stay, *(place.unit for place in of.members)]):
         sent = list(of.of(SelfScoreSubmitted, f"scorecard/{of.code}/{unit}"))
         if unit not in stay and not any(unit in of.members_on(r.on) for r in sent):
             continue
         yield duty(
-            of, "SELF_SCORE", "Gửi điểm tự chấm", "B.II.1", Owed(role=Role.MEMBER, code=unit),
-            when, done_by(sent), unit=unit, rests_on=last.position if last else None,
+            of, "SELF_SCORE", name, clause, Owed(role=Role.MEMBER, code=unit), when,
+            done_by(sent), unit=unit, rests_on=rests_on,
         )  # fmt: skip
 
 
@@ -324,25 +376,30 @@ def results(of: Dossier) -> Iterator[Duty]:
     owed = _head(of, notice.last if notice else None)
     members = [u for u in of.members_on(day or of.ends_on) if u not in of.without_card]
     notices = {unit: list(of.of(ResultNotified, f"scorecard/{of.code}/{unit}")) for unit in members}
-    for unit in members:
-        done = done_by(
-            r for r in notices[unit]
-            if any(a.kind == "UNIT" and a.code == unit for a in r.facts.addressees)
-        )  # fmt: skip
-        yield duty(
-            of, "NOTICE", "Thông báo kết quả rà soát tới đơn vị thành viên", "B.II.2", owed,
-            notice, done, unit=unit, **counted,
-        )  # fmt: skip
     council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
+    if clause := of.notice_clause:
+        lead = None if of.rules.is_shipped else of.rules.lead("NOTICE")  # theirs names two duties
+        name = lead.name if lead else "Thông báo kết quả rà soát tới đơn vị thành viên"
+        for unit in members:
+            done = done_by(
+                r for r in notices[unit]
+                if any(a.kind == "UNIT" and a.code == unit for a in r.facts.addressees)
+            )  # fmt: skip
+            yield duty(of, "NOTICE", name, clause, owed, notice, done, unit=unit, **counted)
+    if of.rules.scoring.review and (clause := of.asked("score.report")):
+        yield duty(
+            of, "NOTICE_COUNCIL", "Báo cáo kết quả rà soát với Hội đồng", clause, owed, notice,
+            done_by_all(done_by(council[unit]) for unit in members), **counted,
+        )  # fmt: skip
+    if not (clause := of.agreement_clause):
+        return
+    lead = of.rules.lead("PREPARATORY")
     yield duty(
-        of, "NOTICE_COUNCIL", "Báo cáo kết quả rà soát với Hội đồng", "B.II.2", owed, notice,
-        done_by_all(done_by(council[unit]) for unit in members), **counted,
+        of, "PREPARATORY", lead.name if lead else "Họp thống nhất điểm", clause, owed, preparatory,
+        _held(of.sitting(MeetingKind.PREPARATORY)), **counted,
     )  # fmt: skip
-    sitting = of.sitting(MeetingKind.PREPARATORY)
-    yield duty(
-        of, "PREPARATORY", of.rules.lead("PREPARATORY").name, of.rules.lead("PREPARATORY").clause,
-        owed, preparatory, _held(sitting), **counted,
-    )  # fmt: skip
+    if not (of.rules.scoring.review and (clause := of.asked("meeting.concurrence"))):
+        return
     agreed = {unit: list(of.of(ScoresAgreed, f"scorecard/{of.code}/{unit}")) for unit in members}
     sent = list(of.of(AgreedScoresReported, "year"))
     reports = []
@@ -353,13 +410,16 @@ def results(of: Dossier) -> Iterator[Duty]:
         reports.append(min(known, key=lambda d: d.on, default=None))
     yield duty(
         of, "AGREED_REPORT", "Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị",
-        "A.II.3.N-3", owed, Due("A.II.3.N-3", day - _ONE_DAY, day - _ONE_DAY) if day else None,
+        clause, owed, Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
         done_by_all(reports), **counted,
     )  # fmt: skip
 
 
 def next_year(of: Dossier) -> Iterator[Duty]:
     """Next year's Head and Deputy, introduced at the year-end conference (A.II.3.3.b, R-31)."""
+    clause = of.asked("meeting.yearend-content")
+    if clause is None or not of.rules.scoring.review:
+        return
     conference = of.conference
     day = of.day_of("YEAREND", conference)
     for role, name in VIET_LEADS.items():
@@ -370,16 +430,18 @@ def next_year(of: Dossier) -> Iterator[Duty]:
             and r.facts.meeting in {None, conference.stream}
         ]  # fmt: skip
         yield duty(
-            of, f"NEXT_{role}", f"Giới thiệu {name} năm sau tại hội nghị tổng kết", "A.II.3.3.b",
-            _head(of, day), Due("A.II.3.3.b", day, day) if day else None, done_by(introduced),
+            of, f"NEXT_{role}", f"Giới thiệu {name} năm sau tại hội nghị tổng kết", clause,
+            _head(of, day), Due(clause, day, day) if day else None, done_by(introduced),
             rests_on=conference.word.position if conference and conference.word else None,
             at_latest=of.unnamed_until is not None,
         )  # fmt: skip
 
 
 def verification(of: Dossier) -> Iterator[Duty]:
-    """The council's own look at each card (B.II.3); the guidance sets no day."""
-    for unit in of.members_on(of.ends_on):
+    """The council's own look at each card (B.II.3)."""
+    name, clause = _named(of, "REVIEW", "Tổng hợp, thẩm định điểm", "score.council")
+    when = of.due("REVIEW")
+    for unit in of.members_on(of.ends_on) if clause else ():
         if unit in of.without_card:
             continue
         stream = f"scorecard/{of.code}/{unit}"
@@ -388,9 +450,23 @@ def verification(of: Dossier) -> Iterator[Duty]:
             *of.of(CouncilScoreDetermined, stream),
         ]
         yield duty(
-            of, "VERIFICATION", "Tổng hợp, thẩm định điểm", "B.II.3", _standing(of), None,
-            done_by(looked), unit=unit,
-        )  # fmt: skip
+            of, "VERIFICATION", name, clause, _standing(of), when, done_by(looked), unit=unit
+        )
+
+
+def award_files(of: Dossier) -> Iterator[Duty]:
+    """The file of each unit that is up for an award, where the regulation sets a day for it."""
+    deadline, when = of.deadline("FILE"), of.due("FILE")
+    if deadline is None or when is None:
+        return
+    for unit in dict.fromkeys(place.unit for place in of.members):
+        stream = f"award/{of.code}/{unit}"
+        received = list(of.of(FileReceived, stream))
+        if received or any(of.of(AwardNominated, stream)) or any(of.of(AwardProposed, stream)):
+            yield duty(
+                of, "FILE", deadline.name, deadline.clause, Owed(role=Role.MEMBER, code=unit), when,
+                done_by(received, lambda e: e.received_on), unit=unit,
+            )  # fmt: skip
 
 
 def _after_agreement(notice: AnyRecorded, agreed: Sequence[AnyRecorded]) -> bool:
@@ -403,6 +479,6 @@ def _to_council(recorded: AnyRecorded) -> bool:
 
 PARTS: tuple[Callable[[Dossier], Iterator[Duty]], ...] = (
     leadership, models, papers, periodic_reports, conferences, criteria, reprimands,
-    party_ratings, self_scores, results, next_year, verification,
+    party_ratings, self_scores, results, next_year, verification, award_files,
 )  # fmt: skip
 """The duties of the guidance, part by part."""

@@ -20,10 +20,10 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
         if duty.due is None or duty.state not in _MISSED:
             continue
         about = f"{duty.name}{f' ({duty.unit})' if duty.unit else ''}"
-        mended = duty.state in {"LATE", "ON_BOUNDARY_DAY", "TOO_EARLY"}
+        mended = duty.state != "MISSING"
         early = duty.state == "TOO_EARLY"
         arose = duty.done_on if early and duty.done_on else duty.due.boundary + _ONE_DAY
-        if duty.state == "ON_BOUNDARY_DAY":
+        if duty.done_on == duty.due.boundary:
             arose = duty.due.boundary
         yield Finding(
             code=f"{duty.state}_{duty.code}", clause=duty.clause,
@@ -31,7 +31,7 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
             says=_MISSED[duty.state].format(
                 about=about, days=duty.days, last=viet_day(duty.due.last),
                 opens=viet_day(duty.due.opens) if duty.due.opens else "",
-            ),
+            ) + (f"; {note}" if (note := duty.note) else ""),
             unit=duty.unit, positions=(*(p for p in (duty.rests_on,) if p), *duty.done_by),
             arose_on=arose, cured_on=duty.done_on if mended else None,
             cured_by=duty.done_by if mended else (),
@@ -41,6 +41,7 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
 _MISSED = {
     "MISSING": "Quá hạn {days} ngày: {about}, hạn đến hết ngày {last}",
     "LATE": "Muộn {days} ngày: {about}, hạn đến hết ngày {last}",
+    "SPECIAL": "Chỉ đúng hạn nếu là trường hợp đặc biệt: {about}, hạn đến hết ngày {last}",
     "ON_BOUNDARY_DAY": "Đúng vào ngày mốc: {about}, phải xong trước ngày này (đến hết ngày {last})",
     "TOO_EARLY": "Sớm {days} ngày: {about}, thời gian quy định bắt đầu từ ngày {opens}",
 }

@@ -14,11 +14,12 @@ class Finding:
 
     `unit` is the unit it concerns where that is not the whole cluster. `positions` are the events
     it rests on; a finding about what is missing may have none. `arose_on` is an effective date.
-    `cured_on` and `cured_by` tell when and by what it was mended; None while it stands.
+    `cured_on` and `cured_by` tell when and by what it was mended; None while it stands. `clause` is
+    None where the regulation is silent, and only the shipped regulations have rule cards.
     """
 
     code: str
-    clause: str
+    clause: str | None
     rule: str
     says: str
     unit: str | None = None

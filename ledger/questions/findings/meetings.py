@@ -13,13 +13,19 @@ from ledger.aggregates.meeting import (
 from ledger.events import AnyRecorded, Event
 from ledger.questions.dossier import Dossier, Sitting
 from ledger.questions.findings.finding import Finding, cured
-from ledger.rulebook.sessions import CONTENTS, PARTICIPATION, observer_clause, untreated
+from ledger.rulebook.sessions import (
+    CONTENTS,
+    PARTICIPATION,
+    names_delegates,
+    observer_clause,
+    untreated,
+)
 from ledger.topics import clause_about
 from ledger.values import viet_day
 
 
 def quorum(of: Dossier) -> Iterator[Finding]:
-    """Meetings held without two thirds of the members of that day (A.I.3, R-05)."""
+    """Meetings held without enough of the members of that day (A.I.3, R-05)."""
     for sitting, held in _held(of):
         if held.facts.quorate:
             continue
@@ -28,10 +34,12 @@ def quorum(of: Dossier) -> Iterator[Finding]:
             if s.kind is sitting.kind and s.held and s.held.facts.quorate
             and s.held.position > held.position
         ]  # fmt: skip
+        part, whole = held.facts.quorum_of
         yield Finding(
-            code="NO_QUORUM", clause=clause_about("cluster.quorum"), rule="R-05",
+            code="NO_QUORUM", clause=of.rules.quorum.clause if of.rules.quorum else None,
+            rule="R-05",
             says=f"{_name(sitting, held)} có {held.facts.present_count} trên "
-            f"{held.facts.members_count} thành viên, không đủ 2/3",
+            f"{held.facts.members_count} thành viên, không đủ {part}/{whole}",
             positions=(held.position,), arose_on=held.facts.held_on,
             **cured(later, lambda r: r.facts.held_on),
         )  # fmt: skip
@@ -39,7 +47,7 @@ def quorum(of: Dossier) -> Iterator[Finding]:
 
 def against_concurrence(of: Dossier) -> Iterator[Finding]:
     """Meetings held though the council had not agreed to content or day (A.II.3.N-3, R-07)."""
-    for sitting, held in _held(of):
+    for sitting, held in _held(of) if of.asked("meeting.concurrence") else ():
         withheld = [
             r for r in of.of(ConcurrenceWithheld, sitting.stream) if r.on <= held.facts.held_on
         ]
@@ -59,7 +67,7 @@ def against_concurrence(of: Dossier) -> Iterator[Finding]:
 
 def absences(of: Dossier) -> Iterator[Finding]:
     """Members that stayed away, until they say why (A.II.2.3.d)."""
-    for sitting, held in _held(of):
+    for sitting, held in _held(of) if of.asked("meeting.attendance") else ():
         why = list(of.of(AbsenceExplained, sitting.stream))
         for unit in held.facts.members:
             if unit in {*held.facts.present, *held.facts.absent_in_writing}:
@@ -80,14 +88,15 @@ def composition(of: Dossier) -> Iterator[Finding]:
     for sitting, held in _held(of):
         detailed = list(of.of(AttendanceDetailed, sitting.stream))
         last = {d.unit: (d, r) for r in detailed for d in r.facts.delegates}
-        for unit, (delegates, recorded) in last.items():
+        asked = names_delegates(sitting.kind.value, of.rules) or of.asked("meeting.attendance")
+        for unit, (delegates, recorded) in last.items() if asked else ():
             if delegates.came and (delegates.lacking or delegates.right is False):
                 yield Finding(
                     code="WRONG_COMPOSITION", clause=recorded.facts.happens_under(), rule="R-05",
                     says=f"{_name(sitting, held)}: {delegates.words()}", unit=unit,
                     positions=(recorded.position,), arose_on=held.facts.held_on,
                 )  # fmt: skip
-        clause = observer_clause(sitting.kind.value)
+        clause = observer_clause(sitting.kind.value, of.rules)
         if detailed and clause and not any(r.facts.council_observer for r in detailed):
             yield Finding(
                 code="NO_OBSERVER", clause=clause, rule="R-06",
@@ -103,7 +112,7 @@ def contents(of: Dossier) -> Iterator[Finding]:
         if kind not in CONTENTS:
             continue
         records = list(of.of(ContentRecorded, sitting.stream))
-        left = untreated(kind, [item for r in records for item in r.facts.items])
+        left = untreated(kind, [item for r in records for item in r.facts.items], of.rules)
         if not left:
             continue
         yield Finding(

@@ -12,6 +12,7 @@ from ledger.events import AnyRecorded
 from ledger.questions.dossier import Dossier
 from ledger.questions.findings.finding import Finding, cured
 from ledger.questions.reprimand_states import TURNS, ReprimandView, reprimand_states
+from ledger.rulebook.tariffs import for_reprimand
 from ledger.topics import clause_about
 from ledger.values import viet_day
 
@@ -26,10 +27,11 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
     cards = {s: h for s, h in of.streams.items() if s.startswith("scorecard/")}
     known = {r.position: r for h in (*batches.values(), *cards.values()) for r in h}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
+    costs = of.rules.windows or of.asked("reprimand.batch") or for_reprimand(of.rules)
     for paper in reprimand_states(batches, cards, of.seasons):
         if paper.unit not in members or (paper.belongs_to or paper.season) != of.code:
             continue
-        if paper.state in _UNAPPLIED:
+        if paper.state in _UNAPPLIED and costs:
             yield from _unapplied(paper, known)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
             yield from _unanswered(paper, known)

@@ -1,10 +1,12 @@
 """All findings of a cluster's year: what was not done as the guidance requires, as of a day.
 
 Findings are computed from the events, like duties. Each begins on a day, names its events and its
-clause, and may be cured by a later event. A finding never prevents an act.
+clause, and may be cured by a later event. A finding never prevents an act. There is one only
+where the regulation has the rule, or where the records contradict each other.
 """
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from datetime import timedelta
 from itertools import pairwise
 
@@ -16,7 +18,6 @@ from ledger.aggregates.cluster import (
     MemberLeft,
 )
 from ledger.aggregates.dispute import (
-    FLAWS,
     CouncilBallotRecorded,
     CouncilDecisionIssued,
     CouncilDecisionNotified,
@@ -25,7 +26,9 @@ from ledger.aggregates.dispute import (
     DisagreementReopened,
     DisagreementSettled,
     decision_flaws,
+    flaw_words,
 )
+from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import (
     ChangesConfirmed,
     CriterionAdjusted,
@@ -73,13 +76,16 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
     owed = duties(of) if known is None else known
     found = [*missed(owed), *(finding for part in PARTS for finding in part(of))]
-    seen = (f for f in found if f.arose_on <= of.on)
+    seen = [f for f in found if f.arose_on <= of.on]
+    if not of.rules.is_shipped:
+        seen = [replace(f, clause=of.rules.cite(f.clause), rule="") for f in seen]
     return tuple(sorted(seen, key=lambda f: (f.arose_on, f.code, f.unit or "", f.positions)))
 
 
 def own_unit(of: Dossier) -> Iterator[Finding]:
     """Acts by which a unit decided on its own matter: accepted, always shown (R-12)."""
-    for stream, history in of.streams.items():
+    clause = of.asked("score.own-unit")
+    for stream, history in of.streams.items() if clause else ():
         kind = stream.partition("/")[0]
         if kind not in {"scorecard", "award", "dispute"}:
             continue
@@ -87,7 +93,7 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
             if not getattr(recorded.facts, "conflict", None) or not _ours(of, recorded):
                 continue
             yield Finding(
-                code="OWN_UNIT", clause=recorded.clause or "B.II.2", rule="R-12",
+                code="OWN_UNIT", clause=recorded.clause or clause, rule="R-12",
                 says=f"{recorded.by.body} ({recorded.by.role.viet}) quyết định việc của chính "
                 f"mình: {recorded.facts.words()}",
                 unit=recorded.by.body, positions=(recorded.position,), arose_on=recorded.on,
@@ -99,6 +105,8 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
 
     Cured when the Deputy confirms the changes, or closes the review together with the Head.
     """
+    if not (of.rules.scoring.review and of.asked("score.review")):
+        return
     for unit in of.members:
         stream = f"scorecard/{of.code}/{unit.unit}"
         alone, joined_by, _ = head_alone(
@@ -109,6 +117,8 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
                 *of.of(ChangesConfirmed, stream),
             ]
         )
+        if not of.rules.is_shipped:  # there a cluster may do without a Deputy
+            alone = [r for r in alone if of.cluster.holder("DEPUTY", r.on, of.code)]
         if not alone:
             continue
         yield Finding(
@@ -122,7 +132,7 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
 
 def moved_after_notice(of: Dossier) -> Iterator[Finding]:
     """Points that the cluster changed after the notice, without a new notice (B.II.2, R-13)."""
-    for unit in of.members:
+    for unit in of.members if of.notice_clause else ():
         stream = f"scorecard/{of.code}/{unit.unit}"
         notices = list(of.of(ResultNotified, stream))
         if not notices:
@@ -138,7 +148,7 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
         anew = [r for r in notices if r.facts.told >= after[-1].position]
         agreed = [r for r in of.of(ScoresAgreed, stream) if r.position > after[-1].position]
         yield Finding(
-            code="MOVED_AFTER_NOTICE", clause=clause_about("score.notice"), rule="R-13",
+            code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13",
             says=f"Điểm của {unit.unit} thay đổi sau khi đã thông báo kết quả",
             unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
             **cured([*anew, *agreed]),
@@ -147,11 +157,11 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
 
 def missing_cards(of: Dossier) -> Iterator[Finding]:
     """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
-    for recorded in of.of(SelfScoreMissing, "scorecard"):
+    for recorded in of.of(SelfScoreMissing, "scorecard") if of.self_score_clause else ():
         unit = recorded.stream.split("/")[2]
         sent = of.of(SelfScoreSubmitted, recorded.stream)
         yield Finding(
-            code="NO_SELF_SCORE", clause=clause_about("score.self"), rule="R-11",
+            code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
             says=f"{unit} không gửi điểm tự chấm", unit=unit, positions=(recorded.position,),
             arose_on=recorded.on, **cured(r for r in sent if r.position > recorded.position),
         )  # fmt: skip
@@ -161,7 +171,7 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
     """Cards that the conference was held on without their scores being agreed (B.II.4, R-14)."""
     conference = of.conference
     held = conference.held if conference else None
-    if held is None:
+    if held is None or not of.agreement_clause:
         return
     day = held.facts.held_on
     for unit in of.members_on(day):
@@ -171,7 +181,7 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
         if any(r.on <= day for r in agreed):
             continue
         yield Finding(
-            code="NOT_AGREED", clause=clause_about("score.agree"), rule="R-14",
+            code="NOT_AGREED", clause=of.agreement_clause, rule="R-14",
             says=f"Hội nghị tổng kết họp ngày {viet_day(day)} khi điểm của {unit} chưa được "
             "thống nhất",
             unit=unit, positions=(held.position,), arose_on=day, **cured(agreed),
@@ -189,10 +199,11 @@ def disagreements(of: Dossier) -> Iterator[Finding]:
         if raised is None or not _ours(of, raised):
             continue
         code = stream.split("/")[2]
-        if held is not None:
-            yield from _not_escalated(code, raised, history, held)
-        yield from _not_notified(code, history)
-        yield from _flawed(code, history)
+        if of.asked("dispute.council"):
+            if held is not None:
+                yield from _not_escalated(code, raised, history, held)
+            yield from _not_notified(code, history)
+        yield from _flawed(of, code, history)
 
 
 def _not_escalated(
@@ -237,8 +248,10 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
         )  # fmt: skip
 
 
-def _flawed(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
     """Find decisions of the council with something against how they were made (A.I.3, R-04)."""
+    asked = of.asked("dispute.council")
+    quorum_clause = of.rules.council.clause if of.rules.council else None
     ballot: CouncilBallotRecorded | None = None
     for recorded in history:
         match recorded.facts:
@@ -248,10 +261,13 @@ def _flawed(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
                 ballot = None
             case CouncilDecisionIssued() as decided:
                 flaws = [*(ballot.flaws if ballot else ()), *decision_flaws(decided, ballot, ())]
-                says = [FLAWS[flaw] for flaw in dict.fromkeys(flaws) if flaw != "PARTY_NOT_TOLD"]
+                says = [
+                    flaw_words(flaw, ballot) for flaw in dict.fromkeys(flaws)
+                    if flaw != "PARTY_NOT_TOLD" and (asked or flaw == "NO_QUORUM")
+                ]  # fmt: skip
                 if says:
                     yield Finding(
-                        code="FLAWED_DECISION", clause=clause_about("dispute.council"), rule="R-04",
+                        code="FLAWED_DECISION", clause=asked or quorum_clause, rule="R-04",
                         says=f"Quyết định của Hội đồng về ý kiến khác nhau {code}: "
                         f"{'; '.join(says)}",
                         unit=decided.matter.raised_by, positions=(recorded.position,),
@@ -286,7 +302,7 @@ def ended_members(of: Dossier) -> Iterator[Finding]:
 def without_cluster(of: Dossier) -> Iterator[Finding]:
     """Members of a cluster that ended, which go on and were put into no other (A.I.1, R-01)."""
     last = of.cluster.to_day
-    if last is None:
+    if last is None or not of.asked("cluster.members"):
         return
     after = last + _ONE_DAY
     (ended,) = of.of(ClusterDissolved, "cluster")
@@ -316,6 +332,8 @@ def long_terms(of: Dossier) -> Iterator[Finding]:
     (A.II.3.3.b): what begins after the conference lasts to the end of the next year at most. Cured
     when it is ended early enough.
     """
+    if of.rules.leadership is None:
+        return
     years = of.rules.leadership.term_years
     conference = of.conference.day if of.conference else None
     closing = conference or of.ends_on.replace(day=1)
@@ -347,7 +365,7 @@ def regulation_out_of_date(of: Dossier) -> Iterator[Finding]:
     The finding ends when the season adopts another regulation from the first such day on.
     """
     adopted = list(of.of(RegulationAdopted, "season"))
-    for stretch in out_of_date_in(of.season):
+    for stretch in out_of_date_in(of.season, of.by_id):
         by = [r for r in adopted if r.facts.from_day == stretch.adopted_from]
         yield Finding(
             code="REGULATION_OUT_OF_DATE",
@@ -376,6 +394,9 @@ def days_of_another_year(of: Dossier) -> Iterator[Finding]:
 
 def rotation(of: Dossier) -> Iterator[Finding]:
     """The same unit leading again, where the guidance has units take turns (A.I.2, R-02)."""
+    if not of.asked("cluster.rotation"):
+        return
+    remark = f" ({AGAIN})" if of.rules.is_shipped else ""
     terms = sorted(of.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
     for role, name in VIET_LEADS.items():
         of_role = [r for r in terms if r.facts.role == role]
@@ -383,8 +404,8 @@ def rotation(of: Dossier) -> Iterator[Finding]:
             same = before.facts.unit == after.facts.unit
             if same and of.starts_on <= after.facts.from_day <= of.ends_on:
                 yield Finding(
-                    code="SAME_LEADER", clause=clause_about("cluster.leadership"), rule="R-02",
-                    says=f"{after.facts.unit} làm {name} hai nhiệm kỳ liền nhau ({AGAIN})",
+                    code="SAME_LEADER", clause=clause_about("cluster.rotation"), rule="R-02",
+                    says=f"{after.facts.unit} làm {name} hai nhiệm kỳ liền nhau{remark}",
                     unit=after.facts.unit, positions=(before.position, after.position),
                     arose_on=after.facts.from_day,
                 )  # fmt: skip
@@ -393,19 +414,25 @@ def rotation(of: Dossier) -> Iterator[Finding]:
 def sessions(of: Dossier) -> Iterator[Finding]:
     """Fewer sessions in the year than the guidance asks for (A.II.3), each with its quorum (A.I.3).
 
-    Not asked for is one that was due when there was no cluster.
+    Not asked for is one that was due when there was no cluster. Thematic conferences count where
+    the regulation asks for more sessions than it sets days for.
     """
+    rule = of.rules.sessions
+    if rule is None:
+        return
+    due = [of.due(conference) for conference in CONFERENCES if of.deadline(conference)]
+    asked = rule.per_year - sum(when is None or not of.cluster.stood(when.last) for when in due)
     held = [s for s in of.sittings if s.kind in CONFERENCES.values() and s.valid]
-    due = [of.due(conference) for conference in CONFERENCES]
-    apart = sum(when is None or not of.cluster.stood(when.last) for when in due)
-    asked = of.rules.sessions.per_year - apart
-    kinds = len({s.kind for s in held})  # held again is not another one
-    if of.on > of.ends_on and kinds < asked:
+    thematic = [s for s in of.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
+    thematic = thematic[: max(rule.per_year - len(due), 0)]
+    count = len({s.kind for s in held}) + len(thematic)  # held again is not another one
+    last = max([of.ends_on, *(when.special or when.boundary for when in due if when)])
+    if of.on > last and count < asked:
         yield Finding(
-            code="FEW_SESSIONS", clause=clause_about("meeting.sessions"), rule="R-06",
-            says=f"Trong năm chỉ họp {kinds} trên {asked} hội nghị của cụm, khối",
-            positions=tuple(s.held.position for s in held if s.held),
-            arose_on=of.ends_on + _ONE_DAY,
+            code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
+            says=f"Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
+            positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
+            arose_on=last + _ONE_DAY,
         )  # fmt: skip
 
 

@@ -1,0 +1,34 @@
+"""Tariffs (mức trừ điểm): what a reprimand, a discipline or a late report costs.
+
+The ledger only proposes these points; a person applies them. Each function returns the row of the
+regulation that applies, or None where the matter costs nothing.
+"""
+
+from ledger.rulebook.regulation import DISCIPLINES, DisciplineForm, Regulation, Tariff
+
+_WEIGHT = {None: -1} | {form: weight for weight, form in enumerate(DISCIPLINES)}
+
+
+def for_reprimand(rules: Regulation) -> Tariff | None:
+    """Return the tariff for one written reprimand or reminder."""
+    return next((row for row in rules.tariffs if row.on == "REPRIMAND"), None)
+
+
+def for_discipline(
+    rules: Regulation, form: DisciplineForm, *, leader: bool, chief: bool = False
+) -> Tariff | None:
+    """Return the tariff for one discipline; `chief`: of the unit's chief or a deputy.
+
+    A form without a row follows the next lighter one that has a row, and a row without a form
+    stands for every form. If rows for several circles of people apply, the dearest counts.
+    """
+    counts = {"ANYONE": True, "LEADERS": leader or chief, "CHIEFS": chief}
+    rows = [r for r in rules.tariffs if r.on == "DISCIPLINE" and _WEIGHT[r.form] <= _WEIGHT[form]]
+    nearest = {r.who: r for r in sorted(rows, key=lambda r: _WEIGHT[r.form]) if counts[r.who]}
+    return max(nearest.values(), key=lambda row: abs(row.points), default=None)
+
+
+def for_late_report(rules: Regulation, days: int) -> Tariff | None:
+    """Return the tariff for one report that is so many days late."""
+    rows = [r for r in rules.tariffs if r.on == "LATE_REPORT" and max(r.from_days or 1, 1) <= days]
+    return max(rows, key=lambda row: row.from_days or 1, default=None)
