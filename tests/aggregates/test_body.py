@@ -172,8 +172,7 @@ def test_no_body_is_bound_before_it_is_known_or_after_its_end():
 
 def test_its_events_are_told_in_words():
     assert REGISTERED.words() == (
-        "Đăng ký cơ quan Văn phòng HĐND và UBND (văn phòng, trực thuộc UBND) "
-        "từ ngày 01/01/2024"
+        "Đăng ký cơ quan Văn phòng HĐND và UBND (văn phòng, trực thuộc UBND) từ ngày 01/01/2024"
     )
     assert RENAMED.words() == (
         "Đổi tên cơ quan Văn phòng HĐND và UBND thành Văn phòng từ ngày 01/07/2024"
