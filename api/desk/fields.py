@@ -334,7 +334,9 @@ class _Drawing:
             kind = "hidden" if unseen else _kind(name, bare, field)
             return FormField(kind=kind, value=value, **given)
         many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
-        chosen = bool(names_of(field.annotation)) and not many
+        code = names_something(field)
+        is_award = code is not None and code.kinds[0].endswith("award")
+        chosen = (is_award or bool(names_of(field.annotation))) and not many
         known = [code for group in groups for code in group.names]
         if given["required"] and len(known) == 1:
             value = value or known[0]

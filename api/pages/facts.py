@@ -15,12 +15,14 @@ from typing import Any, Literal, NamedTuple
 from pydantic.fields import FieldInfo
 
 from ledger.aggregates.award import AUTHORITIES
+from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.scorecard import SCORERS
 from ledger.code_names import names_of
 from ledger.events import TOPICS, Event, viet_stream
 from ledger.fields import EVENT, FOR_PROGRAMS, STREAM, Codes, fields_with, label_of, marks_of
-from ledger.questions.award_words import AWARDS, RATINGS
+from ledger.questions.award_words import RATINGS
 from ledger.rulebook.formulas import LeafType
+from ledger.rulebook.regulation import AWARDS
 from ledger.values import DocumentRef, Value, viet, viet_day
 
 Kind = Literal["text", "stream", "number", "code", "event", "paper", "rows", "table", "list"]
@@ -60,16 +62,22 @@ def event_of(topic: str, facts: Mapping[str, object]) -> Event:
     return TOPICS[topic].model_validate_json(json.dumps(facts))
 
 
-def rows(facts: Value, *, without: frozenset[str] = frozenset()) -> tuple[FactRow, ...]:
+def rows(
+    facts: Value, *, without: frozenset[str] = frozenset(), names: Mapping[str, str] = _OPEN_NAMES
+) -> tuple[FactRow, ...]:
     """Return the fields that have a value, in the order of the event."""
+    if isinstance(facts, EventOnAwards) and (own := facts.wording):
+        names = {**names, **{one.code: one.name for one in (*own.bodies, *own.awards)}}
     return tuple(
-        FactRow(label_of(type(facts), name), described(type(facts).model_fields[name], value))
+        FactRow(
+            label_of(type(facts), name), described(type(facts).model_fields[name], value, names)
+        )
         for name, value in _said(facts)
         if name not in without
     )
 
 
-def described(field: FieldInfo, value: Any) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
+def described(field: FieldInfo, value: Any, names: Mapping[str, str] = _OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
     """Return one value in the form in which templates draw it."""
     match value:
         case bool():
@@ -83,26 +91,26 @@ def described(field: FieldInfo, value: Any) -> DrawnValue:  # noqa: ANN401, C901
         case DocumentRef():
             return DrawnValue("paper", value)
         case Value():
-            return DrawnValue("rows", rows(value))
+            return DrawnValue("rows", rows(value, names=names))
         case tuple() if value and all(type(v) is type(value[0]) for v in value):
             if isinstance(value[0], Value) and not isinstance(value[0], DocumentRef):
-                return DrawnValue("table", _grid(value))
-            return DrawnValue("list", tuple(described(field, v) for v in value))
+                return DrawnValue("table", _grid(value, names))
+            return DrawnValue("list", tuple(described(field, v, names) for v in value))
         case tuple():
-            return DrawnValue("list", tuple(described(field, v) for v in value))
+            return DrawnValue("list", tuple(described(field, v, names) for v in value))
         case Enum():
             return described(field, value.value)
         case _:
-            return _text(field, str(value))
+            return _text(field, str(value), names)
 
 
-def _text(field: FieldInfo, text: str) -> DrawnValue:
+def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnValue:
     """Return a code or a stream by its name, a digest in its own type, free text as it is."""
     if codes := next(marks_of(field, Codes), None):
         return DrawnValue("text", codes.named(text))
     if STREAM in marks_of(field, type(STREAM)):
         return DrawnValue("stream", viet_stream(text))
-    names = names_of(field.annotation) or _OPEN_NAMES
+    names = names_of(field.annotation) or open_names
     if text in names:
         return DrawnValue("text", names[text])
     return DrawnValue("code" if _DIGEST.fullmatch(text) else "text", text)
@@ -116,14 +124,16 @@ def _said(facts: Value) -> Iterator[tuple[str, Any]]:
             yield name, value
 
 
-def _grid(records: tuple[Value, ...]) -> Grid:
+def _grid(records: tuple[Value, ...], open_names: Mapping[str, str]) -> Grid:
     said = [dict(_said(record)) for record in records]
     names = [n for n in type(records[0]).model_fields if any(n in t for t in said)]
     kind = type(records[0])
     return Grid(
         tuple(label_of(kind, n) for n in names),
         tuple(
-            tuple(described(kind.model_fields[n], t[n]) if n in t else None for n in names)
+            tuple(
+                described(kind.model_fields[n], t[n], open_names) if n in t else None for n in names
+            )
             for t in said
         ),
     )

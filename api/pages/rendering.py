@@ -230,6 +230,20 @@ def rules_of(under: str | None = None) -> Regulation:
     return drawing.ledger.regulations.by_id(under) if under else drawing.rules
 
 
+def award_said(code: str | None, under: str | None = None) -> str:
+    """Return the short name of an award under a regulation; without one, under that of the page.
+
+    An award that it lacks was recorded under another one, and has the name that it had there.
+    """
+    if code is None:
+        return "—"
+    rules = rules_of(under)
+    if code not in rules.rank and (drawing := _DRAWN.get(None)):
+        others = reversed(drawing.ledger.regulations.offered())
+        rules = next((other for other in others if code in other.rank), rules)
+    return rules.award_label(code)
+
+
 def clause_said(clause: str | None, rules: Regulation | None = None) -> str:
     """Return the name of a clause for a Vietnamese sentence.
 
@@ -444,6 +458,7 @@ def _environment() -> Environment:
         instant=instant,
         signed=signed,
         said=said,
+        award=award_said,
         batch=batch_named,
         called=called,
         role=role_said,

@@ -9,7 +9,7 @@ from datetime import date
 from typing import Annotated, Any
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.awards import AWARD, OF_UNIT
+from ledger.acts.awards import AWARD, OF_UNIT, must_be_award, rules_of_recorded
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import held_meeting, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
@@ -158,6 +158,7 @@ def _ballot(
     document: DocumentRef | None,
 ) -> Receipt:
     """Record one ballot for each unit, all in one transaction."""
+    must_be_award(desk, level)
     desk.faults.once((r.unit for r in results), field="results")
     if not results:
         raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
@@ -167,7 +168,12 @@ def _ballot(
 
         def decision(award: Award) -> Event:
             return award.procedure.record_ballot(
-                level, voters, votes, meeting=held.stream if held else None, document=document
+                level,
+                voters,
+                votes,
+                meeting=held.stream if held else None,
+                document=document,
+                rules=desk.scope.rules,
             )
 
         stream = AWARD.format(season=season, unit=result.unit)
@@ -214,11 +220,17 @@ def publish(
     document: Paper = None,
 ) -> Receipt:
     """Record that a unit nominated for an award was made public, from a first to a last day."""
+    must_be_award(desk, level)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
         lambda a: a.procedure.publish(
-            level, first_day=first_day, last_day=last_day, place=place, document=document
+            level,
+            first_day=first_day,
+            last_day=last_day,
+            place=place,
+            document=document,
+            rules=desk.scope.rules,
         ),
     )
 
@@ -243,10 +255,13 @@ def find_standards(
     """Record which standards of the law a unit was found to meet for an award (B.III.1.1)."""
     for n, found in enumerate(standards):
         standard_in_words(desk, found.standard, "standards", n, "standard")
+    must_be_award(desk, level)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
-        lambda a: a.procedure.find_standards(level, standards, document=document),
+        lambda a: a.procedure.find_standards(
+            level, standards, document=document, rules=desk.scope.rules
+        ),
     )
 
 
@@ -283,6 +298,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Record an award file as received, checked against the current annual guidance (B.III.3)."""
     guidance = asked_for(desk, season, items, "items")
+    must_be_award(desk, level)
     measured = Received(guidance.deadline, guidance.missing(items), guidance.issued or None)
     return desk.decide(
         Award,
@@ -294,6 +310,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
             measured=measured,
             women=women,
             people=people,
+            rules=desk.scope.rules,
             document=document,
         ),
         relies_on={guidance.stream: guidance.version},
@@ -321,10 +338,13 @@ def find_file_incomplete(
 ) -> Receipt:
     """Record what an award file lacks, in words or by the codes of the annual guidance."""
     asked_for(desk, season, [m if is_code(m) else None for m in missing], "missing")
+    rules = rules_of_recorded(desk, season, unit, level)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
-        lambda a: a.find_file_incomplete(level, missing, reason=reason, document=document),
+        lambda a: a.find_file_incomplete(
+            level, missing, reason=reason, document=document, rules=rules
+        ),
     )
 
 
@@ -364,8 +384,9 @@ def return_file(
     reason: Reason = None,
 ) -> Receipt:
     """Return an award file to the unit."""
+    rules = rules_of_recorded(desk, season, unit, level)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
-        lambda a: a.return_file(level, reason=reason, document=document),
+        lambda a: a.return_file(level, reason=reason, document=document, rules=rules),
     )

@@ -4,6 +4,7 @@ Nominations, proposals and decisions are recorded even if they break the rules; 
 the verdict at that time. The act relies on every stream from which the verdict was computed.
 """
 
+from collections.abc import Iterable, Sequence
 from typing import Annotated
 
 from ledger.actors import Role
@@ -21,9 +22,6 @@ from ledger.acts.rights import (
     standing_body,
 )
 from ledger.aggregates.award import (
-    AUTHORITIES,
-    AWARDS,
-    GRANTS,
     Award,
     AwardReviewFlagged,
     Level,
@@ -36,13 +34,14 @@ from ledger.aggregates.award.terms import (
     NominatedLevel,
     Outcome,
     ProposedBy,
+    body_name,
 )
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.meeting import MeetingKind
 from ledger.fields import Called
 from ledger.journal.journal import Receipt
-from ledger.refusals import NotAllowed, Refused
-from ledger.rulebook.regulation import AwardLevel
+from ledger.refusals import Faults, NotAllowed, Refused
+from ledger.rulebook.regulation import AwardLevel, Regulation
 from ledger.terms import (
     BecauseOf,
     CouncilOrDistrict,
@@ -67,6 +66,44 @@ FOR_AUTHORITY = standing_body(BodyKind.CITY, BodyKind.DISTRICT, BodyKind.OTHER)
 AUTHORITY_RIGHTS = (CITY, DISTRICT, FOR_AUTHORITY)
 
 
+def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None) -> None:
+    """Refuse what is no award of the regulation in force, or none `among` some of its awards."""
+    rules = desk.scope.rules
+    accepted = tuple(rules.rank) if among is None else among
+    if level in accepted:
+        return
+    if level in rules.rank:
+        says = f"{rules.award_name(level)} không phải mức được suy tôn"
+    else:
+        says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
+    listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
+    hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức khen thưởng nào"
+    raise Refused(f"{says}; {hint}", under=clause_about("award.general"), field="level")
+
+
+def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
+    """Refuse all lines of a list that name no award of the regulation in force."""
+    faults = Faults()
+    for n, level in enumerate(levels):
+        with faults.at(field, n):
+            must_be_award(desk, level)
+    faults.refuse()
+
+
+def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regulation:
+    """Return the regulation for an act that takes back a step. Refused: there is no such award.
+
+    What was recorded under an earlier regulation of the season can be taken back under that one.
+    """
+    if level not in desk.scope.rules.rank:
+        award = desk.state(Award, AWARD.format(season=season, unit=unit))
+        for recorded in reversed(award.past):
+            if recorded.facts.level == level:
+                return desk.ledger.regulations.by_id(recorded.regulation)
+        must_be_award(desk, level)
+    return desk.scope.rules
+
+
 @act(
     "award.nominate",
     OF_UNIT + "/nominations",
@@ -85,6 +122,7 @@ def nominate(
     document: Document | None = None,
 ) -> Receipt:
     """Nominate a member at the cluster's year-end conference."""
+    must_be_award(desk, level, desk.scope.rules.requestable)
     held = held_meeting(desk, f"meeting/{season}/{meeting}", MeetingKind.YEAREND)
     desk.faults.check(
         unit in held.members,
@@ -103,6 +141,7 @@ def nominate(
             verdict=verdict,
             document=document,
             conflict=conflict(desk, unit),
+            rules=desk.scope.rules,
         ),
         relies_on={held.stream: held.version, **relies_on},
     )
@@ -127,6 +166,7 @@ def propose(
     reason: ReasonText | None = None,
 ) -> Receipt:
     """Propose a unit, as the council or the district, or as the standing body for either."""
+    must_be_award(desk, level)
     verdict, relies_on = verdict_now(desk, season, unit, level)
     return desk.decide(
         Award,
@@ -137,6 +177,7 @@ def propose(
             document=document,
             verdict=verdict,
             reason=reason,
+            rules=desk.scope.rules,
         ),
         relies_on=relies_on,
     )
@@ -168,17 +209,18 @@ def return_proposal(
     reason: Reason = None,
 ) -> Receipt:
     """Return a proposal, as an authority above the one that made it."""
-    who = _authority(desk, None, level)
+    rules = rules_of_recorded(desk, season, unit, level)
+    who = _authority(desk, None, level, rules)
     if who == proposed_by:
         raise NotAllowed(
-            f"đề nghị của {AUTHORITIES[proposed_by]} do cấp trên trả lại",
+            f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
             under=clause_about("award.propose"),
         )
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
         lambda a: a.return_proposal(
-            level, proposed_by, returned_by=who, document=document, reason=reason
+            level, proposed_by, returned_by=who, document=document, reason=reason, rules=rules
         ),
     )
 
@@ -210,13 +252,20 @@ def decide(
     An award can only be granted by the authority that is responsible for it; a lower authority may
     refuse or postpone it.
     """
+    must_be_award(desk, level)
     who = decider(desk, outcome, level, authority)
     verdict, relies_on = verdict_now(desk, season, unit, level)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
         lambda a: a.decide(
-            outcome, level, authority=who, document=document, verdict=verdict, reason=reason
+            outcome,
+            level,
+            authority=who,
+            document=document,
+            verdict=verdict,
+            reason=reason,
+            rules=desk.scope.rules,
         ),
         relies_on=relies_on,
     )
@@ -226,10 +275,12 @@ def decider(
     desk: Desk, outcome: Outcome, level: Level, named: Authority | None = None
 ) -> Authority:
     """Return the authority that decides. NotAllowed: another one grants this award."""
-    who = _authority(desk, named, level)
-    if outcome == "GRANTED" and who != GRANTS[level]:
+    rules = desk.scope.rules
+    who = _authority(desk, named, level, rules)
+    if outcome == "GRANTED" and who != rules.grantor(level):
         raise NotAllowed(
-            f"{AWARDS[level]} do {AUTHORITIES[GRANTS[level]]} tặng, không do {AUTHORITIES[who]}",
+            f"{rules.award_name(level)} do {body_name(rules.grantor(level), rules)} tặng, "
+            f"không do {body_name(who, rules)}",
             under=clause_about("award.propose"),
         )
     return who
@@ -255,15 +306,18 @@ def cancel(
     reason: Reason = None,
 ) -> Receipt:
     """Cancel a granted award, as the authority that granted it."""
-    who = _authority(desk, authority, level)
+    rules = rules_of_recorded(desk, season, unit, level)
+    who = _authority(desk, authority, level, rules)
     return desk.decide(
         Award,
         AWARD.format(season=season, unit=unit),
-        lambda a: a.cancel(level, ground, authority=who, document=document, reason=reason),
+        lambda a: a.cancel(
+            level, ground, authority=who, document=document, reason=reason, rules=rules
+        ),
     )
 
 
-def _authority(desk: Desk, named: Authority | None, level: Level) -> Authority:
+def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulation) -> Authority:
     """Return the authority that decides: the actor's own, or the one the standing body enters for.
 
     A body that belongs neither to the City nor to the district acts for the Prime Minister.
@@ -278,10 +332,10 @@ def _authority(desk: Desk, named: Authority | None, level: Level) -> Authority:
             BodyKind.DISTRICT: "DISTRICT",
         }
         mine = of_kind.get(kind, "PRIME_MINISTER")
-    who = named or mine or GRANTS[level]
+    who = named or mine or rules.grantor(level)
     if mine is not None and who != mine:
         raise NotAllowed(
-            f"quyết định của {AUTHORITIES[who]} không do {AUTHORITIES[mine]} đưa ra",
+            f"quyết định của {body_name(who, rules)} không do {body_name(mine, rules)} đưa ra",
             under=clause_about("award.propose"),
         )
     return who
@@ -305,6 +359,7 @@ def flag_review(
     cause: MovedWhat,
 ) -> Receipt:
     """Flag a granted award because of a later event about the unit; the award stays granted."""
+    must_be_award(desk, level)
     about = {
         event.position
         for stream, history in histories_about(desk, season, unit).items()
@@ -323,6 +378,8 @@ def flag_review(
                 under=clause_about("award.propose"),
                 field="because_of",
             )
-        return award.flag_review(level, because_of=because_of, cause=cause, now=verdict)
+        return award.flag_review(
+            level, because_of=because_of, cause=cause, now=verdict, rules=desk.scope.rules
+        )
 
     return desk.decide(Award, AWARD.format(season=season, unit=unit), decision, relies_on=relies_on)

@@ -17,7 +17,14 @@ from ledger.acts.award_procedure import (
     asked_for,
     standard_in_words,
 )
-from ledger.acts.awards import AUTHORITY_RIGHTS, AWARD, FOR_PROPOSER, decider, proposer
+from ledger.acts.awards import (
+    AUTHORITY_RIGHTS,
+    AWARD,
+    FOR_PROPOSER,
+    decider,
+    must_be_awards,
+    proposer,
+)
 from ledger.acts.lookups import of_cluster
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.rights import COUNCIL, DISTRICT, STANDING_BODY
@@ -100,6 +107,7 @@ def receive_files(
     """Record the files of several units, each checked against the annual guidance (B.III.3)."""
     del cluster  # it is the scope
     of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
     guidance = asked_for(desk, season, (), "lines")
     for n, line in enumerate(lines):
         asked_for(desk, season, line.items, "lines", n, "items")
@@ -114,6 +122,7 @@ def receive_files(
             ),
             women=line.women,
             people=line.people,
+            rules=desk.scope.rules,
             document=document,
         )
 
@@ -152,6 +161,7 @@ def find_standards(
     """Record which standards of the law several units meet (B.III.1.1)."""
     del cluster  # it is the scope
     of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
     for n, standard in enumerate(standards):
         standard_in_words(desk, standard, "standards", n)
 
@@ -160,7 +170,9 @@ def find_standards(
             StandardFound(standard=standard, met=standard not in line.unmet)
             for standard in dict.fromkeys((*standards, *line.unmet))
         ]
-        return award.procedure.find_standards(line.level, found, document=document)
+        return award.procedure.find_standards(
+            line.level, found, document=document, rules=desk.scope.rules
+        )
 
     return _each(desk, season, lines, finding)
 
@@ -189,10 +201,16 @@ def publish_awards(
     """Record that several nominated units were made public, from a first to a last day."""
     del cluster  # it is the scope
     of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
 
     def publishing(award: Award, line: UnitAward) -> Event:
         return award.procedure.publish(
-            line.level, first_day=first_day, last_day=last_day, place=place, document=document
+            line.level,
+            first_day=first_day,
+            last_day=last_day,
+            place=place,
+            document=document,
+            rules=desk.scope.rules,
         )
 
     return _each(desk, season, lines, publishing)
@@ -217,12 +235,18 @@ def propose_all(
 ) -> Receipt:
     """Propose several units by one document, as the council or the district."""
     _of_council(desk, lines)
+    must_be_awards(desk, "lines", (line.level for line in lines))
     verdicts, relies_on = _verdicts(desk, season, lines)
 
     def proposing(award: Award, line: ProposalOfUnit) -> Event:
         verdict = verdicts[line.unit, line.level]
         return award.propose(
-            line.level, proposer(desk), document=document, verdict=verdict, reason=line.reason
+            line.level,
+            proposer(desk),
+            document=document,
+            verdict=verdict,
+            reason=line.reason,
+            rules=desk.scope.rules,
         )
 
     return _each(desk, season, lines, proposing, relies_on)
@@ -254,6 +278,7 @@ def decide_all(
     NotAllowed: another authority grants one of the awards.
     """
     _of_council(desk, lines)
+    must_be_awards(desk, "lines", (line.level for line in lines))
     who = {line: decider(desk, line.outcome, line.level) for line in lines}
     verdicts, relies_on = _verdicts(desk, season, lines)
 
@@ -265,6 +290,7 @@ def decide_all(
             document=document,
             verdict=verdicts[line.unit, line.level],
             reason=line.reason,
+            rules=desk.scope.rules,
         )
 
     return _each(desk, season, lines, deciding, relies_on)

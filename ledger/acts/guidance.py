@@ -1,9 +1,10 @@
-"""Acts on the annual guidance (hướng dẫn hằng năm) of UBND quận, and on ties at a quota's limit."""
+"""Acts on the annual guidance (hướng dẫn hằng năm), and on ties at a quota's limit."""
 
 from collections.abc import Iterable
 from typing import Annotated
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.awards import must_be_award, must_be_awards
 from ledger.acts.lookups import council_meeting, of_cluster
 from ledger.acts.needed import Paper, Reason
 from ledger.acts.rights import COUNCIL, DISTRICT, standing_body
@@ -39,12 +40,18 @@ def issue(
     document: Paper = None,
 ) -> Receipt:
     """Issue the guidance of a season: quotas by cluster (B.III.2), files and deadline (B.III.3)."""
+    with desk.faults.at():
+        must_be_awards(desk, "quotas", (q.level for q in quotas))
     _of_council(desk, (q.cluster for q in quotas))
     return desk.decide(
         Guidance,
         GUIDANCE.format(season=season),
         lambda g: g.issue(
-            quotas=quotas, items=dossier_items, deadline=dossier_deadline, document=document
+            quotas=quotas,
+            items=dossier_items,
+            deadline=dossier_deadline,
+            document=document,
+            rules=desk.scope.rules,
         ),
     )
 
@@ -71,12 +78,19 @@ def decide_tie(
 ) -> Receipt:
     """Decide the order of a cluster's units that are tied for the last place of a quota (R-25)."""
     of_cluster(desk, units, "units")
+    must_be_award(desk, level)
     session = council_meeting(desk, season, meeting)
     return desk.decide(
         Guidance,
         GUIDANCE.format(season=season),
         lambda g: g.decide_tie(
-            cluster, level, units, meeting=session, document=document, reason=reason
+            cluster,
+            level,
+            units,
+            meeting=session,
+            document=document,
+            reason=reason,
+            rules=desk.scope.rules,
         ),
     )
 

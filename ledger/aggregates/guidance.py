@@ -1,4 +1,4 @@
-"""Annual guidance (hướng dẫn hằng năm) of UBND quận: numbers of awards, documents, deadline.
+"""Annual guidance (hướng dẫn hằng năm) of the office: numbers of awards, documents, deadline.
 
     AnnualGuidanceIssued+, QuotaTieDecided*
 
@@ -16,10 +16,11 @@ from typing import Annotated, Self
 
 from pydantic import Field
 
-from ledger.events import AnyRecorded, Event, State, StatedText
+from ledger.aggregates.award.wording import EventOnAwards, Wording
+from ledger.events import AnyRecorded, State, StatedText
 from ledger.fields import NEW_CODE, ORDERED, Called
 from ledger.refusals import Faults
-from ledger.rulebook.regulation import AWARDS, AwardCode, AwardLevel
+from ledger.rulebook.regulation import AwardLevel, Regulation
 from ledger.terms import ClusterCode, Document, MeetingNamed, UnitCode
 from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef, EffectiveDay, Position, Text, Value, viet_day
@@ -63,9 +64,12 @@ TiedUnits = Annotated[
 
 
 class AnnualGuidanceIssued(
-    Event, topic="guidance.issued.v1", about="award.quota", called="ban hành hướng dẫn hằng năm"
+    EventOnAwards,
+    topic="guidance.issued.v1",
+    about="award.quota",
+    called="ban hành hướng dẫn hằng năm",
 ):
-    """UBND quận issued its guidance for the season; `replaces` is the previous issue.
+    """The office issued its guidance for the season; `replaces` is the previous issue.
 
     `dossier_deadline` is the last day on which a file is on time.
     """
@@ -78,7 +82,9 @@ class AnnualGuidanceIssued(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        quotas = "; ".join(f"{q.cluster} {q.number} {AWARDS[q.level]}" for q in self.quotas)
+        quotas = "; ".join(
+            f"{q.cluster} {q.number} {self.said.award(q.level)}" for q in self.quotas
+        )
         items = ", ".join(item.name for item in self.dossier_items)
         until = (
             f"; hồ sơ gửi chậm nhất ngày {viet_day(self.dossier_deadline)}"
@@ -87,13 +93,14 @@ class AnnualGuidanceIssued(
         )
         instead = f", thay hướng dẫn tại sự kiện số {self.replaces}" if self.replaces else ""
         return (
-            f"UBND quận hướng dẫn khen thưởng trong năm{instead}, theo {self.document.printed}. "
+            f"{self.said.body('DISTRICT')} hướng dẫn khen thưởng trong năm{instead}, "
+            f"theo {self.document.printed}. "
             f"Số lượng: {quotas or 'không nêu'}; hồ sơ gồm: {items or 'không nêu'}{until}"
         )
 
 
 class QuotaTieDecided(
-    Event,
+    EventOnAwards,
     topic="guidance.tie-decided.v1",
     about="award.quota",
     called="Hội đồng quyết định thứ tự ở suất cuối",
@@ -113,7 +120,8 @@ class QuotaTieDecided(
         """Return what happened in plain Vietnamese."""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return (
-            f"Hội đồng TĐKT quyết định thứ tự xét {AWARDS[self.level]} của {self.cluster}{at}: "
+            "Hội đồng TĐKT quyết định thứ tự xét "
+            f"{self.said.award(self.level)} của {self.cluster}{at}: "
             f"{', '.join(self.units)}, theo {self.document.printed}"
         )
 
@@ -127,11 +135,11 @@ class Guidance(State, kind="guidance", called="hướng dẫn khen thưởng nă
     """The current guidance, and the council's decisions on ties; `issued` is 0 before the first."""
 
     issued: int = 0
-    quotas: Mapping[tuple[str, AwardCode], int] = field(default_factory=dict)
+    quotas: Mapping[tuple[str, str], int] = field(default_factory=dict)
     items: tuple[DossierItem, ...] = ()
     deadline: date | None = None
     document: DocumentRef | None = None
-    ties: Mapping[tuple[str, AwardCode], tuple[str, ...]] = field(default_factory=dict)
+    ties: Mapping[tuple[str, str], tuple[str, ...]] = field(default_factory=dict)
 
     def missing(self, items: Sequence[str]) -> tuple[str, ...]:
         """Return the documents that the guidance requires (B.III.3) but that are not given."""
@@ -144,6 +152,7 @@ class Guidance(State, kind="guidance", called="hướng dẫn khen thưởng nă
         items: Sequence[DossierItem],
         deadline: date | None,
         document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> AnnualGuidanceIssued:
         """Issue the guidance, replacing the current one."""
         faults = Faults()
@@ -174,24 +183,27 @@ class Guidance(State, kind="guidance", called="hướng dẫn khen thưởng nă
             dossier_items=tuple(items),
             dossier_deadline=deadline,
             replaces=self.issued or None,
+            wording=Wording.of(rules).stored("DISTRICT", *(q.level for q in quotas)),
             document=paper,
         )
 
     def decide_tie(
         self,
         cluster: str,
-        level: AwardCode,
+        level: str,
         units: Sequence[str],
         *,
         meeting: str | None = None,
         document: DocumentRef | None,
         reason: str | None,
+        rules: Regulation | None = None,
     ) -> QuotaTieDecided:
         """Decide the order of tied units, replacing an earlier decision."""
-        faults = Faults(STRUCTURE)
+        faults, said = Faults(STRUCTURE), Wording.of(rules)
+        award = rules.award(level) if rules else None
         faults.check(
-            (cluster, level) in self.quotas,
-            f"hướng dẫn hằng năm chưa nêu số lượng {AWARDS[level]} của {cluster}",
+            (cluster, level) in self.quotas or (award and award.is_limited),
+            f"hướng dẫn hằng năm chưa nêu số lượng {said.award(level)} của {cluster}",
             field="level",
         )
         faults.check(
@@ -209,6 +221,7 @@ class Guidance(State, kind="guidance", called="hướng dẫn khen thưởng nă
             meeting=meeting,
             document=paper,
             reason=why,
+            wording=said.stored(level),
         )
 
     def after(self, recorded: AnyRecorded) -> Self:

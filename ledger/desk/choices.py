@@ -18,7 +18,6 @@ from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
 from ledger.aggregates.award import Award, Level
-from ledger.aggregates.award.events import LADDER
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
@@ -40,7 +39,7 @@ from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
 from ledger.questions.persons import seer, stored_names
 from ledger.rulebook.leadership import leaders_called
-from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
+from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.terms import CouncilOrDistrict
 from ledger.values import viet, viet_day
 
@@ -162,10 +161,18 @@ class Choices(KnownPlace):
             return {right.role.value for right in APPROVES if right.role}
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
             return names.keys() - {role.value}
-        award = self._awards.get(self._place.get("unit", "")) if act in _ON_LEVEL else None
-        if award and names.keys() <= AWARDS.keys():
-            return {level for level in LADDER if _ON_LEVEL[act](award, level)}
         return names
+
+    def _levels(self, *, requestable: bool = False) -> Names:
+        """Return the awards of the regulation, without those that the unit's own steps rule out."""
+        act, rules = self._action.name, self.rules
+        names = {c: rules.award_name(c) for c in (rules.requestable if requestable else rules.rank)}
+        award = self._awards.get(self._place.get("unit", "")) if act in _ON_LEVEL else None
+        if award is None:
+            return names
+        recorded = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
+        known = recorded | names if act in _TAKES_BACK else names
+        return {c: known[c] for c in rules.in_order(known) if _ON_LEVEL[act](award, c)} or names
 
     def events(self, *topics: str) -> Names:
         """Return the events that can be named, told in words; the latest comes first.
@@ -253,6 +260,8 @@ class Choices(KnownPlace):
             "person": self._named if self._action.name == "person.erase" else self._persons,
             "criterion": self._criteria,
             "group": self._criteria_groups,
+            "award": self._levels,
+            "requestable-award": lambda: self._levels(requestable=True),
             "dossier-item": self._dossier_items,
             "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
             "duty": self._duties,
@@ -511,6 +520,10 @@ _ON_LEVEL: Mapping[str, Callable[[Award, Level], object]] = {
     "award.return-file": _has_file,
 }
 """For which levels of a unit's award an act is possible."""
+_TAKES_BACK = frozenset(
+    {"award.return-proposal", "award.cancel", "award.find-file-incomplete", "award.return-file"}
+)
+"""Acts that also take an award which was recorded under an earlier regulation."""
 _HEARD = frozenset({"dispute.record-ballot", "dispute.decide"})
 _ON_OUTSIDERS = frozenset({"cluster.admit", "cluster.hold-preparatory", "cluster.hold-conference"})
 """Acts on a cluster that name other units too: a new member, or guests."""

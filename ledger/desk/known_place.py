@@ -28,12 +28,13 @@ from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.award_candidates import awaited_awards
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
 from ledger.questions.season_names import season_names
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.regulation import AWARDS
+from ledger.rulebook.regulation import Regulation
 
 _Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
@@ -109,6 +110,11 @@ class KnownPlace:
     def season(self) -> str:
         """Return the season of the place, or else the running one of the role."""
         return self._place.get("season") or next(iter(self._seasons), "")
+
+    @cached_property
+    def rules(self) -> Regulation:
+        """Return the regulation of that season."""
+        return rules_at_hand(self._ledger, self.season)
 
     @cached_property
     def _registers(self) -> dict[str, dict[str, str]]:
@@ -286,7 +292,7 @@ class KnownPlace:
         return [
             (cluster, level, str(present.get((cluster, level), "")))
             for cluster in self._clusters()
-            for level in AWARDS
+            for level in self.rules.rank
         ]
 
     @cached_property
@@ -315,9 +321,9 @@ class KnownPlace:
         return [
             unit
             for unit, award in self._awards.items()
-            if award.nominated == level
-            and unit in awaited
-            and "COUNCIL" not in award.procedure.of(award.nominated).ballots
+            if award.is_nominated(level)
+            and (unit in awaited or level in award.titles)
+            and "COUNCIL" not in award.procedure.of(level).ballots
         ]
 
     @cached_property

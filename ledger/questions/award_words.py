@@ -2,12 +2,10 @@
 
 from typing import Final
 
-AWARDS: Final = {
-    "GOV_FLAG": "Cờ thi đua Chính phủ",
-    "CITY_FLAG": "Cờ thi đua Thành phố",
-    "CITY_MERIT": "Bằng khen Thành phố",
-    "LOCAL_MERIT": "Giấy khen",
-}
+from ledger.rulebook.regulation import regulation
+
+AWARDS: Final = {code: regulation().award_label(code) for code in regulation().rank}
+"""The short names under the default regulation."""
 RATINGS: Final = {
     "EXCELLENT": "Hoàn thành xuất sắc nhiệm vụ",
     "GOOD": "Hoàn thành tốt nhiệm vụ",

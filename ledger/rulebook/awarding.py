@@ -7,9 +7,8 @@ Decisions made outside the ledger are recorded even if they break the rules (R-2
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
-from ledger.rulebook.ballots import BALLOT_LAW, FLAGS
-from ledger.rulebook.regulation import AwardCode
-from ledger.topics import clause_about
+from ledger.rulebook.regulation import AwardRule, Regulation, regulation
+from ledger.topics import ClauseAbout, clause_about
 
 STANDARD = clause_about("award.standards")
 CONDITION = clause_about("award.conditions")
@@ -18,8 +17,8 @@ DOSSIER = clause_about("award.file")
 PROPOSAL = clause_about("award.propose")
 NOMINATION = clause_about("award.nominate")
 
-OF_CITY: frozenset[AwardCode] = frozenset({"GOV_FLAG", "CITY_FLAG", "CITY_MERIT"})
-"""The awards of B.III.1.1; Giấy khen is the district's own."""
+OF_CITY = frozenset(a.code for a in regulation().awards if a.granted_by != "DISTRICT")
+"""The awards of the default regulation that are granted above the office."""
 
 ContradictionCode = Literal[
     "AGAINST_RULES",
@@ -35,6 +34,8 @@ ContradictionCode = Literal[
     "FILE_INCOMPLETE",
     "FILE_RETURNED",
     "FILE_LATE",
+    "NEEDS_TITLE",
+    "CLUSTER_BALLOT_UNMET",
 ]
 
 
@@ -48,7 +49,7 @@ class AwardCase(NamedTuple):
     and was proposed for that higher one.
     """
 
-    level: AwardCode
+    level: str
     nominated: bool = False
     proposed: bool = False
     granted: bool = False
@@ -64,13 +65,17 @@ class AwardCase(NamedTuple):
     proposed_higher: bool = False
     void: tuple[int, ...] = ()
     """Which events that those verdicts rested on were declared entered in error since."""
+    proposed_too: frozenset[str] = frozenset()
+    granted_too: frozenset[str] = frozenset()
+    """The awards of the same year that the unit is proposed for, and those that it was granted."""
+    cluster_ballot_met: bool | None = None
 
 
 class Contradiction(NamedTuple):
     """What does not fit, under which clause; `says` is Vietnamese."""
 
     code: ContradictionCode
-    clause: str
+    clause: str | None
     says: str
     positions: tuple[int, ...] = ()
 
@@ -86,65 +91,94 @@ def void_grounds(positions: Iterable[int]) -> str:
     return said if numbers else ""
 
 
-def contradictions(case: AwardCase) -> tuple[Contradiction, ...]:
+def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Contradiction, ...]:
     """Return what contradicts the rules in a case, in the order of the guidance (R-25, R-26).
+
+    A step is missed only if the regulation puts it before the award.
 
     >>> [c.code for c in contradictions(AwardCase("CITY_FLAG", nominated=True, proposed=True))]
     ['NO_STANDARDS', 'NO_BALLOT', 'NOT_PUBLISHED']
     >>> contradictions(AwardCase("CITY_FLAG", nominated=True))
     ()
     """
-    found = []
+    rules = rules or regulation()
+    award, found = rules.award(case.level), []
     if case.against_rules:
         says = f"Kết quả xét điều kiện chưa cho mức này{void_grounds(case.void)}"
         found.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))
     if case.proposed or case.granted:
-        found += [*_standards(case), *_ballot(case), *_way(case), *_file(case)]
+        if award:
+            found += [*_standards(case, award, rules), *_ballot(case, award), *_way(case, award)]
+            found += _needed(case, award, rules)
+        found += _file(case)
     elif case.file_late:
         found.append(Contradiction("FILE_LATE", DOSSIER, "Hồ sơ gửi muộn so với hướng dẫn"))
+    states_share = award and award.cluster_ballot_percent and not rules.is_shipped
+    if states_share and case.nominated and case.cluster_ballot_met is False:
+        says = "Được suy tôn khi cụm, khối bỏ phiếu không đủ số phiếu đồng ý"
+        found.append(Contradiction("CLUSTER_BALLOT_UNMET", NOMINATION, says))
     if case.over and (case.nominated or case.proposed or case.granted):
         says = f"Cụm, khối vượt {case.over} đơn vị so với số lượng được giao"
         found.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
-    return tuple(found)
+    own = award.clause if award and not rules.is_shipped else None
+    return tuple(c._replace(clause=_clause(c.clause, own, rules)) for c in found)
 
 
-def _standards(case: AwardCase) -> list[Contradiction]:
+def _clause(about: str | None, own: str | None, rules: Regulation) -> str | None:
+    """Return the clause on this very topic, or else the award's own, which states its steps."""
+    if own and isinstance(about, ClauseAbout) and about is not DOSSIER:
+        return rules.cite(about) if rules.asks_for(about.topic) else own
+    return rules.cite(about)
+
+
+def _standards(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contradiction]:
     """Find that the standards of the law are not recorded as met (B.III.1.1)."""
-    if case.level not in OF_CITY or case.standards_met:
+    if "STANDARDS" not in award.before or case.standards_met:
         return []
+    law = "Luật và Nghị định" if rules.is_shipped else "quy định"
     if case.standards_met is None:
-        says = "Chưa ghi nhận việc thẩm định tiêu chuẩn theo Luật và Nghị định"
+        says = f"Chưa ghi nhận việc thẩm định tiêu chuẩn theo {law}"
         return [Contradiction("NO_STANDARDS", STANDARD, says)]
-    says = "Thẩm định thấy không đạt tiêu chuẩn theo Luật và Nghị định"
+    says = f"Thẩm định thấy không đạt tiêu chuẩn theo {law}"
     return [Contradiction("STANDARDS_UNMET", STANDARD, says)]
 
 
-def _ballot(case: AwardCase) -> list[Contradiction]:
-    """Find that a flag has no ballot of the council, or too few votes (B.III.1.1)."""
+def _ballot(case: AwardCase, award: AwardRule) -> list[Contradiction]:
+    """Find that a ballot is lacking, or gave too few votes (B.III.1.1)."""
+    law = f" ({award.ballot_law})" if award.ballot_law else ""
     if case.ballot_met is False:
-        says = f"Hội đồng bỏ phiếu không đủ số phiếu đồng ý ({BALLOT_LAW})"
+        says = f"Hội đồng bỏ phiếu không đủ số phiếu đồng ý{law}"
         return [Contradiction("BALLOT_UNMET", STANDARD, says)]
-    if case.ballot_met is None and case.level in FLAGS:
-        says = f"Chưa ghi nhận Hội đồng bỏ phiếu ({BALLOT_LAW})"
-        return [Contradiction("NO_BALLOT", STANDARD, says)]
+    if case.ballot_met is None and "BALLOT" in award.before:
+        return [Contradiction("NO_BALLOT", STANDARD, f"Chưa ghi nhận Hội đồng bỏ phiếu{law}")]
     return []
 
 
-def _way(case: AwardCase) -> list[Contradiction]:
-    """Find steps that were left out: A.II.2.1.c, B.II.3, publicity by the law of B.III.1.1."""
-    if case.level not in OF_CITY:
-        return []
+def _way(case: AwardCase, award: AwardRule) -> list[Contradiction]:
+    """Find steps that were left out: publication, nomination, proposal."""
     found = []
-    if not case.published:
-        says = "Chưa ghi nhận việc công khai đơn vị được đề nghị (Luật TĐKT Điều 84 khoản 5)"
+    if "PUBLISHED" in award.before and not case.published:
+        law = f" ({award.publication_law})" if award.publication_law else ""
+        says = f"Chưa ghi nhận việc công khai đơn vị được đề nghị{law}"
         found.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
-    if not (case.nominated or case.lowered):
+    if "NOMINATED" in award.before and not (case.nominated or case.lowered):
         says = "Cụm, khối không suy tôn mức này"
         found.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
-    if case.granted and not (case.proposed or case.proposed_higher):
+    if "PROPOSED" in award.before and case.granted and not (case.proposed or case.proposed_higher):
         says = "Được tặng mà không có đề nghị đang có giá trị cho mức này"
         found.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
     return found
+
+
+def _needed(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contradiction]:
+    """Find that a title is lacking which the award needs; grades are part of the verdict."""
+    held = case.granted_too if case.granted else case.granted_too | case.proposed_too
+    lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held]
+    if not lacking:
+        return []
+    step = "tặng" if case.granted else "đề nghị"
+    says = f"Đơn vị chưa được {step} {', '.join(lacking)} trong cùng năm"
+    return [Contradiction("NEEDS_TITLE", CONDITION, says)]
 
 
 def _file(case: AwardCase) -> list[Contradiction]:

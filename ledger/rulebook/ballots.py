@@ -1,24 +1,25 @@
-"""Ballots (bỏ phiếu): how many votes an award needs, of all members, present or not (B.III.1.1).
+"""Ballots (bỏ phiếu): how many votes an award needs, of all members, present or not.
 
-The standards of B.III.1.1 are those of the law: for a flag the council votes by ballot, and at
-least 80 % of all its members must be in favour, those absent giving theirs in writing (NĐ
-98/2023/NĐ-CP Đ.30.7). For other awards the law asks for no ballot; where one is held, more than
-half of all members decide.
+The regulation names the share for each award, for the council and for the cluster. Where it names
+none and a ballot is held, more than half of all members decide.
 """
 
-from ledger.rulebook.regulation import AwardCode
+from ledger.rulebook.regulation import Regulation, regulation
 
-BALLOT_LAW = "Nghị định 98/2023/NĐ-CP Điều 30 khoản 7"
-FLAGS: frozenset[AwardCode] = frozenset({"GOV_FLAG", "CITY_FLAG"})
-FLAG_PER_CENT = 80
+_FLAGS = [award for award in regulation().awards if award.ballot_percent]
+FLAGS = frozenset(award.code for award in _FLAGS)
+"""The awards that need a ballot under the default regulation; its share and source follow."""
+FLAG_PER_CENT, BALLOT_LAW = _FLAGS[0].ballot_percent, _FLAGS[0].ballot_law
 
 
-def votes_needed(level: AwardCode, members: int) -> int:
+def votes_needed(
+    level: str, members: int, rules: Regulation | None = None, *, of_cluster: bool = False
+) -> int:
     """Return how many votes in favour are needed of all members (B.III.1.1).
 
     >>> votes_needed("CITY_FLAG", 15), votes_needed("CITY_FLAG", 16), votes_needed("CITY_MERIT", 16)
     (12, 13, 9)
     """
-    if level in FLAGS:
-        return -(-members * FLAG_PER_CENT // 100)
-    return members // 2 + 1
+    award = (rules or regulation()).award(level)
+    percent = award and (award.cluster_ballot_percent if of_cluster else award.ballot_percent)
+    return -(-members * percent // 100) if percent else members // 2 + 1

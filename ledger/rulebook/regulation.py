@@ -7,7 +7,7 @@ the digest of its regulation.
 """
 
 import tomllib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 from decimal import Decimal
 from functools import cache, cached_property, lru_cache
@@ -15,33 +15,39 @@ from hashlib import sha256
 from importlib.resources import files
 from typing import Annotated, Any, Literal, Self, get_args
 
-from pydantic import ConfigDict, Field, model_validator
+from pydantic import ConfigDict, Field, TypeAdapter, WithJsonSchema, model_validator
 
 from ledger.code_names import name_codes
-from ledger.fields import Called
+from ledger.fields import Called, CodeOf
 from ledger.refusals import Unknown
 from ledger.rulebook.construction import Construction, Source, SourcePaper
 from ledger.topics import ClauseAbout
-from ledger.values import Value, viet, viet_clause
+from ledger.values import Code, Value, viet, viet_clause
 
 DEFAULT = "ha-dong-2024"
 """The default regulation."""
 
 AwardCode = Literal["GOV_FLAG", "CITY_FLAG", "CITY_MERIT", "LOCAL_MERIT"]
-"""The rungs of the ladder (B.III.1.2-1, -3): Cờ Chính phủ, Cờ Thành phố, Bằng khen, Giấy khen."""
-AWARDS: dict[AwardCode, str] = {
+"""The awards of the shipped regulations. Any regulation has its own: see `AnyAward`."""
+AWARDS: dict[str, str] = {
     "GOV_FLAG": "Cờ thi đua của Chính phủ",
     "CITY_FLAG": "Cờ thi đua Thành phố",
     "CITY_MERIT": "Bằng khen của Chủ tịch UBND Thành phố",
     "LOCAL_MERIT": "Giấy khen",
 }
+"""Their names in sentences. Events under a shipped regulation carry no names, and mean these."""
 name_codes(AwardCode, AWARDS)
+_SHIPPED_OR_OWN = [{"type": "string", "enum": [*AWARDS]}, TypeAdapter(Code).json_schema()]
+AnyAward = Annotated[Code, WithJsonSchema({"anyOf": _SHIPPED_OR_OWN})]
+"""The code of an award. Acts take those of the regulation in force."""
 AwardLevel = Annotated[
-    AwardCode, Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng.")
+    AnyAward,
+    Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng.", "GOV_FLAG"),
+    CodeOf("award"),
 ]
 
 RequestedAward = Literal["GOV_FLAG", "CITY_FLAG", "CITY_MERIT"]
-"""What a unit may be proposed for."""
+"""What a unit may be nominated for under the shipped regulations."""
 name_codes(RequestedAward, {code: AWARDS[code] for code in get_args(RequestedAward)})
 
 PartyLevel = Literal["EXCELLENT", "GOOD", "COMPLETED", "NOT_COMPLETED"]
@@ -155,6 +161,9 @@ BODIES: Mapping[NamedBody, str] = {
 
 SILENT = "Quy định không nói về việc này"
 """What stands in place of a clause where the regulation has none."""
+
+Grantor = Literal["PRIME_MINISTER", "CITY", "DISTRICT"]
+"""Who grants an award."""
 
 Step = Literal["NOMINATED", "PROPOSED", "STANDARDS", "BALLOT", "PUBLISHED"]
 """A step that must come before an award is granted."""
@@ -307,7 +316,8 @@ class AwardRule(Parameter):
     """One rung of the ladder: inclusive threshold, least party rating, places, way to the award.
 
     `lowered_only`: it cannot be requested. `beside`: a title that is held beside an award, and is
-    off the ladder of lowering. `needs` names grades or titles of the same year.
+    off the ladder of lowering. `needs` names grades or titles of the same year. `short` is its name
+    in a column; `ballot_law` and `publication_law` cite the law that asks for those steps.
     """
 
     code: str
@@ -315,7 +325,7 @@ class AwardRule(Parameter):
     threshold: Decimal | None = None
     party_least: PartyLevel | None = None
     threshold_percent: Decimal | None = None
-    granted_by: Literal["DISTRICT", "CITY"] = "DISTRICT"
+    granted_by: Grantor = "DISTRICT"
     ballot_percent: int | None = None
     cluster_ballot_percent: int | None = None
     before: tuple[Step, ...] = ()
@@ -325,6 +335,20 @@ class AwardRule(Parameter):
     places: int | None = None
     at_most: Share | None = None
     needs: tuple[str, ...] = ()
+    short: str | None = None
+    ballot_law: str | None = None
+    publication_law: str | None = None
+
+    @property
+    def is_limited(self) -> bool:
+        """Whether the regulation itself limits how many units get it."""
+        return self.places is not None or self.at_most is not None
+
+    @property
+    def at_discretion(self) -> bool:
+        """Whether nobody requests it, and the office grants it without a threshold."""
+        free = self.threshold is None and self.threshold_percent is None
+        return self.lowered_only and free and self.granted_by == "DISTRICT"
 
     @cached_property
     def asks(self) -> str:
@@ -602,6 +626,38 @@ class Regulation(Value):
     def lead(self, lead: Lead) -> LeadTime | None:
         """Return how long before the year-end conference something is due; None: no day is set."""
         return next((t for t in self.leads if t.code == lead), None)
+
+    def award(self, code: str | None) -> AwardRule | None:
+        """Return an award by its code; None if this regulation has no such award."""
+        return self.awards[self.rank[code]] if code in self.rank else None
+
+    @cached_property
+    def requestable(self) -> tuple[str, ...]:
+        """The awards for which a unit can be nominated, the highest first."""
+        return tuple(award.code for award in self.awards if not award.lowered_only)
+
+    @cached_property
+    def titles(self) -> frozenset[str]:
+        """The titles that are held beside an award."""
+        return frozenset(award.code for award in self.awards if award.beside)
+
+    def award_name(self, code: str) -> str:
+        """Return an award's name in a sentence; the code of another office's award."""
+        award = None if self.is_shipped else self.award(code)
+        return award.name if award else AWARDS.get(code, code)
+
+    def award_label(self, code: str) -> str:
+        """Return an award's name in a column or a heading."""
+        award = self.award(code)
+        return award.short or award.name if award else self.award_name(code)
+
+    def grantor(self, code: str) -> Grantor:
+        """Return who grants an award. KeyError: this regulation has no such award."""
+        return self.awards[self.rank[code]].granted_by
+
+    def in_order(self, codes: Iterable[str]) -> list[str]:
+        """Return awards once each, the highest first; those of other regulations come last."""
+        return sorted({*codes}, key=lambda code: (self.rank.get(code, len(self.rank)), code))
 
     @cached_property
     def rank(self) -> Mapping[str, int]:

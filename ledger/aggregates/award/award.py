@@ -24,7 +24,6 @@ from ledger.aggregates.award.events import (
     AwardProposed,
     AwardReviewFlagged,
     Verdict,
-    above,
     only_lowered,
 )
 from ledger.aggregates.award.procedure import DOSSIER, Procedure
@@ -34,16 +33,16 @@ from ledger.aggregates.award.procedure_events import (
     ProposalReturned,
 )
 from ledger.aggregates.award.terms import (
-    AUTHORITIES,
     Cancellation,
     Level,
     Outcome,
     Requested,
     ReviewCause,
 )
+from ledger.aggregates.award.wording import Wording
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Faults, Refused, resting_on
-from ledger.rulebook.regulation import AWARDS
+from ledger.rulebook.regulation import Regulation, regulation
 from ledger.terms import Conflicted, CouncilOrDistrict
 from ledger.topics import clause_about
 from ledger.values import DocumentRef
@@ -54,12 +53,12 @@ PROPOSAL = clause_about("award.propose")
 LAW = clause_about("award.standards")
 
 
-def contradicts(level: Level, verdict: Verdict) -> bool:
+def contradicts(level: Level, verdict: Verdict, rules: Regulation | None = None) -> bool:
     """Tell whether the rules allow the unit only less than this level.
 
-    Giấy khen is the district's own award and needs no minimum points. It is contradicted only by a
-    reason to consider the unit for no award, or not yet. While information is missing, a level is
-    not contradicted if the known facts leave it possible.
+    An award that nobody requests, and that the office grants itself without a threshold, is
+    contradicted only by a reason to consider the unit for no award, or not yet. While information
+    is missing, a level is not contradicted if the known facts leave it possible.
 
     >>> pending = Verdict(headline="PENDING", requested="CITY_FLAG")
     >>> contradicts("CITY_FLAG", pending)
@@ -67,7 +66,8 @@ def contradicts(level: Level, verdict: Verdict) -> bool:
     >>> contradicts("CITY_FLAG", pending.model_copy(update={"merit": "CITY_MERIT"}))
     True
     """
-    if level == "LOCAL_MERIT" and verdict.award is None:
+    above, award = Wording.of(rules).above, (rules or regulation()).award(level)
+    if award and award.at_discretion and verdict.award is None:
         return verdict.headline in {"EXCLUDED", "DEFERRED"}
     if verdict.headline == "PENDING":
         return above(level, verdict.merit)
@@ -99,6 +99,8 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
 
     nominated: Level | None = None
     nominated_at: int = 0
+    titles: frozenset[Level] = frozenset()
+    """The titles held beside an award for which the unit is nominated too."""
     nominated_for: Level | None = None
     """The level of the unit's nomination before any lowering; later steps are judged from it."""
     lowered_to: Level | None = None
@@ -114,6 +116,17 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         """Return the level proposed last."""
         return self.proposals[-1][1] if self.proposals else None
 
+    @property
+    def levels(self) -> frozenset[Level]:
+        """Return the awards of which anything is recorded."""
+        named = {self.nominated} if self.nominated else set()
+        proposed = (level for _, level in self.proposals)
+        return frozenset({*named, *self.titles, *proposed, *self.decisions, *self.procedure.levels})
+
+    def is_nominated(self, level: Level) -> bool:
+        """Tell whether the unit's nomination for an award or a title stands."""
+        return level == self.nominated or level in self.titles
+
     def granted(self, level: Level) -> bool:
         """Tell whether this level is granted and not cancelled."""
         return level in self.decisions and self.decisions[level].stands
@@ -121,7 +134,7 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
     def against_rules(self, level: Level) -> tuple[int, ...]:
         """Return the valid acts on a level that the verdict contradicted (R-26)."""
         standing = {
-            "NOMINATED": self.nominated == level,
+            "NOMINATED": self.is_nominated(level),
             "COUNCIL": ("COUNCIL", level) in self.proposals,
             "DISTRICT": ("DISTRICT", level) in self.proposals,
             "GRANTED": self.granted(level),
@@ -141,29 +154,36 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         verdict: Verdict,
         document: DocumentRef | None = None,
         conflict: Conflicted = None,
+        rules: Regulation | None = None,
     ) -> AwardNominated:
         """Nominate the unit at a meeting with a quorum, in place of any earlier nomination."""
+        said = Wording.of(rules)
         faults = Faults(CONFERENCE)
         session = faults.given(
             meeting, "suy tôn phải được thực hiện tại hội nghị của cụm, khối", field="meeting"
         )
+        quorum = (rules or regulation()).quorum
+        share = f"{quorum.present}/{quorum.of} " if quorum else ""
         faults.check(
             quorate or not meeting,
-            "cuộc họp không đủ 2/3 thành viên nên không suy tôn được",
+            f"cuộc họp không đủ {share}thành viên nên không suy tôn được",
             under=COLLECTIVE,
             field="meeting",
         )
-        if self._not_granted(level, faults):
-            says = f"đơn vị đã được suy tôn {AWARDS[level]}"
-            faults.check(level != self.nominated, says, field="level")
+        if self._not_granted(level, faults, said):
+            says = f"đơn vị đã được suy tôn {said.award(level)}"
+            faults.check(not self.is_nominated(level), says, field="level")
         faults.refuse()
         return AwardNominated(
             level=level,
             meeting=session,
             verdict=verdict,
-            contradicts=contradicts(level, verdict) and not only_lowered(level, verdict),
+            contradicts=contradicts(level, verdict, rules)
+            and not only_lowered(level, verdict, said),
             document=document,
             conflict=conflict,
+            beside=True if rules and level in rules.titles else None,
+            wording=said.stored(level, *verdict.awards),
         )
 
     # Decisions above the cluster
@@ -176,22 +196,25 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         document: DocumentRef | None,
         verdict: Verdict,
         reason: str | None = None,
+        rules: Regulation | None = None,
     ) -> AwardProposed:
         """Propose the unit to the next authority; council and district do so once a level."""
+        said = Wording.of(rules)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "đề nghị khen thưởng")
-        if self._not_granted(level, faults):
-            says = f"{AUTHORITIES[proposed_by]} đã đề nghị {AWARDS[level]}"
+        if self._not_granted(level, faults, said):
+            says = f"{said.body(proposed_by)} đã đề nghị {said.award(level)}"
             faults.check((proposed_by, level) not in self.proposals, says, field="level")
         faults.refuse()
         return AwardProposed(
             level=level,
             proposed_by=proposed_by,
-            nominated=self.nominated,
+            nominated=level if level in self.titles else self.nominated,
             document=paper,
             verdict=verdict,
-            contradicts=contradicts(level, verdict),
+            contradicts=contradicts(level, verdict, rules),
             reason=reason,
+            wording=said.stored(level, self.nominated, *verdict.awards, proposed_by),
         )
 
     def return_proposal(
@@ -202,13 +225,15 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         returned_by: str,
         document: DocumentRef | None,
         reason: str | None,
+        rules: Regulation | None = None,
     ) -> ProposalReturned:
         """Return a proposal to the one who made it, who may make it again."""
+        said = Wording.of(rules)
         if self.granted(level):
-            raise Refused(f"đơn vị đã được tặng {AWARDS[level]}", under=PROPOSAL, field="level")
+            raise Refused(f"đơn vị đã được tặng {said.award(level)}", under=PROPOSAL, field="level")
         if (proposed_by, level) not in self.proposals:
             raise Refused(
-                f"không có đề nghị {AWARDS[level]} của {AUTHORITIES[proposed_by]} để trả lại",
+                f"không có đề nghị {said.award(level)} của {said.body(proposed_by)} để trả lại",
                 under=PROPOSAL,
                 field="level",
             )
@@ -219,6 +244,7 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
             returned_by=returned_by,
             document=paper,
             reason=why,
+            wording=said.stored(level, proposed_by, returned_by),
         )
 
     def decide(
@@ -230,11 +256,13 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         document: DocumentRef | None,
         verdict: Verdict,
         reason: str | None = None,
+        rules: Regulation | None = None,
     ) -> AwardDecided:
         """Record the authority's decision, even against the rules; a level is granted only once."""
+        said = Wording.of(rules)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "quyết định khen thưởng")
-        self._not_granted(level, faults)
+        self._not_granted(level, faults, said)
         faults.refuse()
         return AwardDecided(
             outcome=outcome,
@@ -243,15 +271,23 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
             proposed=self.proposed,
             document=paper,
             verdict=verdict,
-            contradicts=outcome == "GRANTED" and contradicts(level, verdict),
+            contradicts=outcome == "GRANTED" and contradicts(level, verdict, rules),
             reason=reason,
+            wording=said.stored(level, self.proposed, *verdict.awards, authority),
         )
 
     def flag_review(
-        self, level: Level, *, because_of: int, cause: ReviewCause, now: Verdict
+        self,
+        level: Level,
+        *,
+        because_of: int,
+        cause: ReviewCause,
+        now: Verdict,
+        rules: Regulation | None = None,
     ) -> AwardReviewFlagged:
         """Flag a granted award because a later event changed its basis; the award stays granted."""
-        decision = self._granted(level)
+        said = Wording.of(rules)
+        decision = self._granted(level, said)
         if because_of in decision.flags:
             raise Refused(
                 f"đã đánh dấu xem xét lại vì sự kiện số {because_of}", under=LAW, field="because_of"
@@ -263,7 +299,8 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
             cause=cause,
             before=decision.verdict,
             after=now,
-            contradicts=contradicts(level, now),
+            contradicts=contradicts(level, now, rules),
+            wording=said.stored(level, *decision.verdict.awards, *now.awards),
         )
 
     def cancel(
@@ -274,11 +311,13 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         authority: str,
         document: DocumentRef | None,
         reason: str | None,
+        rules: Regulation | None = None,
     ) -> AwardCancelled:
         """Cancel a granted award, by the authority that granted it, on a ground of the law."""
-        decision = self._granted(level)
+        said = Wording.of(rules)
+        decision = self._granted(level, said)
         if authority != decision.authority:
-            granted_by = AUTHORITIES.get(decision.authority, decision.authority)
+            granted_by = said.body(decision.authority)
             raise Refused(
                 f"chỉ cấp đã tặng ({granted_by}) mới hủy được quyết định khen thưởng",
                 under=LAW,
@@ -292,18 +331,24 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
             authority=authority,
             document=paper,
             reason=why,
+            wording=said.stored(level, authority),
         )
 
     # The file, once the award is granted
 
     def return_file(
-        self, level: Level, *, reason: str | None, document: DocumentRef | None
+        self,
+        level: Level,
+        *,
+        reason: str | None,
+        document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> FileReturned:
         """Return the file to the unit, if the award is not yet granted."""
         faults = Faults(DOSSIER)
-        self._not_granted(level, faults)
+        self._not_granted(level, faults, Wording.of(rules))
         faults.refuse()
-        return self.procedure.return_file(level, reason=reason, document=document)
+        return self.procedure.return_file(level, reason=reason, document=document, rules=rules)
 
     def find_file_incomplete(
         self,
@@ -312,24 +357,27 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         *,
         reason: str | None = None,
         document: DocumentRef | None = None,
+        rules: Regulation | None = None,
     ) -> FileFoundIncomplete:
         """Record what the file lacks, if the award is not yet granted."""
         faults = Faults(DOSSIER)
-        self._not_granted(level, faults)
+        self._not_granted(level, faults, Wording.of(rules))
         faults.refuse()
-        return self.procedure.find_file_incomplete(level, missing, reason=reason, document=document)
+        return self.procedure.find_file_incomplete(
+            level, missing, reason=reason, document=document, rules=rules
+        )
 
     # Parts of decisions
 
-    def _not_granted(self, level: Level, faults: Faults) -> bool:
+    def _not_granted(self, level: Level, faults: Faults, said: Wording) -> bool:
         at = self.decisions[level].position if self.granted(level) else 0
-        says = f"đơn vị đã được tặng {AWARDS[level]} (sự kiện số {at})"
+        says = f"đơn vị đã được tặng {said.award(level)} (sự kiện số {at})"
         return faults.check(not at, says, field="level")
 
-    def _granted(self, level: Level) -> Decision:
+    def _granted(self, level: Level, said: Wording) -> Decision:
         if not self.granted(level):
             raise Refused(
-                f"{AWARDS[level]} chưa được tặng hoặc đã bị hủy", under=LAW, field="level"
+                f"{said.award(level)} chưa được tặng hoặc đã bị hủy", under=LAW, field="level"
             )
         return self.decisions[level]
 
@@ -341,6 +389,8 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         match recorded.facts:
             case AwardNominated(level=level) as e:
                 against = self._contradicted("NOMINATED", level, at, against=e.against_rules)
+                if e.beside:
+                    return replace(self, titles=self.titles | {level}, against=against)
                 return replace(
                     self,
                     nominated=level,

@@ -6,7 +6,6 @@ The order in which they can happen and the decisions are in `ledger.aggregates.a
 from typing import Annotated
 
 from ledger.aggregates.award.terms import (
-    AUTHORITIES,
     CAUSES,
     GROUNDS,
     AgainstRules,
@@ -18,15 +17,16 @@ from ledger.aggregates.award.terms import (
     NominatedLevel,
     ProposedBy,
 )
-from ledger.events import Event, StatedText
+from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
+from ledger.events import StatedText
 from ledger.fields import Called
 from ledger.rulebook.eligibility import HEADLINES, Headline
 from ledger.rulebook.regulation import AWARDS, AwardLevel
 from ledger.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
 from ledger.values import Points, Position, Text, Value, viet
 
-LADDER: tuple[Level, ...] = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT", "LOCAL_MERIT")
-"""The levels from the highest down (domain §5.3)."""
+LADDER: tuple[Level, ...] = tuple(AWARDS)
+"""The awards of the shipped regulations, the highest first."""
 
 
 class Verdict(Value):
@@ -46,44 +46,52 @@ class Verdict(Value):
     positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
     regulation: Annotated[Text | None, Called("Quy định")] = None
 
-    def words(self) -> str:
+    def words(self, said: Wording = SHIPPED_WORDING) -> str:
         """Return the verdict in plain Vietnamese."""
-        award = f", được xét {AWARDS[self.award]}" if self.award else ""
-        said = HEADLINES[self.headline]
-        if self.headline == "ELIGIBLE" and self.award and above(self.requested, self.award):
-            said = f"chưa đủ điều kiện xét {AWARDS[self.requested]}"
-            award = f", chỉ được xét {AWARDS[self.award]}"
-        return f"{viet(self.points)} điểm, {said}{award}"
+        award = f", được xét {said.award(self.award)}" if self.award else ""
+        headline = HEADLINES[self.headline]
+        if self.headline == "ELIGIBLE" and self.award and said.above(self.requested, self.award):
+            headline = f"chưa đủ điều kiện xét {said.award(self.requested)}"
+            award = f", chỉ được xét {said.award(self.award)}"
+        return f"{viet(self.points)} điểm, {headline}{award}"
+
+    @property
+    def awards(self) -> tuple[Level | None, ...]:
+        """Return the awards that it names."""
+        return self.requested, self.award, self.merit
 
 
 def above(level: Level, most: Level | None) -> bool:
-    """Tell whether a level is higher than the highest one that a unit can get; None: not known."""
-    return most is not None and LADDER.index(most) > LADDER.index(level)
+    """Tell whether a shipped award is higher than the best that a unit can get; None: not known."""
+    return SHIPPED_WORDING.above(level, most)
 
 
-def only_lowered(level: Level, verdict: Verdict) -> bool:
+def only_lowered(level: Level, verdict: Verdict, said: Wording = SHIPPED_WORDING) -> bool:
     """Tell whether a unit deserves the level and a shortcoming lowers its award (B.III.1.2-3).
 
     «Hạ một mức khen thưởng» lowers the award; it does not forbid the nomination.
     """
-    return verdict.headline == "DOWNGRADED" and not above(level, verdict.merit)
+    return verdict.headline == "DOWNGRADED" and not said.above(level, verdict.merit)
 
 
 def _against(act: "AwardNominated | AwardProposed | AwardDecided") -> str:
     verdict = act.verdict
     against = ", TRÁI với kết quả xét theo quy định" if act.against_rules else ""
-    if verdict.headline == "PENDING" and not above(act.level, verdict.merit):
+    if verdict.headline == "PENDING" and not act.said.above(act.level, verdict.merit):
         against = ", còn thiếu thông tin nên chưa kết luận được"
-    return f" (xét theo quy định: {verdict.words()}{against})"
+    return f" (xét theo quy định: {verdict.words(act.said)}{against})"
 
 
 VerdictThen = Annotated[Verdict, Called("Kết quả xét điều kiện")]
 
 
 class AwardNominated(
-    Event, topic="award.nominated.v1", about="meeting.yearend", called="cụm, khối suy tôn"
+    EventOnAwards, topic="award.nominated.v1", about="meeting.yearend", called="cụm, khối suy tôn"
 ):
-    """The cluster nominated the unit (suy tôn) at a meeting."""
+    """The cluster nominated the unit (suy tôn) at a meeting.
+
+    `beside`: for a title that is held beside an award, so that no earlier nomination is replaced.
+    """
 
     level: NominatedLevel
     meeting: MeetingNamed
@@ -91,6 +99,7 @@ class AwardNominated(
     contradicts: AgainstRules
     document: Document | None = None
     conflict: Conflicted = None
+    beside: Annotated[bool | None, Called("Danh hiệu xét riêng")] = None
 
     @property
     def against_rules(self) -> bool:
@@ -98,19 +107,20 @@ class AwardNominated(
 
         Older events also have `contradicts` for nominations that were only lowered.
         """
-        return self.contradicts and not only_lowered(self.level, self.verdict)
+        return self.contradicts and not only_lowered(self.level, self.verdict, self.said)
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
         return (
-            f"Cụm, khối suy tôn {AWARDS[self.level]} tại cuộc họp {self.meeting.rpartition('/')[2]}"
+            f"Cụm, khối suy tôn {self.said.award(self.level)} tại cuộc họp "
+            f"{self.meeting.rpartition('/')[2]}"
             f"{_against(self)}{own}"
         )
 
 
 class AwardProposed(
-    Event, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
+    EventOnAwards, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
 ):
     """The council or the district proposed the unit; `nominated` is the cluster's nomination."""
 
@@ -129,15 +139,19 @@ class AwardProposed(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        asked = f"cụm, khối suy tôn {AWARDS[self.nominated]}" if self.nominated else "chưa suy tôn"
+        asked = (
+            f"cụm, khối suy tôn {self.said.award(self.nominated)}"
+            if self.nominated
+            else "chưa suy tôn"
+        )
         return (
-            f"{AUTHORITIES[self.proposed_by]} đề nghị {AWARDS[self.level]} ({asked}), "
+            f"{self.said.body(self.proposed_by)} đề nghị {self.said.award(self.level)} ({asked}), "
             f"theo {self.document.printed}{_against(self)}"
         )
 
 
 class AwardDecided(
-    Event, topic="award.decided.v1", about="award.decide", called="quyết định khen thưởng"
+    EventOnAwards, topic="award.decided.v1", about="award.decide", called="quyết định khen thưởng"
 ):
     """The authority granted, refused or postponed an award; `proposed` is the level proposed."""
 
@@ -158,15 +172,15 @@ class AwardDecided(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         verb = {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét tặng"}
-        who = AUTHORITIES.get(self.authority, self.authority)
+        who = self.said.body(self.authority)
         return (
-            f"{who} quyết định {verb[self.outcome]} {AWARDS[self.level]}, "
+            f"{who} quyết định {verb[self.outcome]} {self.said.award(self.level)}, "
             f"theo {self.document.printed}{_against(self)}"
         )
 
 
 class AwardReviewFlagged(
-    Event,
+    EventOnAwards,
     topic="award.review-flagged.v1",
     about="award.decide",
     called="cần xem lại khen thưởng đã tặng",
@@ -188,7 +202,8 @@ class AwardReviewFlagged(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         return (
-            f"Đánh dấu xem xét lại {AWARDS[self.level]} (tặng tại sự kiện số {self.decided}) vì "
+            f"Đánh dấu xem xét lại {self.said.award(self.level)} (tặng tại sự "
+            f"kiện số {self.decided}) vì "
             f"{self.why()}. Quyết định khen thưởng vẫn có hiệu lực"
         )
 
@@ -196,12 +211,12 @@ class AwardReviewFlagged(
         """Return what changed, with the verdict then and now."""
         return (
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
-            f"{self.before.words()}; nay {self.after.words()}"
+            f"{self.before.words(self.said)}; nay {self.after.words(self.said)}"
         )
 
 
 class AwardCancelled(
-    Event,
+    EventOnAwards,
     topic="award.cancelled.v1",
     about="award.standards",
     called="hủy bỏ quyết định khen thưởng",
@@ -220,8 +235,9 @@ class AwardCancelled(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        who = AUTHORITIES.get(self.authority, self.authority)
+        who = self.said.body(self.authority)
         return (
-            f"{who} hủy quyết định tặng {AWARDS[self.level]} (sự kiện số {self.decided}) do "
+            f"{who} hủy quyết định tặng {self.said.award(self.level)} (sự "
+            f"kiện số {self.decided}) do "
             f"{GROUNDS[self.ground]}, theo {self.document.printed}"
         )

@@ -19,12 +19,13 @@ from ledger.aggregates.award.procedure_events import (
     StandardsFound,
 )
 from ledger.aggregates.award.terms import Level, Voters
+from ledger.aggregates.award.wording import Wording
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded
 from ledger.refusals import Faults, Refused, resting_on
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.binding import in_order
-from ledger.rulebook.regulation import AWARDS
+from ledger.rulebook.regulation import Regulation
 from ledger.topics import clause_about
 from ledger.values import DocumentRef
 
@@ -115,6 +116,7 @@ class Procedure:
         *,
         meeting: str | None,
         document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> AwardBallotRecorded:
         """Record how a body voted; a later ballot of the same body replaces it."""
         faults = Faults(STANDARD)
@@ -124,9 +126,10 @@ class Procedure:
             document, "kết quả bỏ phiếu phải dẫn biên bản kiểm phiếu", field="document"
         )
         faults.refuse()
-        needed = votes_needed(level, votes.members)
+        needed = votes_needed(level, votes.members, rules, of_cluster=voters == "CLUSTER")
         return AwardBallotRecorded(
             level=level,
+            wording=Wording.of(rules).stored(level),
             voters=voters,
             **votes._asdict(),
             needed=needed,
@@ -143,6 +146,7 @@ class Procedure:
         last_day: date,
         place: str | None = None,
         document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> NominationPublished:
         """Record that the unit's nomination for the award was made public."""
         faults = Faults(STANDARD)
@@ -151,7 +155,12 @@ class Procedure:
         paper = faults.paper(document, "việc công khai")
         faults.refuse()
         return NominationPublished(
-            level=level, first_day=first_day, last_day=last_day, place=place, document=paper
+            level=level,
+            wording=Wording.of(rules).stored(level),
+            first_day=first_day,
+            last_day=last_day,
+            place=place,
+            document=paper,
         )
 
     def find_standards(
@@ -160,6 +169,7 @@ class Procedure:
         standards: Sequence[StandardFound],
         *,
         document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> StandardsFound:
         """Record which standards of the law were met; a later finding replaces this one."""
         faults = Faults(STANDARD)
@@ -170,6 +180,7 @@ class Procedure:
         faults.refuse()
         return StandardsFound(
             level=level,
+            wording=Wording.of(rules).stored(level),
             standards=tuple(standards),
             met=all(s.met for s in standards),
             document=paper,
@@ -185,6 +196,7 @@ class Procedure:
         women: int | None = None,
         people: int | None = None,
         document: DocumentRef | None = None,
+        rules: Regulation | None = None,
     ) -> FileReceived:
         """Record that the file was received, even late or incomplete (R-25)."""
         faults = Faults(DOSSIER)
@@ -198,6 +210,7 @@ class Procedure:
         deadline = measured.deadline
         return FileReceived(
             level=level,
+            wording=Wording.of(rules).stored(level),
             received_on=received_on,
             items=tuple(items),
             missing=measured.missing,
@@ -216,29 +229,40 @@ class Procedure:
         *,
         reason: str | None = None,
         document: DocumentRef | None = None,
+        rules: Regulation | None = None,
     ) -> FileFoundIncomplete:
         """Record what the file lacks."""
-        self._has_file(level)
+        self._has_file(level, rules)
         if not missing:
             raise Refused("phải nêu hồ sơ còn thiếu gì", under=DOSSIER, field="missing")
         return FileFoundIncomplete(
-            level=level, missing=tuple(missing), document=document, reason=reason
+            level=level,
+            wording=Wording.of(rules).stored(level),
+            missing=tuple(missing),
+            document=document,
+            reason=reason,
         )
 
     def return_file(
-        self, level: Level, *, reason: str | None, document: DocumentRef | None
+        self,
+        level: Level,
+        *,
+        reason: str | None,
+        document: DocumentRef | None,
+        rules: Regulation | None = None,
     ) -> FileReturned:
         """Return the file to the unit."""
-        self._has_file(level)
+        self._has_file(level, rules)
         paper, why = resting_on(document, reason, "trả lại hồ sơ", DOSSIER)
-        return FileReturned(level=level, document=paper, reason=why)
+        return FileReturned(
+            level=level, wording=Wording.of(rules).stored(level), document=paper, reason=why
+        )
 
-    def _has_file(self, level: Level) -> None:
+    def _has_file(self, level: Level, rules: Regulation | None) -> None:
         file = self.of(level).file
         if file is None or file.state == "RETURNED":
-            raise Refused(
-                f"chưa nhận hồ sơ đề nghị {AWARDS[level]} của đơn vị", under=DOSSIER, field="level"
-            )
+            says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
+            raise Refused(says, under=DOSSIER, field="level")
 
     # The fold
 

@@ -8,7 +8,6 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.aggregates.award.terms import (
-    AUTHORITIES,
     VOTERS,
     Against,
     Blank,
@@ -25,20 +24,24 @@ from ledger.aggregates.award.terms import (
     Voters,
     Women,
 )
-from ledger.events import Event, StatedText
+from ledger.aggregates.award.wording import EventOnAwards
+from ledger.events import StatedText
 from ledger.fields import Called
-from ledger.rulebook.regulation import AWARDS, AwardLevel
+from ledger.rulebook.regulation import AwardLevel
 from ledger.terms import Document, MeetingNamed, ReceivedOn
 from ledger.values import Code, Day, Position, Text, Value, viet_day
 
 
 class AwardBallotRecorded(
-    Event, topic="award.ballot-recorded.v1", about="award.standards", called="kết quả bỏ phiếu"
+    EventOnAwards,
+    topic="award.ballot-recorded.v1",
+    about="award.standards",
+    called="kết quả bỏ phiếu",
 ):
     """A ballot on the unit was counted; `needed` votes of all `members` had to be in favour.
 
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
-    `in_favour` is enough (for flags NĐ 98/2023 Đ.30.7: 80 % of all members).
+    `in_favour` is enough.
     """
 
     level: AwardLevel
@@ -59,7 +62,8 @@ class AwardBallotRecorded(
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         enough = "ĐẠT" if self.met else "KHÔNG ĐẠT"
         return (
-            f"{VOTERS[self.voters]} bỏ phiếu về {AWARDS[self.level]}{at}: {self.in_favour} phiếu "
+            f"{VOTERS[self.voters]} bỏ phiếu về "
+            f"{self.said.award(self.level)}{at}: {self.in_favour} phiếu "
             f"đồng ý, {self.against} không đồng ý, {self.blank} phiếu trắng, trên tổng số "
             f"{self.members} thành viên (có mặt {self.present}, gửi ý kiến bằng văn bản "
             f"{self.in_writing}); cần {self.needed} phiếu, {enough}, theo {self.document.printed}"
@@ -67,7 +71,7 @@ class AwardBallotRecorded(
 
 
 class NominationPublished(
-    Event,
+    EventOnAwards,
     topic="award.published.v1",
     about="award.standards",
     called="công khai đơn vị được đề nghị",
@@ -84,7 +88,7 @@ class NominationPublished(
         """Return what happened in plain Vietnamese."""
         where = f" tại {self.place}" if self.place else ""
         return (
-            f"Công khai đơn vị được đề nghị {AWARDS[self.level]}{where} từ ngày "
+            f"Công khai đơn vị được đề nghị {self.said.award(self.level)}{where} từ ngày "
             f"{viet_day(self.first_day)} đến hết ngày {viet_day(self.last_day)}, "
             f"theo {self.document.printed}"
         )
@@ -108,7 +112,7 @@ FoundStandards = Annotated[
 
 
 class StandardsFound(
-    Event,
+    EventOnAwards,
     topic="award.standards-found.v1",
     about="award.standards",
     called="thẩm định tiêu chuẩn theo luật",
@@ -125,13 +129,16 @@ class StandardsFound(
         each = "; ".join(f"{s.standard}: {'đạt' if s.met else 'KHÔNG ĐẠT'}" for s in self.standards)
         whole = "đạt" if self.met else "KHÔNG ĐẠT"
         return (
-            f"Thẩm định tiêu chuẩn {AWARDS[self.level]} theo luật: {whole} ({each}), "
+            f"Thẩm định tiêu chuẩn {self.said.award(self.level)} theo luật: {whole} ({each}), "
             f"theo {self.document.printed}"
         )
 
 
 class FileReceived(
-    Event, topic="award.file-received.v1", about="award.file", called="nhận hồ sơ khen thưởng"
+    EventOnAwards,
+    topic="award.file-received.v1",
+    about="award.file",
+    called="nhận hồ sơ khen thưởng",
 ):
     """The unit's award file was received, with these documents.
 
@@ -160,13 +167,17 @@ class FileReceived(
         if self.late and self.deadline is not None:
             late = f", MUỘN so với hạn ngày {viet_day(self.deadline)}"
         return (
-            f"Nhận hồ sơ đề nghị {AWARDS[self.level]} ngày {viet_day(self.received_on)}{late}, "
+            f"Nhận hồ sơ đề nghị {self.said.award(self.level)} ngày "
+            f"{viet_day(self.received_on)}{late}, "
             f"gồm: {', '.join(self.items) or 'không có giấy tờ nào'}{lacking}"
         )
 
 
 class FileFoundIncomplete(
-    Event, topic="award.file-found-incomplete.v1", about="award.file", called="hồ sơ chưa đủ"
+    EventOnAwards,
+    topic="award.file-found-incomplete.v1",
+    about="award.file",
+    called="hồ sơ chưa đủ",
 ):
     """The file was found to lack documents, whatever was recorded at its receipt."""
 
@@ -180,11 +191,14 @@ class FileFoundIncomplete(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Hồ sơ đề nghị {AWARDS[self.level]} chưa đủ, còn thiếu: {'; '.join(self.missing)}"
+        return (
+            f"Hồ sơ đề nghị {self.said.award(self.level)} chưa đủ, còn "
+            f"thiếu: {'; '.join(self.missing)}"
+        )
 
 
 class FileReturned(
-    Event, topic="award.file-returned.v1", about="award.file", called="trả lại hồ sơ"
+    EventOnAwards, topic="award.file-returned.v1", about="award.file", called="trả lại hồ sơ"
 ):
     """The file was returned to the unit, which may send another."""
 
@@ -197,11 +211,11 @@ class FileReturned(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Trả lại hồ sơ đề nghị {AWARDS[self.level]}, theo {self.document.printed}"
+        return f"Trả lại hồ sơ đề nghị {self.said.award(self.level)}, theo {self.document.printed}"
 
 
 class ProposalReturned(
-    Event,
+    EventOnAwards,
     topic="award.proposal-returned.v1",
     about="award.propose",
     called="trả lại đề nghị khen thưởng",
@@ -216,8 +230,9 @@ class ProposalReturned(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        who = AUTHORITIES.get(self.returned_by, self.returned_by)
+        who = self.said.body(self.returned_by)
         return (
-            f"{who} trả lại đề nghị {AWARDS[self.level]} của {AUTHORITIES[self.proposed_by]}, "
+            f"{who} trả lại đề nghị {self.said.award(self.level)} của "
+            f"{self.said.body(self.proposed_by)}, "
             f"theo {self.document.printed}"
         )

@@ -6,12 +6,12 @@ from pydantic import Field
 
 from ledger.code_names import name_codes
 from ledger.fields import Called, CodeOf
-from ledger.rulebook.regulation import AwardCode, RequestedAward
+from ledger.rulebook.regulation import BODIES, AnyAward, Grantor, Regulation, regulation
 from ledger.terms import CouncilOrDistrict
 from ledger.values import Code, Text
 
-Requested = RequestedAward
-Level = AwardCode
+Requested = AnyAward
+Level = AnyAward
 
 Outcome = Literal["GRANTED", "REFUSED", "DEFERRED"]
 name_codes(Outcome, {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét"})
@@ -33,7 +33,7 @@ GROUNDS: dict[Cancellation, str] = {
 }
 name_codes(Cancellation, GROUNDS)
 
-Authority = Literal["PRIME_MINISTER", "CITY", "DISTRICT"]
+Authority = Grantor
 AUTHORITIES: dict[str, str] = {
     "PRIME_MINISTER": "Thủ tướng Chính phủ",
     "CITY": "UBND Thành phố",
@@ -41,23 +41,26 @@ AUTHORITIES: dict[str, str] = {
     "COUNCIL": "Hội đồng TĐKT quận",
 }
 name_codes(Authority, {code: AUTHORITIES[code] for code in get_args(Authority)})
-GRANTS: dict[Level, Authority] = {
-    "GOV_FLAG": "PRIME_MINISTER",
-    "CITY_FLAG": "CITY",
-    "CITY_MERIT": "CITY",
-    "LOCAL_MERIT": "DISTRICT",
-}
-"""Who grants which award (domain §5.3)."""
+GRANTS: dict[Level, Authority] = {award.code: award.granted_by for award in regulation().awards}
+"""Who grants the awards of the default regulation."""
+
+
+def body_name(code: str, rules: Regulation) -> str:
+    """Return what a regulation calls a body that proposes or grants awards."""
+    return rules.name_of(code) if code in BODIES else AUTHORITIES.get(code, code)  # type: ignore[arg-type]
+
 
 Voters = Literal["COUNCIL", "CLUSTER"]
 VOTERS: dict[Voters, str] = {"COUNCIL": "Hội đồng TĐKT", "CLUSTER": "Cụm, khối"}
 name_codes(Voters, VOTERS)
 
 NominatedLevel = Annotated[
-    Requested, Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng được suy tôn.")
+    AnyAward,
+    Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng được suy tôn.", "GOV_FLAG"),
+    CodeOf("requestable-award"),
 ]
 ProposedBy = Annotated[
-    CouncilOrDistrict, Called("Nơi đề nghị", "Hội đồng TĐKT hay UBND quận đã đề nghị.")
+    CouncilOrDistrict, Called("Nơi đề nghị", "Hội đồng TĐKT hay UBND đã đề nghị.")
 ]
 AwardOutcome = Annotated[Outcome, Called("Kết quả", "Tặng, không tặng hay chưa xét.")]
 DecidedBy = Annotated[Code, Called("Người có thẩm quyền")]
@@ -78,7 +81,7 @@ Blank = Annotated[Count, Called("Phiếu trắng", "Số phiếu không ghi ý k
 
 Place = Annotated[
     Text,
-    Called("Nơi công khai", "Nơi đăng hoặc niêm yết danh sách.", "Cổng thông tin điện tử quận"),
+    Called("Nơi công khai", "Nơi đăng hoặc niêm yết danh sách.", "Cổng thông tin điện tử"),
 ]
 FileItems = Annotated[
     tuple[Code, ...],
