@@ -1,10 +1,12 @@
 """The scores that a form of verification (thẩm định) is about, shown above its fields."""
 
 from ledger.acts.scorecards import CARD
-from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import before_council
 from ledger.desk.forms import Form
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import cards_in
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.scorecard import ScorecardView, scorecard
 
 
@@ -18,5 +20,6 @@ def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardView]:
         cards = [Scorecard.folded(stream, ledger.journal.history(stream))]
     else:
         return []
-    waiting = [card for card in cards if card.stage is CardStage.AGREED and card.leaves]
+    rules = rules_at_hand(ledger, place["season"])
+    waiting = [card for card in cards if card.stage in before_council(rules) and card.leaves]
     return [scorecard(ledger, place["season"], card.code(2)) for card in waiting]

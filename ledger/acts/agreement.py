@@ -7,8 +7,8 @@ from pydantic import Field
 from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import on_card, record_with_reviews
 from ledger.acts.faults import at_places, of_part
-from ledger.acts.lookups import held_meeting, with_cards_here
-from ledger.acts.needed import Paper, Reason, Seen
+from ledger.acts.lookups import cluster_meeting, with_cards_here
+from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
 from ledger.acts.reprimand_papers import (
     PaperFound,
     Withdrawn,
@@ -18,7 +18,6 @@ from ledger.acts.reprimand_papers import (
 )
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scorecards import CARD, OF_UNIT
-from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.terms import (
     BatchCode,
@@ -70,7 +69,7 @@ def agree(
     season: SeasonCode,
     cluster: ClusterCode,
     *,
-    meeting: MeetingCode,
+    meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có họp trừ bị")] = None,
     cards: Annotated[
         tuple[Agreed, ...],
         Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
@@ -80,8 +79,8 @@ def agree(
 ) -> Receipt:
     """Agree cards at the cluster's preparatory meeting; this locks them for the cluster."""
     del cluster  # it is the scope
-    at = f"meeting/{season}/{meeting}"
-    held = held_meeting(desk, at, MeetingKind.PREPARATORY)
+    held = cluster_meeting(desk, season, meeting, "PREPARATORY")
+    at, quorate = (held.stream, held.quorate) if held else (None, True)
     units = [c.unit for c in cards]
     desk.faults.once(units, field="cards")
     ours = with_cards_here(desk, units, "cards")
@@ -89,7 +88,11 @@ def agree(
     def agreeing(n: int, agreed: Agreed) -> Act[Scorecard]:
         def decision(card: Scorecard) -> ScoresAgreed:
             return card.agree(
-                meeting=at, quorate=held.quorate, unsettled=agreed.unsettled, document=document
+                meeting=at,
+                quorate=quorate,
+                rules=desk.scope.rules,
+                unsettled=agreed.unsettled,
+                document=document,
             )
 
         stream = CARD.format(season=season, unit=agreed.unit)
@@ -97,7 +100,12 @@ def agree(
 
     acts = [agreeing(n, card) for n, card in enumerate(cards) if card.unit in ours]
     return record_with_reviews(
-        desk, season, units, acts, cause="SCORE_MOVED", relies_on={at: held.version}
+        desk,
+        season,
+        units,
+        acts,
+        cause="SCORE_MOVED",
+        relies_on={held.stream: held.version} if held else None,
     )
 
 
@@ -114,7 +122,9 @@ def verify(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
 ) -> Receipt:
     """Verify the agreed figures without changing them."""
-    return on_card(desk, season, unit, lambda card: card.verify(document=document))
+    return on_card(
+        desk, season, unit, lambda card: card.verify(document=document, rules=desk.scope.rules)
+    )
 
 
 class Determined(Value):
@@ -201,6 +211,7 @@ def determine(
                 reason=reason,
                 papers=[PaperCited(p.document.printed, p.places) for p in papers],
                 withdrawals=[w.withdrawal for w in answered],
+                rules=desk.scope.rules,
             ),
             "lines",
             [("lines", n) for n in {line.criterion: n for n, line in enumerate(lines)}.values()],

@@ -485,6 +485,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
                 document=document,
                 reason=reasons,
                 dispute=stream,
+                rules=desk.scope.rules,
             ),
             "lines",
             [("effects", n) for n, _ in mine.values()],

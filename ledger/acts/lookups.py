@@ -21,6 +21,7 @@ from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.events import AnyRecorded, Event, State, viet_stream
 from ledger.refusals import Conflict, Faults, Refused
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import ClusterMeeting, has_meeting
 from ledger.topics import clause_about
 from ledger.values import is_code, viet_day
 
@@ -297,6 +298,21 @@ def meeting_named(
         with desk.faults.at():
             held = held_meeting(desk, f"meeting/{season}/{code}", kind)
     return held
+
+
+def cluster_meeting(
+    desk: Desk, season: str, code: str | None, kind: ClusterMeeting
+) -> Meeting | None:
+    """Return the meeting at which a cluster acts; None if its regulation has none, nor the act.
+
+    Refused: the regulation has such a meeting, and the act names none that was held.
+    """
+    of_kind = MeetingKind(kind)
+    if code is not None:
+        return held_meeting(desk, f"meeting/{season}/{code}", of_kind)
+    if has_meeting(desk.scope.rules, kind):
+        raise Refused(f"phải nêu {of_kind.viet} đã họp", under=of_kind.clause, field="meeting")
+    return None
 
 
 def council_meeting(desk: Desk, season: str, code: str | None) -> str | None:

@@ -1,5 +1,6 @@
 """Acts of a unit on its scorecard (phiếu chấm điểm), and the acts that return and close it."""
 
+from collections.abc import Sequence
 from typing import Annotated
 
 from pydantic import Field
@@ -14,9 +15,12 @@ from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     OPEN_FOR_UNIT,
     CardStage,
+    LineNote,
     Notes,
+    ReviewOpened,
     Scorecard,
     SelfScored,
+    scorer_of,
 )
 from ledger.aggregates.scorecard.terms import (
     Accepted,
@@ -28,13 +32,20 @@ from ledger.aggregates.scorecard.terms import (
 )
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
+from ledger.events import Event
 from ledger.fields import Called
 from ledger.journal.journal import Receipt
 from ledger.rulebook.deadlines import yearly_day
 from ledger.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
+from ledger.values import DocumentRef
 
 CARD = "scorecard/{season}/{unit}"
 OF_UNIT = "seasons/{season}/units/{unit}/scorecard"
+FirstLines = Annotated[
+    tuple[SelfScored, ...],
+    Called("Từng tiêu chí", "Điểm hoặc kết quả của mọi tiêu chí, gửi cùng một lần."),
+    Field(min_length=1, max_length=1_000),
+]
 
 
 @act(
@@ -53,11 +64,7 @@ def submit(
     season: SeasonCode,
     unit: UnitCode,
     *,
-    lines: Annotated[
-        tuple[SelfScored, ...],
-        Called("Từng tiêu chí", "Điểm hoặc kết quả của mọi tiêu chí, gửi cùng một lần."),
-        Field(min_length=1, max_length=1_000),
-    ],
+    lines: FirstLines,
     notes: Notes = (),
     document: Document | None = None,
 ) -> Receipt:
@@ -66,14 +73,49 @@ def submit(
     If the criteria set computes the points from a measured value, a count or a key, they may be
     omitted. Lines of other cards that change as a result are recorded in the same transaction.
     """
+    return _first_points(desk, season, unit, lines, notes, document)
+
+
+@act(
+    "scorecard.enter",
+    OF_UNIT + "/first-scores",
+    says="Chấm điểm đơn vị không tự chấm",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    ends_with_season=True,
+    then=("scorecard.complete-review",),
+)
+def enter(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    lines: FirstLines,
+    document: Document | None = None,
+) -> Receipt:
+    """Give a unit its first points where units do not score themselves; this opens the review.
+
+    The points on a line that another body scores are a proposal, and count only once it has scored.
+    """
+    return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
+
+
+def _first_points(
+    desk: Desk,
+    season: str,
+    unit: str,
+    lines: Sequence[SelfScored],
+    notes: Sequence[LineNote],
+    document: DocumentRef | None,
+    entered_by: str | None = None,
+) -> Receipt:
     criteria, leaves = criteria_for(desk, season, unit)
     compared = any(leaf.compares for leaf in leaves.values())
     others, versions = others_of(desk, season, unit, criteria.stream) if compared else ({}, {})
-    return on_card(
-        desk,
-        season,
-        unit,
-        lambda card: card.submit(
+
+    def decision(card: Scorecard) -> Event | Sequence[Event]:
+        sent = card.submit(
             lines,
             leaves,
             criteria=criteria.stream,
@@ -83,7 +125,15 @@ def submit(
             others=others,
             notes=notes,
             document=document,
-        ),
+            entered_by=entered_by,
+        )
+        return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
+
+    return on_card(
+        desk,
+        season,
+        unit,
+        decision,
         relies_on={criteria.stream: criteria.version, **versions},
         criteria=[criteria.stream] if compared else (),
     )
@@ -110,7 +160,7 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
         desk,
         season,
         unit,
-        lambda card: card.miss(reason=reason, on=desk.mandate.on, due=last),
+        lambda card: card.miss(reason=reason, on=desk.mandate.on, due=last, no_head=_no_head(desk)),
         relies_on={year.stream: year.version},
     )
 
@@ -128,7 +178,9 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
 )
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Send the card back to the unit before the review."""
-    return on_card(desk, season, unit, lambda card: card.send_back(reason=reason))
+    return on_card(
+        desk, season, unit, lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
+    )
 
 
 @act(
@@ -212,7 +264,9 @@ def answer_explanation(
     return desk.decide(
         Scorecard,
         CARD.format(season=season, unit=unit),
-        lambda card: card.answer_explanation(explanation, accepted=accepted, reason=reason),
+        lambda card: card.answer_explanation(
+            explanation, accepted=accepted, reason=reason, no_head=_no_head(desk)
+        ),
     )
 
 
@@ -254,3 +308,7 @@ def close(
         lambda card: card.close(outcome, reason=reason, successor=successor, document=document),
         relies_on=relies_on,
     )
+
+
+def _no_head(desk: Desk) -> bool:
+    return not desk.scope.rules.scoring.review

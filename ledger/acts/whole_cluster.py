@@ -77,7 +77,7 @@ def open_reviews(
 ) -> Receipt:
     """Begin the review of several cards."""
     del cluster  # it is the scope
-    return _each(desk, season, units, CardStage.SUBMITTED, lambda card: card.open_review())
+    return _each(desk, season, units, _at(CardStage.SUBMITTED), lambda card: card.open_review())
 
 
 @act(
@@ -104,7 +104,7 @@ def complete_reviews(
     def closing(card: Scorecard) -> Event:
         return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
 
-    return _each(desk, season, units, CardStage.REVIEW, closing)
+    return _each(desk, season, units, _at(CardStage.REVIEW), closing)
 
 
 @act(
@@ -125,7 +125,14 @@ def verify_scores(
 ) -> Receipt:
     """Verify the agreed figures of several cards without changing them."""
     del cluster  # it is the scope
-    return _each(desk, season, units, CardStage.AGREED, lambda card: card.verify(document=document))
+    rules = desk.scope.rules
+    return _each(
+        desk,
+        season,
+        units,
+        lambda card: card.waits_for_council(rules),
+        lambda card: card.verify(document=document, rules=rules),
+    )
 
 
 class ScoredLine(Value):
@@ -279,14 +286,18 @@ def _naming(unit: str) -> Iterator[None]:
         raise
 
 
+def _at(stage: CardStage) -> Callable[[Scorecard], bool]:
+    return lambda card: card.stage is stage
+
+
 def _each(
     desk: Desk,
     season: str,
     units: Sequence[str],
-    waiting: CardStage,
+    waits: Callable[[Scorecard], bool],
     decision: Callable[[Scorecard], Event],
 ) -> Receipt:
-    """Record one decision on each card; without units, on all that are at the stage `waiting`."""
+    """Record one decision on each card; without units, on all that wait for it."""
     desk.faults.once(units, field="units")
     ours = with_cards_here(desk, units, "units")
     named = [(unit, of_part(decision, "units", n)) for n, unit in enumerate(units) if unit in ours]
@@ -294,7 +305,7 @@ def _each(
         cards = desk.states(
             Scorecard, [CARD.format(season=season, unit=unit) for unit in cards_here(desk)]
         )
-        named = [(card.code(2), decision) for card in cards if card.stage is waiting]
+        named = [(card.code(2), decision) for card in cards if waits(card)]
         if not named:
             raise Refused(
                 "cụm, khối không có phiếu nào đang chờ việc này",

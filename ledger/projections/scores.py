@@ -169,7 +169,8 @@ class CardDraft(RowBuilder):
     def council(self, recorded: AnyRecorded, e: CouncilScoreDetermined) -> None:
         """Set lines by the council's decision, which begins its layer but verifies nothing."""
         self.set_lines(recorded, e)
-        self._enter(after_determination(self.stage, self.closed_from), recorded, _TO_COUNCIL)
+        stage = after_determination(self.stage, self.closed_from, verifies=e.verifies)
+        self._enter(stage, recorded, _TO_COUNCIL)
 
     folds: ClassVar[Mapping[type, Callable[[Any, AnyRecorded, Any], None]]] = {
         SelfScoreSubmitted: submitted,

@@ -29,6 +29,7 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.calendar import duties_of_cluster
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.reprimands import reprimands
 from ledger.questions.standings import places
 from ledger.refusals import Unknown
@@ -227,7 +228,12 @@ def _awaited(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
 ) -> Iterator[Awaited]:
     """Yield what has to be looked at first, in the order in which a review goes."""
-    yield from _not_sent(ledger, season, cluster, cards)
+    scoring = rules_at_hand(ledger, season).scoring
+    if scoring.self:
+        yield from _not_sent(ledger, season, cluster, cards)
+    else:
+        unscored = (unit for unit, card in cards.items() if card.stage in _NOT_SENT)
+        yield from (Awaited(says="chưa chấm", unit=u, act="scorecard.enter") for u in unscored)
     if sent := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
         says = f"{len(sent)} phiếu đã gửi, chưa mở rà soát"
         yield Awaited(says=says, act="cluster.open-reviews")
@@ -248,7 +254,7 @@ def _awaited(
                 act="scorecard.answer-explanation", asked={"explanation": position},
             )  # fmt: skip
     yield from _unconfirmed(cards)
-    yield from _lacking(cards)
+    yield from _lacking(cards, "HEAD" if scoring.review else "STANDING_BODY")
     yield from _ready(cards)
 
 
@@ -297,16 +303,17 @@ def _unanswered(card: Scorecard) -> dict[int, str]:
     return {at: c for at, c in card.explanations.items() if at not in answered}
 
 
-def _lacking(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+def _lacking(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:
     """Yield the criteria without points, with who scores them and for how many units."""
     units: dict[str, dict[str, int]] = defaultdict(lambda: defaultdict(int))
     for card in cards.values():
         if card.stage in _OPEN:
             for criterion in card.sum(Layer.REVIEW)[1]:
-                units[card.leaves[criterion].scored_by][criterion] += 1
+                named = card.leaves[criterion].scored_by
+                units[reviewer if named == "HEAD" else named][criterion] += 1
     for scorer, criteria in units.items():
         says = f"chưa chấm cho {max(criteria.values())} đơn vị"
-        act = "cluster.score" if scorer == "HEAD" else None
+        act = "cluster.score" if scorer == reviewer else None
         who = _SCORERS.get(scorer, scorer)
         yield Awaited(says=f"{', '.join(criteria)}: {who} {says}", act=act)
 

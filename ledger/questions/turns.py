@@ -28,6 +28,7 @@ from ledger.questions.awaited_scores import awaited_scores, cards_in
 from ledger.questions.award_candidates import awaited_awards
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.calendar import clusters_of
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.cluster_review import cluster_review
 from ledger.questions.dispute_list import disputes
 from ledger.questions.present_roles import at_work
@@ -37,9 +38,11 @@ _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 _SCORERS = frozenset(
     {
         Role.HEAD, Role.DEPUTY, Role.STANDING_BODY, Role.DISTRICT, Role.OFFICE, Role.FINANCE,
-        Role.INSPECTORATE, Role.PARTY_ORG_COMMITTEE, Role.PARTY_INSPECTION,
+        Role.INSPECTORATE, Role.PARTY_ORG_COMMITTEE, Role.PARTY_INSPECTION, Role.SCORER,
     }
 )  # fmt: skip
+_ALSO_SCORERS = frozenset({Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE})
+"""Who else can be given lines to score under an office's own regulation."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -137,10 +140,12 @@ _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
 
 def _reviews(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the reviews in which something waits for the head and the deputy."""
-    if by.role not in {Role.HEAD, Role.DEPUTY}:
+    scoring = rules_at_hand(ledger, season).scoring
+    if by.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
         return
+    begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
     for cluster in _of_role(ledger, season, by):
-        if not any(card.stage in _TO_REVIEW for card in cards_in(ledger, season, cluster)):
+        if not any(card.stage in begun for card in cards_in(ledger, season, cluster)):
             continue
         awaited = cluster_review(ledger, season, cluster).awaited
         waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE}]
@@ -196,7 +201,7 @@ def _of_role(ledger: Ledger, season: str, by: Actor) -> Sequence[str]:
 
 def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the disagreements whose next step is the role's, the longest waiting first."""
-    if by.role not in {Role.HEAD, Role.COUNCIL}:
+    if by.role not in {Role.HEAD, Role.COUNCIL} and rules_at_hand(ledger, season).scoring.review:
         return
     for row in disputes(ledger, season, state="OPEN").disputes:
         if row.turn and (row.turn.role, row.turn.code) == (by.role.value, by.body):
@@ -206,15 +211,16 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
 
 def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the clusters in which criteria wait for the role's points, or cards for its check."""
-    if by.role not in _SCORERS:
+    rules = rules_at_hand(ledger, season)
+    if by.role not in _SCORERS and (rules.is_shipped or by.role not in _ALSO_SCORERS):
         return
     for cluster in _of_role(ledger, season, by):
         cards = cards_in(ledger, season, cluster)
-        agreed = tuple(card.code(2) for card in cards if card.stage is CardStage.AGREED)
+        agreed = tuple(card.code(2) for card in cards if card.waits_for_council(rules))
         if agreed and by.role is Role.STANDING_BODY:
-            says = "Thẩm định điểm đã thống nhất"
+            says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
             yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
-        if awaited := awaited_scores(cards, by):
+        if awaited := awaited_scores(cards, by, rules):
             units = tuple(dict.fromkeys(one.unit for one in awaited))
             says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")

@@ -57,7 +57,7 @@ WITHIN_THE_REVIEW = {
     "cluster.notify-results", "cluster.open-reviews", "cluster.score", "scorecard.adjust", "scorecard.answer-explanation",
     "scorecard.apply-reprimand", "scorecard.complete-review", "scorecard.miss",
     "scorecard.open-review", "scorecard.request-explanation", "scorecard.return",
-    "scorecard.reverse-reprimand", "scorecard.score",
+    "scorecard.reverse-reprimand", "scorecard.score", "scorecard.enter",
 }  # fmt: skip
 """Where the Deputy's cooperation is itself the mandate (B.II.2, R-03)."""
 

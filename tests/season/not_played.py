@@ -12,6 +12,8 @@ MANY = "does what the act on one card does, for many; tests/acts/test_whole_clus
 
 BY_ONE_PAPER = "does what the act on one award does, for many; tests/acts/test_awards_together.py"
 
+OWN_RULES = "no shipped regulation has it; tests/regulations/test_small_seasons.py"
+
 NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "account.link": (("ADMIN",), SIGNS_IN),
     "account.unlink": (("ADMIN",), SIGNS_IN),
@@ -70,6 +72,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
         ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
         MANY,
     ),
+    "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
     "season.load": (("STANDING_BODY",), BEGINS),
 }
 """The roles that may put each act, and the reason."""

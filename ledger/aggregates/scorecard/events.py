@@ -108,6 +108,13 @@ class Figure(Value):
 
 _SCORERS = {"HEAD": "Cụm trưởng, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng TĐKT"}
 
+NoHead = Annotated[Literal[True] | None, Called("Không có cụm, khối trưởng")]
+"""True where the regulation has no head, so that the standing body did the head's work."""
+
+
+def _reviewer(no_head: NoHead) -> str:
+    return _SCORERS["STANDING_BODY"] if no_head else "Cụm trưởng"
+
 
 def _own(conflict: Conflicted) -> str:
     return " (cụm trưởng hoặc cụm phó điều chỉnh chính đơn vị mình)" if conflict else ""
@@ -130,6 +137,8 @@ class SelfScoreSubmitted(
     total: TotalPoints
     rescaling: Annotated[Rescaling | None, Called("Quy đổi về thang điểm")] = None
     scale: Annotated[Scale | None, Called("Thang điểm")] = None
+    entered_by: Scorer | None = None
+    """Who gave these first points, where units do not score themselves."""
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
 
@@ -148,10 +157,10 @@ class SelfScoreSubmitted(
         again = f" lần {self.submission}" if self.submission > 1 else ""
         of = f" (thang {viet(self.scale.total)})" if self.scale else ""
         scaled = f", quy đổi trên {viet(self.rescaling.reach)} điểm" if self.rescaling else ""
-        return (
-            f"Đơn vị gửi điểm tự chấm{again}: {len(self.lines)} tiêu chí,"
-            f" tổng {viet(self.total)} điểm{of}{scaled}"
-        )
+        did = "Đơn vị gửi điểm tự chấm"
+        if self.entered_by:
+            did = f"{_SCORERS.get(self.entered_by, self.entered_by)} chấm điểm đơn vị"
+        return f"{did}{again}: {len(self.lines)} tiêu chí, tổng {viet(self.total)} điểm{of}{scaled}"
 
 
 class SelfScoreMissing(
@@ -162,11 +171,12 @@ class SelfScoreMissing(
 ):
     """The unit sent no self-score; nothing is invented in its place (R-11)."""
 
+    no_head: NoHead = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return "Cụm trưởng ghi nhận đơn vị không gửi điểm tự chấm"
+        return f"{_reviewer(self.no_head)} ghi nhận đơn vị không gửi điểm tự chấm"
 
 
 class ScorecardReturned(
@@ -177,11 +187,13 @@ class ScorecardReturned(
     follows = (SelfScoreSubmitted,)
 
     submission: Submission
+    no_head: NoHead = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Cụm trưởng trả lại phiếu (lần gửi {self.submission}) để đơn vị chấm lại"
+        who = _reviewer(self.no_head)
+        return f"{who} trả lại phiếu (lần gửi {self.submission}) để đơn vị chấm lại"
 
 
 class ReviewOpened(
@@ -213,6 +225,7 @@ class CriterionScored(
 
     criterion: CriterionCode
     self_scored: Annotated[Points | None, Called("Đơn vị tự chấm")] = None
+    no_self_score: Annotated[Literal[True] | None, Called("Không có bước tự chấm")] = None
     after: PointsAfter
     scored_by: Scorer
     total: TotalPoints | None = None
@@ -225,9 +238,10 @@ class CriterionScored(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         scorer = _SCORERS.get(self.scored_by, self.scored_by)
+        first = "dự kiến" if self.no_self_score else "đơn vị tự chấm"
         return (
             f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm "
-            f"(đơn vị tự chấm {viet(self.self_scored)}){_own(self.conflict)}"
+            f"({first} {viet(self.self_scored)}){_own(self.conflict)}"
         )
 
 
@@ -453,12 +467,13 @@ class ExplanationAnswered(
     criterion: CriterionCode
     explanation: ExplanationAt
     accepted: Accepted
+    no_head: NoHead = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         verdict = "chấp nhận" if self.accepted else "không chấp nhận"
-        return f"Cụm trưởng {verdict} giải trình tiêu chí {self.criterion}"
+        return f"{_reviewer(self.no_head)} {verdict} giải trình tiêu chí {self.criterion}"
 
 
 class ConfirmedChange(Value):
@@ -510,14 +525,14 @@ class ScoresAgreed(
     about="score.agree",
     called="thống nhất điểm tại họp trừ bị",
 ):
-    """The preparatory meeting (họp trừ bị) agreed the card.
+    """The preparatory meeting (họp trừ bị) agreed the card, or the cluster where it has none.
 
     Lines in `unsettled` are reserved for the council.
     """
 
     follows = (SelfScoreSubmitted, ReviewCompleted)
 
-    meeting: MeetingNamed
+    meeting: MeetingNamed | None = None
     total: TotalPoints | None = None
     lacking: Lacking = ()
     unsettled: Unsettled = ()
@@ -526,7 +541,8 @@ class ScoresAgreed(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         rest = f", còn ý kiến khác nhau ở {', '.join(self.unsettled)}" if self.unsettled else ""
-        return f"Họp trừ bị thống nhất tổng {viet(self.total)} điểm{rest}"
+        who = "Họp trừ bị" if self.meeting else "Cụm, khối"
+        return f"{who} thống nhất tổng {viet(self.total)} điểm{rest}"
 
 
 class ScoreVerified(
@@ -537,7 +553,7 @@ class ScoreVerified(
 ):
     """The council verified (thẩm định) the agreed figures without changing them."""
 
-    follows = (SelfScoreSubmitted, ScoresAgreed)
+    follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
@@ -566,7 +582,7 @@ class CouncilScoreDetermined(
     `dispute` names the disagreement it decided.
     """
 
-    follows = (SelfScoreSubmitted, ScoresAgreed)
+    follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
 
     lines: Annotated[tuple[Figure, ...], Called("Từng tiêu chí"), Field(min_length=1)]
     total: TotalPoints | None = None
@@ -574,6 +590,8 @@ class CouncilScoreDetermined(
     dispute: DisputeNamed | None = None
     reprimands: Annotated[tuple[ReprimandCited, ...], Called("Văn bản phê bình")] = ()
     relies_on: ReliedOn = ()
+    verifies: Annotated[Literal[True] | None, Called("Giữ nguyên các tiêu chí khác")] = None
+    """True where no agreement has locked the card: the decision then settles all of it."""
     reason: StatedText = None
 
     def happens_under(self) -> str | None:

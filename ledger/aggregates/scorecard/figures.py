@@ -41,6 +41,7 @@ from ledger.events import AnyRecorded, Event, State
 from ledger.refusals import Conflict, Refused
 from ledger.rulebook.formulas import Computed
 from ledger.rulebook.leaf import Leaf, no_leaf
+from ledger.rulebook.regulation import SHIPPED
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.topics import clause_about
 from ledger.values import viet
@@ -82,6 +83,11 @@ _BEGUN_BY: Mapping[CardStage, tuple[str, tuple[type[Event], ...]]] = {
     CardStage.CLOSED: ("phiếu của đơn vị {} đã đóng", (ScorecardClosed,)),
 }
 """The words for each stage of a card, and the kinds of events that begin the stage."""
+_WITHOUT_MEETING: Mapping[CardStage, str] = {
+    CardStage.REVIEWED: "phiếu của đơn vị {} đã hoàn thành rà soát",
+    CardStage.AGREED: "phiếu của đơn vị {} đã được thống nhất điểm",
+}
+"""The words under an office's own regulation, which need not have a preparatory meeting."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -106,6 +112,7 @@ class Figures(State):
     leaves: Leaves = field(default_factory=dict)
     rescaling: Rescaling | None = None
     scale: Scale = SHIPPED_SCALE
+    entered_by: str | None = None
     own: Lines = field(default_factory=dict)
     counting: Lines = field(default_factory=dict)
     moved: Lines = field(default_factory=dict)
@@ -189,8 +196,10 @@ class Figures(State):
         `stage`: an earlier stage to speak of instead.
         """
         says, kinds = _BEGUN_BY[stage or self.stage]
-        begun = next((r.position for r in reversed(self.past) if isinstance(r.facts, kinds)), None)
-        return says.format(self.code(2)) + (f" (sự kiện số {begun})" if begun else "")
+        begun = next((r for r in reversed(self.past) if isinstance(r.facts, kinds)), None)
+        if begun and begun.regulation not in {None, *SHIPPED}:
+            says = _WITHOUT_MEETING.get(stage or self.stage, says)
+        return says.format(self.code(2)) + (f" (sự kiện số {begun.position})" if begun else "")
 
     def _unapplied(self, printed: str, places: Iterable[Paper], field: str | None = None) -> None:
         """Refuse a reprimand document that has changed this card before, from whatever batch."""
@@ -304,6 +313,7 @@ class Figures(State):
                     criteria_version=e.criteria_version,
                     rescaling=e.rescaling,
                     scale=summing.scale,
+                    entered_by=e.entered_by,
                     leaves=summing.leaves,
                     own={line.criterion: line.points for line in e.lines},
                     counting={
@@ -374,7 +384,7 @@ class Figures(State):
                 now = {f.criterion: f.after for f in e.lines}
                 cited = {(r.batch, r.code): Applied(at, tuple(now)) for r in e.reprimands}
                 return self.but(
-                    stage=after_determination(self.stage, self.closed_from),
+                    stage=after_determination(self.stage, self.closed_from, verifies=e.verifies),
                     closed_from=None,
                     determined={**self.determined, **now},
                     reprimands={**self.reprimands, **cited},

@@ -69,7 +69,12 @@ class Review(Computing):
     """A card with the decisions of the head and the deputy."""
 
     def miss(
-        self, *, reason: str | None, on: date | None = None, due: date | None = None
+        self,
+        *,
+        reason: str | None,
+        on: date | None = None,
+        due: date | None = None,
+        no_head: bool = False,
     ) -> SelfScoreMissing:
         """Record that the unit sent no self-score: on a day after the last one for it, if known."""
         if self.stage is not CardStage.EMPTY:
@@ -86,16 +91,16 @@ class Review(Computing):
             )
         why = faults.reason(reason, "ghi nhận không gửi điểm tự chấm")
         faults.refuse()
-        return SelfScoreMissing(reason=why)
+        return SelfScoreMissing(no_head=no_head or None, reason=why)
 
-    def send_back(self, *, reason: str | None) -> ScorecardReturned:
+    def send_back(self, *, reason: str | None, no_head: bool = False) -> ScorecardReturned:
         """Return the card to the unit, before the review opens, with the reason."""
         if self.stage is not CardStage.SUBMITTED:
             raise Refused(
                 f"chỉ trả lại được phiếu đã gửi và chưa mở rà soát; {self.stands()}", under=REVIEW
             )
         must(reason, "trả lại phiếu phải nêu lý do", REVIEW)
-        return ScorecardReturned(submission=self.submission, reason=reason)
+        return ScorecardReturned(submission=self.submission, no_head=no_head or None, reason=reason)
 
     def open_review(self) -> ReviewOpened:
         """Begin the review of the latest submission."""
@@ -139,6 +144,7 @@ class Review(Computing):
         return CriterionScored(
             criterion=criterion,
             self_scored=self.own.get(criterion),
+            no_self_score=True if self.entered_by else None,
             after=after,
             scored_by=scored_by,
             total=self._with(criterion, after, Layer.REVIEW, beside),
@@ -466,7 +472,7 @@ class Review(Computing):
         )
 
     def answer_explanation(
-        self, explanation: int, *, accepted: bool, reason: str | None
+        self, explanation: int, *, accepted: bool, reason: str | None, no_head: bool = False
     ) -> ExplanationAnswered:
         """Answer an explanation of the unit; a changed figure is an adjustment that cites it."""
         self._under_review("trả lời giải trình")
@@ -489,5 +495,6 @@ class Review(Computing):
             criterion=self.explanations[explanation],
             explanation=explanation,
             accepted=accepted,
+            no_head=no_head or None,
             reason=reason,
         )

@@ -16,6 +16,10 @@ council changes points. Where a criterion is scored against the cluster's best u
 that unit changes other cards too (LineRecomputed); after the lock it is only flagged there
 (RecomputationFlagged).
 
+A regulation may leave out steps. Without self-scores the reviewer enters the first points, which
+opens the review. Without a head the standing body reviews, if it has anything to change. Without an
+agreement the council takes the card from the review, and its decision is the lock.
+
 The decisions of the unit, the meeting and the council are here, those of the head and the deputy in
 `review.py`, the comparison with the best unit in `computing.py`. The figures and the fold are in
 `figures.py`, the events and their sentences in `events.py`, and which points each event sets in
@@ -62,11 +66,15 @@ from ledger.aggregates.scorecard.stages import (
     WITH_RESULT,
     CardStage,
     Layer,
+    before_agreement,
+    before_council,
 )
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf, Others
+from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
+from ledger.rulebook.steps import stages_under
 from ledger.topics import clause_about
 from ledger.values import DocumentRef
 
@@ -83,6 +91,11 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         known = {CardStage.REVIEWED: Layer.REVIEW, CardStage.AGREED: Layer.AGREED}
         return Layer.COUNCIL if self.determined else known.get(self.stage, Layer.COUNCIL)
 
+    def waits_for_council(self, rules: Regulation) -> bool:
+        """Tell whether the council is next; an unfinished review must have all its points."""
+        is_over = self.stage in {CardStage.REVIEWED, CardStage.AGREED}
+        return self.stage in before_council(rules) and (is_over or not self.sum(Layer.REVIEW)[1])
+
     # Decisions of the unit
 
     def submit(  # noqa: PLR0913 — each is a fact of the event
@@ -97,6 +110,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         notes: Sequence[LineNote] = (),
         document: DocumentRef | None = None,
         scale: Scale = SHIPPED_SCALE,
+        entered_by: str | None = None,
     ) -> SelfScoreSubmitted:
         """Send the self-score: every leaf of the set once, each within its range (B.II.1).
 
@@ -104,10 +118,8 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         the cluster's other units, by criterion.
         """
         if self.stage not in OPEN_FOR_UNIT:
-            raise Refused(
-                f"{self.stands()}, không gửi lại điểm tự chấm được",
-                under=SELF_SCORE_FIRST,
-            )
+            left = "chỉ còn điều chỉnh được" if entered_by else "không gửi lại điểm tự chấm được"
+            raise Refused(f"{self.stands()}, {left}", under=SELF_SCORE_FIRST)
         faults, others = Faults(), others or {}
         given = [line.criterion for line in lines]
         faults.once(given, "tiêu chí {} được chấm hai lần", under=SELF_SCORE_FIRST, field="lines")
@@ -135,6 +147,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
             lines=tuple(scored),
             total=Summing(scale, rescaling, leaves).total({s.criterion: s.points for s in scored}),
             rescaling=rescaling,
+            entered_by=entered_by,
             scale=None if scale == SHIPPED_SCALE else scale,
             notes=tuple(notes),
             document=document,
@@ -195,17 +208,18 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
     def agree(
         self,
         *,
-        meeting: str,
+        meeting: str | None,
         quorate: bool,
         unsettled: Sequence[str] = (),
         document: DocumentRef | None = None,
+        rules: Regulation | None = None,
     ) -> ScoresAgreed:
         """Agree the card at a preparatory meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
             raise Refused(
                 f"{self.stands(CardStage.AGREED)}, không thống nhất lại được", under=AGREEMENT
             )
-        if self.stage is not CardStage.REVIEWED:
+        if self.stage not in before_agreement(rules or regulation()):
             raise Refused(f"không thống nhất điểm được: {self.stands()}", under=AGREEMENT)
         if not self.leaves:
             raise Refused(
@@ -233,21 +247,22 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
 
     # Decisions of the council
 
-    def verify(self, *, document: DocumentRef | None = None) -> ScoreVerified:
+    def verify(
+        self, *, document: DocumentRef | None = None, rules: Regulation | None = None
+    ) -> ScoreVerified:
         """Verify the current figures (B.II.3)."""
         if self.stage is CardStage.VERIFIED:
             raise Refused(f"{self.stands()}, không thẩm định lại được", under=COUNCIL)
-        if self.stage is not CardStage.AGREED:
-            raise Refused(
-                f"chỉ thẩm định được phiếu đã thống nhất tại họp trừ bị; {self.stands()}",
-                under=COUNCIL,
-            )
+        rules = rules or regulation()
+        if self.stage not in before_council(rules):
+            says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
+            raise Refused(says, under=COUNCIL)
         if not self.leaves:
             raise Refused("phiếu không còn điểm tự chấm nào để thẩm định", under=COUNCIL)
         sum_, lacking = self.sum(Layer.COUNCIL)
         return ScoreVerified(total=sum_, lacking=lacking, document=document)
 
-    def determine(
+    def determine(  # noqa: PLR0913 — each is a fact of the event
         self,
         figures: Mapping[str, Decimal],
         *,
@@ -258,18 +273,17 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         papers: Sequence[PaperCited] = (),
         withdrawals: Sequence[Withdrawal] = (),
         relies_on: Sequence[int] = (),
+        rules: Regulation | None = None,
     ) -> CouncilScoreDetermined:
         """Determine lines by the council, after the cluster's lock, even after an award (R-27).
 
         `papers` are reprimand documents that it applies to the lines. `withdrawals` are those of
         documents that cost points earlier; the decision answers them (R-28).
         """
-        if self.stage not in LOCKED and self.closed_from not in LOCKED:
-            raise Refused(
-                f"Hội đồng chỉ quyết định điểm của phiếu đã thống nhất tại họp trừ bị; "
-                f"{self.stands()}",
-                under=COUNCIL,
-            )
+        rules, reached = rules or regulation(), {self.stage, self.closed_from}
+        if reached.isdisjoint(LOCKED | before_council(rules)):
+            says = f"Hội đồng chỉ quyết định điểm của phiếu {_ready(rules)}; {self.stands()}"
+            raise Refused(says, under=COUNCIL)
         faults = Faults()
         paper = faults.given(
             document, "quyết định điểm của Hội đồng phải dẫn văn bản", under=COUNCIL,
@@ -312,6 +326,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
                 for batch, code in (p.places[0] for p in papers)
             ),
             relies_on=(*relies_on, *(w.position for w in withdrawals)),
+            verifies=reached.isdisjoint(LOCKED) or None,
             reason=reason,
         )
 
@@ -338,6 +353,13 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         return ScorecardClosed(
             outcome=outcome, successor=successor, document=document, reason=reason
         )
+
+
+def _ready(rules: Regulation) -> str:
+    """Return in Vietnamese how far a card must have come before the council takes it."""
+    if rules.scoring.agreed:
+        return stages_under(rules)[CardStage.AGREED]
+    return "đã hoàn thành rà soát" if rules.scoring.review else "đã có điểm"
 
 
 def _under(leaf: Leaf, line: SelfScored, unit: str, others: Others) -> Line:

@@ -59,13 +59,27 @@ TAKES = frozenset({CardStage.SUBMITTED, *OPEN_FOR_HEAD})
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED})
 
 
-def after_determination(stage: CardStage, closed_from: CardStage | None) -> CardStage:
+def before_agreement(rules: Regulation) -> frozenset[CardStage]:
+    """Return the stages in which the review is over, or need not be, as where there is no head."""
+    return frozenset({CardStage.REVIEWED}) if rules.scoring.review else TAKES
+
+
+def before_council(rules: Regulation) -> frozenset[CardStage]:
+    """Return the stages in which a card waits for the council."""
+    earlier = () if rules.scoring.agreed else before_agreement(rules)
+    return frozenset({CardStage.AGREED, *earlier})
+
+
+def after_determination(
+    stage: CardStage, closed_from: CardStage | None, *, verifies: bool | None = None
+) -> CardStage:
     """Return a card's stage after the council has determined lines: locked, but not verified by it.
 
-    The decision opens a closed card again.
+    The decision opens a closed card again. `verifies`: no agreement has locked the card, so the
+    decision settles all of it.
     """
     before = closed_from if stage is CardStage.CLOSED else stage
-    return CardStage.VERIFIED if before is CardStage.VERIFIED else CardStage.AGREED
+    return CardStage.VERIFIED if verifies or before is CardStage.VERIFIED else CardStage.AGREED
 
 
 SCORERS = {
