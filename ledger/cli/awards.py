@@ -7,7 +7,7 @@ from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened,
 from ledger.cli.reading import say_regulation
 from ledger.questions.award_register import AWARD_STATUSES, AwardProgress, QuotaView, award_register
 from ledger.questions.award_words import AWARDS
-from ledger.values import viet, viet_clause, viet_day
+from ledger.values import viet, viet_day
 
 
 def register(app: typer.Typer) -> None:
@@ -21,11 +21,12 @@ def awards_command(
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
     with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        rules = ledger.regulations.by_id(answer.regulation)
     if json:
         say_json(answer)
         return
     say(f"Sổ khen thưởng năm {season}, đến sự kiện số {answer.as_of.position}")
-    say_regulation(answer.regulation, answer.regulation_status)
+    say_regulation(rules, answer.regulation_status)
     if answer.guidance:
         last = answer.guidance.dossier_deadline
         by = f"; hồ sơ gửi chậm nhất {viet_day(last)}" if last else ""
@@ -36,7 +37,7 @@ def awards_command(
         say(_award(award))
         for found in award.contradictions:
             where = ", ".join(map(str, found.positions)) or "—"
-            say(f"    {found.says} ({viet_clause(found.clause)}; sự kiện {where})")
+            say(f"    {found.says} ({rules.cited(found.clause)}; sự kiện {where})")
 
 
 def _quota(quota: QuotaView) -> str:

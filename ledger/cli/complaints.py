@@ -6,6 +6,7 @@ import typer
 
 from ledger.cli.explaining import say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
+from ledger.questions.clauses import event_clauses
 from ledger.questions.complaint import complaint
 from ledger.values import viet_day
 
@@ -25,6 +26,7 @@ def complaint_command(
     """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
+        clauses = event_clauses(ledger, answer.events)
     if json:
         say_json(answer)
         return
@@ -35,4 +37,4 @@ def complaint_command(
     for finding in answer.findings:
         say(f"    lưu ý: {finding}")
     for event in answer.events:
-        say_event(event)
+        say_event(event, clauses)

@@ -7,8 +7,10 @@ import typer
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
 from ledger.cli.explaining import say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
+from ledger.questions.clauses import event_clauses, rules_at_hand
 from ledger.questions.dispute import dispute, hearing_file
-from ledger.values import viet, viet_clause, viet_day
+from ledger.rulebook.regulation import Regulation
+from ledger.values import viet, viet_day
 
 Dispute = Annotated[str, typer.Argument(metavar="Ý_KIẾN", help="Mã ý kiến khác nhau.")]
 
@@ -26,6 +28,7 @@ def dispute_command(
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
+        clauses = event_clauses(ledger, [event for part in answer.rounds for event in part.events])
     if json:
         say_json(answer)
         return
@@ -33,7 +36,7 @@ def dispute_command(
     for part in answer.rounds:
         say(f"\nVòng {part.round}: {part.stage_name}")
         for event in part.events:
-            say_event(event)
+            say_event(event, clauses)
         for flaw in part.flaws:
             say(f"    lưu ý: {flaw}")
 
@@ -51,6 +54,7 @@ def hearing_file_command(
         answer = hearing_file(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
+        clauses, rules = event_clauses(ledger, answer.referred), rules_at_hand(ledger, season)
     if json:
         say_json(answer)
         return
@@ -70,16 +74,18 @@ def hearing_file_command(
     for session in file.sessions:
         came = f"{len(session.present)} trên {len(session.members)} thành viên"
         enough = "đủ" if session.quorate else "không đủ"
-        say(f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}, {enough} 2/3")
-    _say_procedure(file.procedure)
+        say(
+            f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}, {enough} số dự họp"
+        )
+    _say_procedure(file.procedure, rules)
     for event in answer.referred:
-        say_event(event)
+        say_event(event, clauses)
 
 
-def _say_procedure(part: ProcedureHeard | None) -> None:
+def _say_procedure(part: ProcedureHeard | None, rules: Regulation) -> None:
     if part is None:
         return
     say(f"Phát hiện về trình tự, theo sổ đến vị trí {part.at}, ngày {viet_day(part.on)}:")
     for found in part.findings:
         cured = f"khắc phục {viet_day(found.cured_on)}" if found.cured_on else "chưa khắc phục"
-        say(f"    {viet_day(found.arose_on)}  {found.says} ({viet_clause(found.clause)}; {cured})")
+        say(f"    {viet_day(found.arose_on)}  {found.says} ({rules.cited(found.clause)}; {cured})")

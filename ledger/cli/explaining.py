@@ -4,6 +4,7 @@ The source of an event is who recorded it, when, in which role, under which clau
 documents.
 """
 
+from collections.abc import Mapping
 from fractions import Fraction
 from typing import Annotated
 
@@ -25,10 +26,12 @@ from ledger.cli.opening import (
 )
 from ledger.code_names import names_of
 from ledger.questions.answer import EventView
+from ledger.questions.clauses import event_clauses
 from ledger.questions.explanation import Explanation, explanation
-from ledger.values import VIETNAM, viet, viet_clause, viet_day
+from ledger.values import VIETNAM, viet, viet_day
 
 LAYERS = names_of(Layer)
+_NO_CLAUSES: Mapping[int, str] = {}
 
 
 def explain_command(
@@ -44,13 +47,14 @@ def explain_command(
         answer = explanation(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
+        clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
     if json:
         say_json(answer)
     else:
-        _say_explanation(answer)
+        _say_explanation(answer, clauses)
 
 
-def _say_explanation(answer: Explanation) -> None:
+def _say_explanation(answer: Explanation, clauses: Mapping[int, str]) -> None:
     layer = f" ({LAYERS[answer.layer]})" if answer.layer else ""
     say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{layer}")
     if answer.parts and answer.card_scale:
@@ -63,7 +67,7 @@ def _say_explanation(answer: Explanation) -> None:
         for step in line.steps:
             figures = f"{viet(step.before):>10} → {viet(step.after):>10}"
             say(f"  {figures}  {step.says}{void_mark(step)}")
-            say_source(step)
+            say_source(step, clauses)
             if step.computed and Fraction(step.computed.unrounded) != step.after:
                 say(f"             giá trị chưa làm tròn: {step.computed.unrounded}")
             for cause in step.causes:
@@ -86,13 +90,13 @@ def recording_time(event: EventView) -> str:
     return f"{event.recorded_at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
 
 
-def say_event(event: EventView) -> None:
-    """Print an event and its source."""
+def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
+    """Print an event and its source; `clauses` are those of `event_clauses`."""
     say(f"{event.position:>7}  {viet_day(event.on)}  {event.says}{void_mark(event)}")
-    say_source(event)
+    say_source(event, clauses)
 
 
-def say_source(event: EventView) -> None:
+def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
     """Print who did it, when, in which role, under which clause, why and with which documents."""
     papers = "; ".join(d.printed for d in event.documents)
     behalf = event.on_behalf_of
@@ -100,7 +104,7 @@ def say_source(event: EventView) -> None:
         f"             số {event.position}, ngày {viet_day(event.on)}, ghi lúc "
         f"{recording_time(event)}, {event.by.role_name} {event.by.body} ({event.by.person})"
         + (f", thay mặt {AUTHORITIES.get(behalf, behalf)}" if behalf else "")
-        + (f", {viet_clause(event.clause)}" if event.clause else "")
+        + (f", {clauses[event.position]}" if event.position in clauses else "")
     )
     if event.reason or event.erased:
         say(f"             lý do: {event.reason or _why_erased(event)}")

@@ -27,6 +27,7 @@ from ledger.cli.opening import (
 )
 from ledger.questions.award_words import AWARDS, RATINGS
 from ledger.questions.clauses import clause as clause_of
+from ledger.questions.clauses import event_clauses
 from ledger.questions.comparison import comparison
 from ledger.questions.eligibility import Lowered, VerdictView, eligibility, verdict_words
 from ledger.questions.feeds import LIMIT, LIMIT_MAX, FeedRow, feed, shape_of, whole_feed
@@ -38,8 +39,8 @@ from ledger.questions.standings import Standing, standings
 from ledger.questions.what_if import Supposition, what_if
 from ledger.questions.year import LISTS, MeetingView, year
 from ledger.rulebook.eligibility import EFFECTS
-from ledger.rulebook.regulation import DEFAULT, SHIPPED
-from ledger.values import viet, viet_clause, viet_day
+from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
+from ledger.values import viet, viet_day
 
 
 def register(app: typer.Typer) -> None:
@@ -105,7 +106,7 @@ def scorecard_command(
             f"{'Chưa giới hạn':<13}{'':>9}{viet(u.own):>10}{viet(u.review):>10}"
             f"{viet(u.agreed):>12}{viet(u.council):>10}"
         )
-        say(f"{answer.scale.says} ({answer.scale.clause})")
+        say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
     if answer.lacking:
         say(f"Còn thiếu điểm: {', '.join(answer.lacking)}")
     for line in answer.lines:
@@ -123,15 +124,16 @@ def standings_command(
     """Xếp hạng các đơn vị của một cụm, khối."""
     with opened() as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        rules = ledger.regulations.by_id(answer.regulation)
     if json:
         say_json(answer)
         return
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
-    say_regulation(answer.regulation, answer.regulation_status)
+    say_regulation(rules, answer.regulation_status)
     for row in answer.rows:
         say(_standing(row))
     if answer.scale:
-        say(f"{answer.scale.says} ({answer.scale.clause})")
+        say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
 
 
 def _standing(row: Standing) -> str:
@@ -154,6 +156,7 @@ def year_command(
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        rules = ledger.regulations.by_id(answer.regulation)
     if json:
         say_json(answer)
         return
@@ -219,6 +222,8 @@ def eligibility_command(
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
     with opened() as ledger:
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        rules = ledger.regulations.by_id(answer.regulation)
+        earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
     if json:
         say_json(answer)
         return
@@ -226,32 +231,40 @@ def eligibility_command(
     say(f"{unit}, năm {season}: {viet(answer.points)} điểm, xếp loại tổ chức đảng: {rating}")
     if answer.party_basis:
         say(f"    {answer.party_basis}")
-    say_regulation(answer.regulation, answer.regulation_status)
+    say_regulation(rules, answer.regulation_status)
     if answer.lowered:
-        say(f"{answer.lowered.says} ({viet_clause(answer.lowered.clause)})")
+        say(f"{answer.lowered.says} ({rules.cited(answer.lowered.clause)})")
     for verdict in answer.verdicts:
-        _say_verdict(verdict, answer.lowered)
+        _say_verdict(verdict, rules, answer.lowered)
     if before := answer.under_previous:
         say(before.says)
         for verdict in before.verdicts:
-            _say_verdict(verdict)
+            _say_verdict(verdict, earlier)
 
 
-def say_regulation(regulation: str, status: str) -> None:
+def say_regulation(regulation: str | Regulation, status: str) -> None:
     """Print the regulation under which a result was computed, and whether it is only a draft."""
-    say(f"Theo quy định {regulation} ({status})")
+    say(f"Theo {_named(regulation)} ({status})")
 
 
-def _say_verdict(verdict: VerdictView, lowered: Lowered | None = None) -> None:
+def _named(rules: str | Regulation) -> str:
+    """Return a shipped regulation by its id, which commands take, and an issued one by its title."""
+    if isinstance(rules, str):
+        return f"quy định {rules}"
+    return f"quy định {rules.id}" if rules.is_shipped else rules.known_as
+
+
+def _say_verdict(verdict: VerdictView, rules: Regulation, lowered: Lowered | None = None) -> None:
     provisional = " (tạm tính)" if verdict.provisional else ""
     say(f"{AWARDS[verdict.requested]}: {verdict_words(verdict, lowered)}{provisional}")
     for found in verdict.findings:
         where = ", ".join(map(str, found.positions)) or "—"
-        source = f"{viet_clause(found.clause)}; sự kiện {where}"
+        source = f"{rules.cited(found.clause)}; sự kiện {where}"
         say(f"    {EFFECTS[found.effect].capitalize()}: {found.says} ({source})")
         if found.double_effect:
             cost = ", ".join(map(str, found.double_effect))
-            say(f"             cùng sự việc đã bị trừ điểm tại sự kiện số {cost} (R-20)")
+            reading = " (R-20)" if rules.is_shipped else ""
+            say(f"             cùng sự việc đã bị trừ điểm tại sự kiện số {cost}{reading}")
 
 
 def history_command(
@@ -260,11 +273,12 @@ def history_command(
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
     with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        clauses = event_clauses(ledger, answer.entries)
     if json:
         say_json(answer)
         return
     for entry in answer.entries:
-        say_event(entry)
+        say_event(entry, clauses)
 
 
 def events_command(
@@ -295,12 +309,13 @@ def event_command(
     """Một sự kiện với mọi dữ kiện của nó."""
     with opened() as ledger:
         answer = event(ledger, position)
+        clauses = event_clauses(ledger, [answer.event])
     if json:
         say_json(answer)
         return
     say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")
     say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")
-    say_source(answer.event)
+    say_source(answer.event, clauses)
     for name, value in answer.facts.items():
         say(f"    {name}: {value}")
     say(f"Chứng thực: {answer.proof.says}")

@@ -26,8 +26,9 @@ from ledger.cli.reading import say_regulation
 from ledger.questions import calendar as calendars
 from ledger.questions.calendar import DutyView, FindingView
 from ledger.questions.ics_feed import ics, ledger_mark
+from ledger.rulebook.regulation import Regulation
 from ledger.settings import Settings
-from ledger.values import viet_clause, viet_day
+from ledger.values import viet_day
 
 SECRET_BYTES = 32
 
@@ -55,6 +56,7 @@ def calendar_command(
             ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on)
         )
         mark = ledger_mark(ledger)
+        rules = ledger.regulations.by_id(answer.regulation)
     if ics_:
         typer.echo(ics(answer, mark).decode(), nl=False)
         return
@@ -69,18 +71,18 @@ def calendar_command(
         f"{answer.name} ({cluster}), năm {season}, "
         f"xét ngày {viet_day(answer.on)}{conference}{ended}"
     )
-    say_regulation(answer.regulation, answer.regulation_status)
+    say_regulation(rules, answer.regulation_status)
     for duty in answer.duties:
-        say(_duty(duty))
+        say(_duty(duty, rules))
 
 
-def _duty(duty: DutyView) -> str:
+def _duty(duty: DutyView, rules: Regulation) -> str:
     due = viet_day(duty.due) if duty.due else "—"
     whose = f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".rstrip()
     done = f", ngày {viet_day(duty.done_on)}" if duty.done_on else ""
     by = f" (sự kiện {', '.join(map(str, duty.done_by))})" if duty.done_by else ""
     unit = f" của {duty.unit}" if duty.unit else ""
-    clause = viet_clause(duty.clause)
+    clause = rules.cited(duty.clause)
     return f"{due:>10}  {duty.name}{unit}: {duty.state_name}{done}{by}; {whose}; {clause}"
 
 
@@ -92,7 +94,7 @@ def findings_command(
     valid_on: ValidOn = None,
     json: Json = False,
 ) -> None:
-    """Những việc chưa đúng hướng dẫn trong năm, của một cụm, khối, hoặc của một đơn vị."""
+    """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
     if cluster is not None and unit is not None:
         raise typer.BadParameter("chỉ nêu một trong hai: --cluster hoặc --unit")
     at, on = moment(as_of), day(valid_on)
@@ -103,16 +105,17 @@ def findings_command(
             answer = calendars.findings_of_unit(ledger, season, unit, as_of=at, valid_on=on)
         else:
             answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
+        rules = ledger.regulations.by_id(answer.regulation)
     if json:
         say_json(answer)
         return
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.findings)} phát hiện")
-    say_regulation(answer.regulation, answer.regulation_status)
+    say_regulation(rules, answer.regulation_status)
     for finding in answer.findings:
-        say(_finding(finding))
+        say(_finding(finding, rules))
 
 
-def _finding(finding: FindingView) -> str:
+def _finding(finding: FindingView, rules: Regulation) -> str:
     where = ", ".join(map(str, finding.positions)) or "—"
     cured = (
         f"; đã khắc phục ngày {viet_day(finding.cured_on)}"
@@ -120,10 +123,11 @@ def _finding(finding: FindingView) -> str:
         if finding.cured_on
         else ""
     )
+    reading = f", {finding.rule}" if finding.rule else ""
     of = finding.cluster or "các cụm, khối"
     return (
         f"{viet_day(finding.arose_on):>10}  {of}  {finding.says}"
-        f" ({viet_clause(finding.clause)}, {finding.rule}; sự kiện {where}){cured}"
+        f" ({rules.cited(finding.clause)}{reading}; sự kiện {where}){cured}"
     )
 
 

@@ -12,7 +12,6 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.explanation import Explanation, FigureStep, LineExplained, explanation
-from ledger.questions.in_force import rules_on
 from ledger.questions.present_roles import leader_title
 from ledger.questions.scorecard import LAYER_FIELDS, LineView
 from ledger.questions.standings import Standing, Standings, standings
@@ -112,7 +111,7 @@ def places(
             Role.HEAD: leader_title(state, "HEAD"),
             Role.DEPUTY: leader_title(state, "DEPUTY"),
         },
-        rules=rules_on(year, day),
+        rules=ledger.regulations.of(year, day),
     )
 
 

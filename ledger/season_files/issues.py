@@ -18,10 +18,11 @@ from ledger.aggregates.criteria import (
 )
 from ledger.events import AnyRecorded, Event, standing
 from ledger.rulebook.notation import notation
-from ledger.season_files.check import At, Check, by_act, by_declaring, some
+from ledger.season_files.check import At, Check, by_act, by_declaring, in_brackets, some
 from ledger.season_files.files import criterion_of
 from ledger.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.tables.table import FileRow
+from ledger.topics import clause_about
 
 _AGAIN = by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do")
 
@@ -128,7 +129,7 @@ def _no_head(check: Check, at: At) -> None:
         check.waits(files.criteria.file, f"{says}, vì còn lỗi về thành viên, nhiệm kỳ")
         return
     says = "chưa có cụm, khối trưởng trong năm thi đua nên chưa ban hành được tiêu chí"
-    check.fault(at, f"{says} (điều khoản B.I)")
+    check.fault(at, says + in_brackets(clause_about("criteria.scale"), check.regulation))
 
 
 # The current state of the ledger

@@ -16,11 +16,12 @@ from ledger.questions.answer import CutView, Moment
 from ledger.questions.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.award_words import AWARDS
 from ledger.questions.card_results import CardResult, PointsChange, card_results
+from ledger.questions.clauses import event_clauses
 from ledger.questions.directory import NamesView, names_in_season, season_listed, short_name
 from ledger.questions.eligibility import eligibilities_at, verdict_words
 from ledger.questions.log_root import made_from
 from ledger.questions.standings import Standing, Standings, standings
-from ledger.values import viet, viet_clause, viet_day, viet_moment
+from ledger.values import viet, viet_day, viet_moment
 from ledger.workbooks.book import Cell, Drawn
 from ledger.workbooks.criteria_table import CriteriaTable
 from ledger.workbooks.sheet import Tab, TabColumn, workbook
@@ -97,8 +98,14 @@ def _results(
         for verdict in of.verdicts
     }
     sheets: list[Drawn] = [found.standings(verdicts), *found.tables()]
-    proof = made_from(ledger, at, register.as_of.recorded_at, valid_on)
-    return Results((*sheets, found.changes(), found.awards(register)), register.as_of, proof)
+    proof = made_from(
+        ledger,
+        at,
+        register.as_of.recorded_at,
+        valid_on,
+        ledger.regulations.by_id(register.regulation),
+    )
+    return Results((*sheets, found.changes(ledger), found.awards(register)), register.as_of, proof)
 
 
 def _clusters(ledger: Ledger, season: str, at: int) -> list[str]:
@@ -178,7 +185,7 @@ class _Found(NamedTuple):
                 title = f"ĐIỂM THEO TIÊU CHÍ NĂM {self.season}"
                 yield CriteriaTable(name, title, f"{about}. {self.shown}", alike)
 
-    def changes(self) -> Tab:
+    def changes(self, ledger: Ledger) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
         found = [
             (change, of.name, unit)
@@ -188,10 +195,13 @@ class _Found(NamedTuple):
             for change in self.cards[unit].changes
         ]
         found.sort(key=lambda one: (one[0].event.on, one[0].event.position))
-        rows = (self._change(*one) for one in found)
+        clauses = event_clauses(ledger, [change.event for change, _, _ in found])
+        rows = (self._change(*one, clauses) for one in found)
         return self._sheet("Điều chỉnh", "ĐIỂM THAY ĐỔI SAU KHI TỰ CHẤM", CHANGES, rows)
 
-    def _change(self, of: PointsChange, cluster: str, unit: str) -> tuple[Cell, ...]:
+    def _change(
+        self, of: PointsChange, cluster: str, unit: str, clauses: Mapping[int, str]
+    ) -> tuple[Cell, ...]:
         event = of.event
         criteria = {line.criterion: line.name for line in self.cards[unit].card.lines}
         return (
@@ -200,7 +210,7 @@ class _Found(NamedTuple):
             None if of.before is None else of.after - of.before,
             self.names.on(event.by.body, event.on), event.reason,
             "; ".join(document.printed for document in event.documents),
-            viet_clause(event.clause) if event.clause else None, event.position,
+            clauses.get(event.position), event.position,
         )  # fmt: skip
 
     def awards(self, register: AwardRegister) -> Tab:

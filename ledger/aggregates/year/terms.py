@@ -134,7 +134,7 @@ ModelAt = Annotated[
 ReportedThrough = Annotated[Code, Called("Qua cơ quan")]
 AppraisingBodies = Annotated[
     tuple[Code, ...],
-    Called("Cơ quan phối hợp", "Mã của từng cơ quan cùng thẩm định, nếu có.", ["PNV"]),
+    Called("Cơ quan phối hợp", "Mã của từng cơ quan cùng thẩm định, nếu có.", ["VP"]),
     CodeOf("body"),
 ]
 
