@@ -24,22 +24,27 @@ from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, called, render
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.award import GRANTS
 from ledger.desk import shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, kept_until
 from ledger.fields import words_of
 from ledger.ledger import Ledger
 from ledger.questions.award_candidates import AwardCandidate, candidates
-from ledger.questions.award_register import AwardProgress, award_register
+from ledger.questions.award_register import (
+    AwardProgress,
+    AwardRegister,
+    asks_for_files,
+    award_register,
+)
 from ledger.questions.directory import names_in_season
+from ledger.rulebook.awarding import steps_asked
+from ledger.rulebook.regulation import Regulation, Step
 from ledger.values import Code
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
 ABOUT = "about"
 """Ends the name of a row's hidden field: which award the row was about when it was first shown."""
-_GRANTS: Mapping[str, str] = {str(level): who for level, who in GRANTS.items()}
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 
 
@@ -54,6 +59,8 @@ class AwardSheetStep(NamedTuple):
     """Whether the step was recorded for an award, so that nothing is filled in for it."""
     chooses_level: bool = True
     """Whether somebody chooses the award of each unit; otherwise a row is about a proposed one."""
+    step: Step | None = None
+    """Its name in a regulation, if only some awards need it."""
 
 
 _OF_CLUSTER = "/seasons/{season}/clusters/{cluster}/awards"
@@ -72,6 +79,7 @@ STEPS = (
         f"{_OF_CLUSTER}/standards",
         f"{_PICK} Đơn vị không đạt tiêu chuẩn nào thì ghi tiêu chuẩn đó ở dòng của đơn vị.",
         lambda award: award.standards_met is not None,
+        step="STANDARDS",
     ),
     AwardSheetStep(
         "cluster.publish-awards",
@@ -79,6 +87,7 @@ STEPS = (
         f"{_OF_CLUSTER}/publication",
         _PICK,
         lambda award: award.published_from is not None,
+        step="PUBLISHED",
     ),
     AwardSheetStep(
         "award.propose-all",
@@ -147,7 +156,11 @@ def draw(
         form=form,
         action=action,
         step=step,
-        steps=[(one, _link(hat, one, form.place)) for one in STEPS if hat.may(one.act)],
+        steps=[
+            (one, _link(hat, one, form.place))
+            for one in STEPS
+            if hat.may(one.act) and (one is step or _is_asked(one, register, choices.rules))
+        ],
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
@@ -166,6 +179,13 @@ def draw(
         kept_until=kept_until(ledger, form),
         seen=shared.saves(ledger, form) if form.id else 0,
     )
+
+
+def _is_asked(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:
+    """Tell whether any award of the regulation needs a step."""
+    if step is STEPS[0]:
+        return asks_for_files(register, rules)
+    return step.step is None or any(step.step in steps_asked(rules, code) for code in rules.rank)
 
 
 def _rows(
@@ -187,40 +207,49 @@ def _rows(
     for one in found:
         for award in _about(step, hat, one):
             name = names(award.level if award else "", one.unit)
-            shown = filled if form.id else _suggested(filled, name, step, one, choices)
+            shown = filled if form.id else _suggested(filled, name, step, one, award, choices)
             fields = {
                 field.name.removeprefix(name): _as_cell(field)
                 for field in drawn(line, shown, name, choices, only=own)
             }
-            if award:
+            if award and not step.chooses_level:
                 fields["level"] = replace(fields["level"], kind="hidden", value=award.level)
             faults = tuple(filled.faults.get(name.removesuffix("."), ()))
             yield AwardRow(name=name, candidate=one, award=award, fields=fields, faults=faults)
 
 
 def _about(step: AwardSheetStep, hat: Hat, one: AwardCandidate) -> Sequence[AwardProgress | None]:
-    """Return what the rows of a unit are about: one row in which its award is chosen, or awards.
+    """Return what the rows of a unit are about: one row in which its award is chosen, and awards.
 
-    These are the ones that wait for the step, as far as the role grants them.
+    These wait for the step: titles beside the chosen award, or the proposals that the role grants.
     """
     if step.chooses_level:
-        return [None]
+        titles = (a for a in one.awards if a.beside and a.status == "NOMINATED")
+        asked = (a for a in titles if step.step is None or step.step in a.steps)
+        return [None, *(award for award in asked if not step.is_done(award))]
     authority = _AUTHORITIES.get(hat.actor.role)
     return [
         award
         for award in one.awards
-        if not step.is_done(award) and authority in {None, _GRANTS[award.level]}
+        if not step.is_done(award) and award.granted_by and authority in {None, award.granted_by}
     ]
 
 
 def _suggested(
-    filled: Filled, name: str, step: AwardSheetStep, one: AwardCandidate, choices: Choices
+    filled: Filled,
+    name: str,
+    step: AwardSheetStep,
+    one: AwardCandidate,
+    title: AwardProgress | None,
+    choices: Choices,
 ) -> Filled:
     """Return a new row, filled in for the award that a nominated unit may be proposed for."""
     if not step.chooses_level:
         return filled
     done = {award.level for award in one.awards if step.is_done(award) or award.authority}
-    level = one.allowed and one.awaited
+    level = title.allowed if title else one.allowed and one.awaited
+    if level and step.step and step.step not in steps_asked(choices.rules, level):
+        level = None
     typed = [(f"{name}level", level)] if level and level not in done else []
     if "items" in _line(step.act).model_fields:
         typed += [(f"{name}items", item.code) for item in choices.guidance.items]
@@ -233,12 +262,14 @@ def _as_cell(field: FormField) -> FormField:
 
 
 def _filled_in(rows: Sequence[AwardRow]) -> int:
-    return sum(row.award is None and bool(row.fields["level"].value) for row in rows)
+    return sum(
+        row.fields["level"].kind != "hidden" and bool(row.fields["level"].value) for row in rows
+    )
 
 
 def _grants_all(rows: Sequence[AwardRow]) -> bool:
     """Tell whether one authority grants all awards on the sheet."""
-    return len({_GRANTS[row.award.level] for row in rows if row.award}) == 1
+    return len({row.award.granted_by for row in rows if row.award}) == 1
 
 
 def _wrong(

@@ -22,16 +22,13 @@ from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.rendering import Page, called, render
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.award import AWARDS
 from ledger.aggregates.meeting import MeetingKind
-from ledger.code_names import names_of
 from ledger.desk import shared, uploads
 from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.ledger import Ledger
 from ledger.questions.cluster_meeting import ClusterMeeting, MemberThere, cluster_meeting
 from ledger.questions.directory import names_in_season
-from ledger.rulebook.regulation import RequestedAward
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
 from ledger.values import Code, viet_day
 
@@ -112,8 +109,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         changes=[fields[name] for name in ("lines", "reason") if name in fields],
         parts=VIET_PART,
         items=_items(answer),
-        levels=AWARDS,
-        nominable=names_of(RequestedAward),
+        levels={code: choices.rules.award_name(code) for code in choices.rules.rank},
+        nominable=choices.names("requestable-award"),
         leaves=choices.leaves,
         wrong=list(_wrong(filled, fields, rows, names)),
         came=came,

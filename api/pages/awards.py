@@ -8,6 +8,7 @@ from api.asking import Asked, reader
 from api.pages.rendering import CutAsked, Page, called, render
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.directory import names_in_season
+from ledger.rulebook.awarding import DOSSIER, STRUCTURE
 from ledger.values import Code
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
@@ -29,4 +30,5 @@ def awards_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         answer=answer,
         by_cluster=by_cluster,
         names=names,
+        unguided=(STRUCTURE, DOSSIER),
     )

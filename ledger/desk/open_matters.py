@@ -8,7 +8,6 @@ from typing import Any, NamedTuple, TypeVar
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.award import Award
-from ledger.aggregates.award.events import LADDER
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.complaint.complaint import UNDECIDED
 from ledger.aggregates.conduct import Conduct
@@ -94,8 +93,7 @@ def is_overtaken(ledger: Ledger, form: Form) -> bool:
         return False
     if form.act in _UNTIL_GRANTED:
         award = _state(ledger, Award, "award/{season}/{unit}".format(**place))
-        level = dict(form.typed).get("level")
-        return any(one == level and award.granted(one) for one in LADDER)
+        return award.granted(dict(form.typed).get("level", ""))
     if form.act in _UNTIL_AGREED:
         stages = {card.stage for card in cards_in(ledger, place["season"], place["cluster"])}
         return bool(stages & LOCKED) and not stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES}

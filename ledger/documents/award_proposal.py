@@ -1,10 +1,9 @@
 """The proposal of awards (tờ trình), with the list of units as its annex."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ledger.aggregates.award import AUTHORITIES
-from ledger.aggregates.award.terms import GRANTS
+from ledger.aggregates.award.terms import body_name
 from ledger.documents.legal_basis import legal_basis
 from ledger.documents.office import Letterhead
 from ledger.documents.parts import (
@@ -20,7 +19,7 @@ from ledger.documents.parts import (
 from ledger.questions.award_register import AwardProgress, AwardRegister
 from ledger.questions.directory import NamesView
 from ledger.refusals import Refused
-from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.regulation import AwardRule, Regulation
 from ledger.values import viet
 
 
@@ -35,16 +34,20 @@ class ProposingCouncil:
 
 
 def proposed(register: AwardRegister) -> list[AwardProgress]:
-    """Return what the council proposes: of each unit the highest award.
+    """Return what the council proposes: of each unit the highest award, and its titles beside it.
 
-    Before it has recorded a proposal, that is what passed its ballot and met the standards.
+    Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
+    award without a ballot it is the nominations that the rules allow, until any proposal is made.
     """
-    ladder: list[str] = list(GRANTS)
-    best: dict[str, AwardProgress] = {}
-    for award in sorted(register.awards, key=lambda award: ladder.index(award.level)):
-        passed = bool(award.ballot_met and award.standards_met is not False)
-        if "COUNCIL" in award.proposed_by or passed:
-            best.setdefault(award.unit, award)
+    begun = any("COUNCIL" in award.proposed_by for award in register.awards)
+    best: dict[tuple[str, str], AwardProgress] = {}
+    for award in register.awards:  # of each unit the highest comes first
+        passed = award.ballot_met
+        if passed is None and "BALLOT" not in award.steps and not begun:
+            passed = award.status == "NOMINATED" and award.allowed == award.level
+        ready = passed and award.standards_met is not False
+        if award.granted_by and ("COUNCIL" in award.proposed_by or ready):
+            best.setdefault((award.unit, award.level if award.beside else ""), award)
     return list(best.values())
 
 
@@ -52,20 +55,28 @@ def award_proposal(
     register: AwardRegister, council: ProposingCouncil, letter: Letterhead
 ) -> PrintedPaper:
     """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
-    awards: dict[str, str] = {award.code: award.name for award in council.rules.awards}
+    rules = council.rules
+    awards = {award.code: award.name for award in rules.awards}
     found = proposed(register)
     by_level = {level: [award for award in found if award.level == level] for level in awards}
     named = {level: of_level for level, of_level in by_level.items() if of_level}
-    count = len(found)
+    count = len({award.unit for award in found})
     if not count:
+        votes = any("BALLOT" in award.before for award in rules.awards)
         raise Refused(
-            f"{council.name} chưa đề nghị khen thưởng tập thể nào và chưa ghi kết quả bỏ phiếu, "
-            "nên chưa lập được tờ trình"
+            f"{council.name} chưa đề nghị khen thưởng tập thể nào"
+            f"{' và chưa ghi kết quả bỏ phiếu' if votes else ''}, nên chưa lập được tờ trình"
         )
     voted = all(award.ballot_met is not None for award in found)
     judged = ", xét điều kiện và bỏ phiếu" if voted else " và xét điều kiện"
+    grantors = {rules.grantor(level) for level in named}
+    asked = []
+    if "DISTRICT" in grantors or rules.is_shipped:
+        asked.append("khen thưởng")
+    if grantors != {"DISTRICT"} or rules.is_shipped:
+        asked.append("đề nghị cấp trên khen thưởng")
     guidance = register.guidance
-    grounds = legal_basis(council.rules)
+    grounds = legal_basis(rules)
     if guidance:
         grounds.append(f"Căn cứ {guidance.document.printed};")
     return letter.paper(
@@ -75,8 +86,8 @@ def award_proposal(
         parts=(
             *(Paragraph(ground, italic=True) for ground in grounds),
             Paragraph(
-                f"{council.name} trình {council.to} xem xét khen thưởng và đề nghị cấp trên khen "
-                f"thưởng thành tích năm {register.season} như sau:"
+                f"{council.name} trình {council.to} xem xét {' và '.join(asked)} "
+                f"thành tích năm {register.season} như sau:"
             ),
             Heading("1. Kết quả xét khen thưởng"),
             Paragraph(
@@ -84,7 +95,8 @@ def award_proposal(
                 f"{count} tập thể được đề nghị khen thưởng; danh sách ở Phụ lục."
             ),
             Heading("2. Số lượng đề nghị"),
-            _counts(register, named, awards, count),
+            _counts(register, named, rules),
+            *(() if rules.is_shipped else _requests(council, named)),
             letter.closing(f"Kính trình {council.to} xem xét, quyết định"),
             Annex(
                 ("Phụ lục", f"Danh sách tập thể đề nghị khen thưởng năm {register.season}"),
@@ -95,21 +107,38 @@ def award_proposal(
     )
 
 
+def _requests(
+    council: ProposingCouncil, named: Mapping[str, Sequence[AwardProgress]]
+) -> Iterator[Heading | Paragraph]:
+    """Yield what is asked of each grantor, the office first, with the clause of each award."""
+    rules = council.rules
+    yield Heading("3. Nội dung đề nghị")
+    awards = [award for award in rules.awards if award.code in named]
+    for grantor in dict.fromkeys(award.granted_by for award in reversed(awards)):
+        above = "" if grantor == "DISTRICT" else f" trình {body_name(grantor, rules)}"
+        yield Paragraph(f"Đề nghị {council.to}{above} tặng:")
+        own = [award for award in awards if award.granted_by == grantor]
+        for award in own:
+            yield Paragraph(
+                f"- {award.name} cho {len(named[award.code]):02d} tập thể, theo "
+                f"{rules.cited(award.clause)}{_by_place(award)}{'.' if award is own[-1] else ';'}"
+            )
+
+
+def _by_place(award: AwardRule) -> str:
+    return " (xét theo thứ hạng trong cụm, khối)" if award.by_place else ""
+
+
 def _counts(
-    register: AwardRegister,
-    named: Mapping[str, Sequence[AwardProgress]],
-    awards: Mapping[str, str],
-    count: int,
+    register: AwardRegister, named: Mapping[str, Sequence[AwardProgress]], rules: Regulation
 ) -> PrintedTable:
-    granted_by: dict[str, str] = {
-        level: AUTHORITIES[authority] for level, authority in GRANTS.items()
-    }
-    rows = []
+    awards = {award.code: award for award in rules.awards}
+    count, rows = sum(map(len, named.values())), []
     for level, found in named.items():
         quotas = [q.quota for q in register.structure if q.level == level and q.quota is not None]
         cells = (
-            Cell(awards[level]),
-            Cell(granted_by[level], "center"),
+            Cell(awards[level].name),
+            Cell(body_name(rules.grantor(level), rules), "center"),
             Cell(str(sum(quotas)) if quotas else "không giao", "center"),
             Cell(str(len(found)), "center", bold=True),
         )
@@ -117,9 +146,10 @@ def _counts(
     total = PrintedRow(
         (Cell("Cộng", "center", bold=True, across=3), Cell(str(count), "center", bold=True))
     )
+    allotted = "Số lượng theo hướng dẫn" if rules.is_shipped else "Số lượng được giao"
     return PrintedTable(
         widths=(None, 44, 28, 20),
-        head=head("Hình thức khen thưởng", "Cấp khen thưởng", "Số lượng theo hướng dẫn", "Đề nghị"),
+        head=head("Hình thức khen thưởng", "Cấp khen thưởng", allotted, "Đề nghị"),
         rows=(*rows, total),
     )
 

@@ -78,8 +78,8 @@ class AwardDraft(StateDraft[Award]):
         """Return the present row of every level."""
         facts = recorded.facts
         if isinstance(facts, AwardNominated):
-            for row in self.levels.values():
-                if row["status"] == "NOMINATED":
+            for level, row in self.levels.items():
+                if row["status"] == "NOMINATED" and not self.state.is_nominated(level):
                     row["status"] = "REPLACED"
             self._put(facts, status="NOMINATED", nominated_on=recorded.on)
         elif isinstance(facts, AwardProposed):
@@ -135,7 +135,7 @@ class AwardDraft(StateDraft[Award]):
         row["returned_on"] = on
         if row["status"] == "PROPOSED":
             left = any(level == facts.level for _, level in self.state.proposals)
-            nominated = self.state.nominated == facts.level
+            nominated = self.state.is_nominated(facts.level)
             row["status"] = "PROPOSED" if left else "NOMINATED" if nominated else "PREPARED"
 
 

@@ -5,12 +5,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 
-from ledger.aggregates.award import LADDER, Award, Level
+from ledger.aggregates.award import Award, Level
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AwardProgress, AwardRegister
 from ledger.questions.calendar import clusters_of
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.standings import standings
+from ledger.rulebook.regulation import Regulation
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,6 +44,7 @@ def candidates(
     for progress in register.awards:
         awards[progress.unit].append(progress)
     nominated, judged = _nominated(ledger, season)
+    rules = rules_at_hand(ledger, season)
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
         for place in standings(ledger, season, code).rows:
@@ -60,7 +63,7 @@ def candidates(
                     allowed=verdict.award if verdict else None,
                     verdict=verdict,
                     basis=basis,
-                    awaited=_awaited(award, verdict) if award else None,
+                    awaited=_awaited(award, verdict, rules) if award else None,
                 )
             )
     return found
@@ -73,10 +76,11 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     left out if the verdict allows none, or if it is proposed for a higher one or was granted that.
     """
     nominated, judged = _nominated(ledger, season)
+    rules = rules_at_hand(ledger, season)
     return {
         unit: level
         for unit, award in nominated.items()
-        if (level := _awaited(award, _verdict(award, judged.get(unit))))
+        if (level := _awaited(award, _verdict(award, judged.get(unit)), rules))
     }
 
 
@@ -93,11 +97,11 @@ def _verdict(award: Award, basis: Eligibility | None) -> VerdictView | None:
     return next((v for v in verdicts if v.requested == award.nominated), None)
 
 
-def _awaited(award: Award, verdict: VerdictView | None) -> str | None:
+def _awaited(award: Award, verdict: VerdictView | None, rules: Regulation) -> str | None:
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
     level = verdict.award if verdict and not pending else award.nominated
     undecided = {of for _, of in award.proposals} - award.decisions.keys()
-    for step in LADDER:  # the highest comes first
+    for step in (code for code in rules.rank if code not in rules.titles):  # the highest first
         if step == level:
             return level
         if award.granted(step) or (step in undecided and step != award.nominated):

@@ -12,7 +12,6 @@ from datetime import date
 from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import (
-    LADDER,
     Award,
     AwardCancelled,
     AwardDecided,
@@ -21,6 +20,7 @@ from ledger.aggregates.award import (
     AwardReviewFlagged,
     Level,
 )
+from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.paper import Noted
@@ -30,13 +30,13 @@ from ledger.events import AnyRecorded, standing, voided
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
-from ledger.questions.in_force import rules_on, status_in
 from ledger.questions.papers import PaperFate, fates, noted
 from ledger.questions.standings import NO_SCORE, Score, scores_of
 from ledger.questions.standings import places as members_of
-from ledger.rulebook.awarding import AwardCase, contradictions
+from ledger.rulebook.awarding import AwardCase, contradictions, steps_asked
 from ledger.rulebook.quota import TIES, Candidate, over, places
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.validity import status_on
 from ledger.values import DocumentRef, Points, Value
 
 AwardStatus = Literal[
@@ -59,7 +59,7 @@ class ContradictionView:
     """A step that contradicts a clause, with the events that show it."""
 
     code: str
-    clause: str
+    clause: str | None
     says: str
     positions: tuple[int, ...] = ()
 
@@ -83,7 +83,8 @@ class AwardProgress:
     nomination, proposal or decision went by, on its day `points_then_on`. `moved_by` is the event
     that gave the present points, if they are others than then; `flagged` are those that ask for
     another look at a granted award. `papers` says what became of documents that acts on this award
-    rest on.
+    rest on. `granted_by`, `steps` and `beside` are what the regulation in force says of the award;
+    nobody grants one that it no longer has. `allowed` is what the last act's verdict allowed.
     """
 
     unit: str
@@ -117,6 +118,11 @@ class AwardProgress:
     flagged: tuple[AwardReason, ...] = ()
     decision: DocumentRef | None = None
     decided_on: date | None = None
+    level_name: str = ""
+    granted_by: str | None = None
+    steps: tuple[str, ...] = ()
+    beside: bool = False
+    allowed: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -138,6 +144,7 @@ class QuotaView:
     tie_says: str = ""
     tied: tuple[str, ...] = ()
     told_apart_by: str | None = None
+    level_name: str = ""
 
 
 class FileItemView(Value):
@@ -157,7 +164,7 @@ class GuidanceView(Value):
 
 
 class AwardRegister(Answer):
-    """The register of a season; `guidance` is None while UBND quận has issued none.
+    """The register of a season; `guidance` is None while the office has issued none.
 
     `regulation` is the one in force on the day, `regulation_status` whether a document has it.
     """
@@ -176,6 +183,7 @@ class _Judged(NamedTuple):
     points: Points | None
     on: date
     position: int
+    allowed: str | None
 
 
 class _Decided(NamedTuple):
@@ -204,6 +212,14 @@ class _Known:
     flagged: Mapping[tuple[str, str], tuple[AwardReason, ...]]
     void: Mapping[int, tuple[int, ...]]
     decided: Mapping[tuple[str, str], _Decided]
+    former: Mapping[str, str]
+    """The names under which awards were recorded."""
+
+    def name(self, level: Level) -> str:
+        """Return the short name of an award, which the regulation in force may no longer have."""
+        if level in self.rules.rank:
+            return self.rules.award_label(level)
+        return self.former.get(level, level)
 
 
 def award_register(
@@ -219,16 +235,23 @@ def award_register(
         valid_on=valid_on,
         season=season,
         regulation=known.rules.id,
-        regulation_status=status_in(known.season, day),
+        regulation_status=status_on(known.rules, known.season.within(day)),
         guidance=_guidance(known.guidance),
         structure=tuple(structure[key][0] for key in structure),
         awards=tuple(
             _award(known, unit, level, structure)
             for unit, award in known.awards.items()
-            for level in LADDER
-            if _touched(award, level)
+            for level in known.rules.in_order(award.levels)
         ),
     )
+
+
+def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
+    """Tell whether the regulation or the annual guidance asks for award files."""
+    guidance = register.guidance
+    guided = guidance and (guidance.dossier_items or guidance.dossier_deadline)
+    due = any(deadline.code == "FILE" for deadline in rules.deadlines)
+    return bool(guided) or due or rules.asks_for("award.file")
 
 
 def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
@@ -252,18 +275,22 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
     cards = journal.histories([f"scorecard/{season}/{unit}" for unit in awards], cut)
     scores = scores_of(cards.items())
     guided = f"guidance/{season}"
+    guidance = Guidance.folded(guided, journal.history(guided, cut))
     return _Known(
         season=state,
-        guidance=Guidance.folded(guided, journal.history(guided, cut)),
+        guidance=guidance,
+        former=recorded_names(r for one in (guidance, *awards.values()) for r in one.past),
         awards=dict(sorted(awards.items())),
         clusters=clusters,
         of_unit=of_unit,
         scores=scores,
-        rules=rules_on(state, day),
+        rules=ledger.regulations.of(state, day),
         cited=_cited(histories),
         noted=noted(ledger, cut),
         judged={
-            (stream.split("/")[2], r.facts.level): _Judged(r.facts.verdict.points, r.on, r.position)
+            (stream.split("/")[2], r.facts.level): _Judged(
+                r.facts.verdict.points, r.on, r.position, r.facts.verdict.award
+            )
             for stream, history in histories.items()
             for r in standing(history)
             if isinstance(r.facts, AwardNominated | AwardProposed | AwardDecided)
@@ -332,15 +359,6 @@ def _cited(
     return found
 
 
-def _touched(award: Award, level: Level) -> bool:
-    return (
-        award.nominated == level
-        or any(proposed == level for _, proposed in award.proposals)
-        or level in award.decisions
-        or level in award.procedure.levels
-    )
-
-
 Structure = Mapping[tuple[str, Level], tuple[QuotaView, frozenset[str]]]
 """For each cluster and level the view of its quota, and the units that are certainly within it."""
 
@@ -350,9 +368,10 @@ def _structure(known: _Known) -> Structure:
     named = {*known.guidance.quotas}
     for unit, award in known.awards.items():
         if cluster := known.of_unit.get(unit):
-            named |= {(cluster, level) for level in LADDER if _stages(award, level)}
+            named |= {(cluster, level) for level in award.levels if _stages(award, level)}
+    ladder = known.rules.in_order(level for _, level in named)
     return {
-        key: _quota(known, *key) for key in sorted(named, key=lambda k: (k[0], LADDER.index(k[1])))
+        key: _quota(known, *key) for key in sorted(named, key=lambda k: (k[0], ladder.index(k[1])))
     }
 
 
@@ -377,6 +396,7 @@ def _quota(known: _Known, cluster: str, level: Level) -> tuple[QuotaView, frozen
         cluster=cluster,
         name=of.names.last if of else "",
         level=level,
+        level_name=known.name(level),
         quota=quota,
         nominated=count["NOMINATED"],
         proposed=count["PROPOSED"],
@@ -393,7 +413,7 @@ def _quota(known: _Known, cluster: str, level: Level) -> tuple[QuotaView, frozen
 def _stages(award: Award, level: Level) -> frozenset[str]:
     """Return the stages that a unit reached: nominated, proposed, granted and not cancelled."""
     found = {
-        "NOMINATED": award.nominated == level,
+        "NOMINATED": award.is_nominated(level),
         "PROPOSED": any(proposed == level for _, proposed in award.proposals),
         "GRANTED": award.granted(level),
     }
@@ -412,7 +432,6 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
     steps, decision = award.procedure.of(level), award.decisions.get(level)
     cluster = known.of_unit.get(unit)
     of_quota = structure.get((cluster, level)) if cluster else None
-    clusters = steps.ballots.get("CLUSTER")
     first, last = steps.published[:2] if steps.published else (None, None)
     case = case_of_award(award, level, known.guidance, over=of_quota[0].over if of_quota else 0)
     case = case._replace(void=tuple(p for act in case.against_rules for p in known.void[act]))
@@ -430,7 +449,7 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         points=points,
         proposed_by=tuple(body for body, proposed in award.proposals if proposed == level),
         ballot_met=case.ballot_met,
-        cluster_ballot_met=clusters[0] if clusters else None,
+        cluster_ballot_met=case.cluster_ballot_met,
         standards_met=case.standards_met,
         published_from=first,
         published_to=last,
@@ -440,7 +459,9 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         within_quota=unit in of_quota[1] if of_quota and has_quota else None,
         review_flagged=flagged,
         papers=fates(known.cited.get((unit, level), ()), known.noted),
-        contradictions=tuple(ContradictionView(**c._asdict()) for c in contradictions(case)),
+        contradictions=tuple(
+            ContradictionView(**c._asdict()) for c in contradictions(case, known.rules)
+        ),
         positions=_positions(decision.position if decision else 0, steps),
         points_on=scored.on if scored else None,
         points_at=scored.position if scored else None,
@@ -451,17 +472,22 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         flagged=known.flagged.get((unit, level), ()) if flagged else (),
         decision=decided.document if decided else None,
         decided_on=decided.on if decided else None,
+        level_name=known.name(level),
+        granted_by=known.rules.grantor(level) if level in known.rules.rank else None,
+        steps=steps_asked(known.rules, level),
+        beside=level in known.rules.titles,
+        allowed=judged.allowed if judged else None,
     )
 
 
 def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0) -> AwardCase:
     """Return the facts about one award of a unit that the rules on awarding need."""
     steps = award.procedure.of(level)
-    council = steps.ballots.get("COUNCIL")
+    council, cluster = steps.ballots.get("COUNCIL"), steps.ballots.get("CLUSTER")
     lowered = award.lowered_to == level
     return AwardCase(
         level,
-        nominated=award.nominated == level,
+        nominated=award.is_nominated(level),
         proposed=any(proposed == level for _, proposed in award.proposals),
         granted=award.granted(level),
         against_rules=award.against_rules(level),
@@ -474,6 +500,9 @@ def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0
         over=over,
         lowered=lowered,
         proposed_higher=lowered and any(p == award.nominated_for for _, p in award.proposals),
+        proposed_too=frozenset(proposed for _, proposed in award.proposals),
+        granted_too=frozenset(filter(award.granted, award.decisions)),
+        cluster_ballot_met=cluster[0] if cluster else None,
     )
 
 
@@ -482,7 +511,7 @@ def _status(award: Award, level: Level) -> AwardStatus:
         return "CANCELLED" if decision.cancelled else decision.outcome
     if any(proposed == level for _, proposed in award.proposals):
         return "PROPOSED"
-    return "NOMINATED" if award.nominated == level else "PREPARED"
+    return "NOMINATED" if award.is_nominated(level) else "PREPARED"
 
 
 def _positions(decided: int, steps: Any) -> tuple[int, ...]:  # noqa: ANN401 — steps of any level

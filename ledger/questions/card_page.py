@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 from ledger.aggregates import KINDS
 from ledger.aggregates.award import (
-    LADDER,
     AwardCancelled,
     AwardDecided,
     AwardNominated,
@@ -24,12 +23,14 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.questions.award_register import AwardStatus
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import NamesView, names_in_season
 from ledger.questions.eligibility import Eligibility, eligibilities_at
 from ledger.questions.explanation import Explanation, explained
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands_of_card
 from ledger.questions.scorecard import card
+from ledger.rulebook.regulation import Regulation
 from ledger.values import Points
 
 
@@ -112,18 +113,14 @@ def card_page(
         ),
         at=until.position,
     )
+    year = Season.folded(of_season, around.get(of_season, ()))
+    rules = ledger.regulations.of(year, valid_on or ledger.today())
     return CardPage(
         explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
         papers=papers,
         disagreements=disagreements,
-        awards=_awards([r for r in awards if of.cut.keeps(r)]),
-        names=names_in_season(
-            ledger,
-            season,
-            as_of,
-            valid_on,
-            known=Season.folded(of_season, around.get(of_season, ())),
-        ),
+        awards=_awards([r for r in awards if of.cut.keeps(r)], rules),
+        names=names_in_season(ledger, season, as_of, valid_on, known=year),
     )
 
 
@@ -150,7 +147,7 @@ def awards_on_card(
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
     stream = f"award/{season}/{unit}"
     histories, _, _ = ledger.histories([stream], as_of, valid_on)
-    return _awards(histories[stream])
+    return _awards(histories[stream], rules_at_hand(ledger, season, valid_on))
 
 
 def _disagreements(
@@ -177,7 +174,7 @@ def _disagreements(
     return tuple(found)
 
 
-def _awards(history: Sequence[AnyRecorded]) -> tuple[AwardOnCard, ...]:
+def _awards(history: Sequence[AnyRecorded], rules: Regulation) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for, by level."""
     found: dict[str, AwardOnCard] = {}
     for recorded in standing(history):
@@ -199,7 +196,7 @@ def _awards(history: Sequence[AnyRecorded]) -> tuple[AwardOnCard, ...]:
                 )
             case _:
                 pass
-    return tuple(found[level] for level in LADDER if level in found)
+    return tuple(found[level] for level in rules.in_order(found))
 
 
 def _status(facts: AwardNominated | AwardProposed | AwardDecided) -> AwardStatus:

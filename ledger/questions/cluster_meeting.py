@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import AWARDS, AwardNominated
+from ledger.aggregates.award import AwardNominated
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
@@ -170,10 +170,11 @@ def _members(
 
 def _best(ledger: Ledger, season: str, units: Sequence[str]) -> Mapping[str, str]:
     """Return the highest award for which each unit may be proposed; none is left out."""
-    found = {}
+    rules, found = rules_at_hand(ledger, season), {}
+    ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
     for one in eligibilities(ledger, season, units):
         may = {verdict.award for verdict in one.verdicts}
-        if level := next((level for level in AWARDS if level in may), None):
+        if level := next((level for level in ladder if level in may), None):
             found[one.unit] = level
     return found
 

@@ -16,7 +16,6 @@ from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AwardProgress, award_register
-from ledger.questions.award_words import AWARDS
 from ledger.questions.directory import NamesView
 from ledger.questions.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.findings import Finding, findings
@@ -182,7 +181,7 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
     except Unknown:
         awards = ()  # the act itself opens the season
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
-    alike: dict[tuple[str, str, str, bool], list[AwardProgress]] = {}
+    alike: dict[tuple[str, str | None, str, bool], list[AwardProgress]] = {}
     for award in register.awards:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
@@ -190,12 +189,13 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
             if is_new or advances:
                 key = (breach.code, breach.clause, breach.says, is_new)
                 alike.setdefault(key, []).append(award)
+    rules = after.regulations.by_id(register.regulation)
+    names = {award.level: award.level_name for award in register.awards}
     for (code, clause, says, is_new), same in alike.items():
         units = tuple(award.unit for award in same)
         lines = tuple(
-            f"{name}: {'; '.join(award.unit for award in same if award.level == level)}"
-            for level, name in AWARDS.items()
-            if any(award.level == level for award in same)
+            f"{names[level]}: {'; '.join(award.unit for award in same if award.level == level)}"
+            for level in rules.in_order(award.level for award in same)
         )
         clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
         yield ForeseenFinding(

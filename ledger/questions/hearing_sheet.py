@@ -11,7 +11,6 @@ from decimal import Decimal
 
 from ledger.actors import Role
 from ledger.aggregates.award import Award
-from ledger.aggregates.award.events import LADDER
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
@@ -38,6 +37,7 @@ from ledger.questions.hearing import papers
 from ledger.questions.like_cases import LikeCase, like_cases
 from ledger.questions.scorecard import LineView, scorecard
 from ledger.refusals import Unknown
+from ledger.rulebook.regulation import Regulation
 from ledger.values import DocumentRef, Points
 
 
@@ -180,7 +180,10 @@ def hearing_sheet(
         sides=tuple(_sides(row, head, card, histories[card], events)),
         report=_last(events, DisagreementEscalated),
         consequences=dispute_options(ledger, state, figure, tried, cut),
-        award=_award(Award.folded(award, histories[award])),
+        award=_award(
+            Award.folded(award, histories[award]),
+            ledger.regulations.of(year, valid_on or ledger.today()),
+        ),
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(state, events),
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
@@ -295,9 +298,9 @@ def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
     )
 
 
-def _award(award: Award) -> AwardStep | None:
+def _award(award: Award, rules: Regulation) -> AwardStep | None:
     """Return the furthest step of an award: granted, proposed or nominated, the highest first."""
-    granted = next((level for level in LADDER if award.granted(level)), None)
+    granted = next((level for level in rules.in_order(award.levels) if award.granted(level)), None)
     for level, status in (
         (granted, "GRANTED"), (award.proposed, "PROPOSED"), (award.nominated, "NOMINATED"),
     ):  # fmt: skip

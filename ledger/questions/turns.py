@@ -11,7 +11,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ledger.actors import Actor, Role
-from ledger.aggregates.award import AWARDS, GRANTS, LADDER, Award, Level
+from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
 from ledger.aggregates.scorecard import (
     CardStage,
@@ -26,12 +27,13 @@ from ledger.events import Event, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import awaited_scores, cards_in
 from ledger.questions.award_candidates import awaited_awards
-from ledger.questions.award_register import AwardProgress, award_register
+from ledger.questions.award_register import AwardProgress, asks_for_files, award_register
 from ledger.questions.calendar import clusters_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.cluster_review import cluster_review
 from ledger.questions.dispute_list import disputes
 from ledger.questions.present_roles import at_work
+from ledger.rulebook.regulation import Regulation
 from ledger.values import viet
 
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
@@ -228,50 +230,60 @@ def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
 
 def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the proposed awards that the role decides, or the steps that it takes towards them."""
+    rules = rules_at_hand(ledger, season)
     if authority := _AUTHORITIES.get(by.role):
         proposed = [a for a in award_register(ledger, season).awards if a.status == "PROPOSED"]
-        for level in LADDER:
+        for level in rules.rank:
             units = tuple(award.unit for award in proposed if award.level == level)
-            if units and GRANTS[level] == authority:
-                says = f"Quyết định {AWARDS[level]}"
+            if units and rules.grantor(level) == authority:
+                says = f"Quyết định {rules.award_name(level)}"
                 yield Turn(says=says, units=units, act="award.decide-all")
     elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
-        nominated = _undecided(award_register(ledger, season).awards)
+        register = award_register(ledger, season)
+        nominated = _undecided(register.awards, rules)
         awaited = awaited_awards(ledger, season) if nominated else {}
-        nominated = [award for award in nominated if award.unit in awaited]
+        nominated = [award for award in nominated if award.beside or award.unit in awaited]
         if by.role is Role.STANDING_BODY:
-            yield from _on_the_way(nominated)
+            yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
         if nominated:
-            units = tuple(award.unit for award in nominated)
+            units = tuple(dict.fromkeys(award.unit for award in nominated))
             yield Turn(says="Đề nghị khen thưởng", units=units, act="award.propose-all")
 
 
-def _undecided(awards: Sequence[AwardProgress]) -> list[AwardProgress]:
+def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:
     """Return the nominations on which the council has taken no decision.
 
     A unit that is proposed for a lower award, or has been granted one, no longer waits for more.
     """
-    rung = LADDER.index
-    lowest = {one.unit: rung(one.level) for one in awards if one.status in {"PROPOSED", "GRANTED"}}
+    rung, waiting = rules.rank, [one for one in awards if one.level in rules.rank]
+    lowest = {
+        one.unit: rung[one.level]
+        for one in waiting
+        if one.status in {"PROPOSED", "GRANTED"} and not one.beside
+    }
     return [
         one
-        for one in awards
-        if one.status == "NOMINATED" and lowest.get(one.unit, -1) <= rung(one.level)
+        for one in waiting
+        if one.status == "NOMINATED" and (one.beside or lowest.get(one.unit, -1) <= rung[one.level])
     ]
 
 
-def _on_the_way(nominated: Sequence[AwardProgress]) -> Iterator[Turn]:
+def _on_the_way(
+    nominated: Sequence[AwardProgress], rules: Regulation, *, files: bool
+) -> Iterator[Turn]:
     """Yield what the standing body still records of nominated units, and the council's ballots."""
     for cluster in sorted({award.cluster for award in nominated if award.cluster}):
         here = [award for award in nominated if award.cluster == cluster]
-        for act, says, is_done in _STEPS:
-            units = tuple(award.unit for award in here if not is_done(award))
+        for act, says, step, is_done in _STEPS:
+            asked_of = (award for award in here if (step in award.steps if step else files))
+            units = tuple(dict.fromkeys(award.unit for award in asked_of if not is_done(award)))
             if units:
                 yield Turn(says=says, cluster=cluster, units=units, act=act)
-    for level in LADDER:
-        units = tuple(a.unit for a in nominated if a.level == level and a.ballot_met is None)
+    for level in rules.rank:
+        voted_on = (a for a in nominated if a.level == level and "BALLOT" in a.steps)
+        units = tuple(award.unit for award in voted_on if award.ballot_met is None)
         if units:
-            says = f"Ghi kết quả bỏ phiếu của Hội đồng: {AWARDS[level]}"
+            says = f"Ghi kết quả bỏ phiếu của Hội đồng: {rules.award_name(level)}"
             asked = {"level": level}
             yield Turn(says=says, units=units, act="award.record-ballot", asked=asked)
 
@@ -281,26 +293,30 @@ def _doubtful(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     if by.role is not Role.COUNCIL:
         return
     found: dict[Level, list[str]] = {}
+    names: dict[Level, str] = {}
     for stream, history in ledger.journal.below(f"award/{season}/").items():
         for level, decision in Award.folded(stream, history).decisions.items():
             if decision.stands and decision.flags:
+                names |= recorded_names(history)
                 found.setdefault(level, []).append(stream.rpartition("/")[2])
     for level, units in found.items():
-        says = f"{AWARDS[level]} cần xem xét lại: căn cứ đã thay đổi"
+        says = f"{names[level]} cần xem xét lại: căn cứ đã thay đổi"
         yield Turn(says=says, units=tuple(units), reviews=True)
 
 
-_STEPS: tuple[tuple[str, str, Callable[[AwardProgress], object]], ...] = (
-    ("cluster.receive-files", "Nhận hồ sơ khen thưởng", lambda award: award.file),
+_STEPS: tuple[tuple[str, str, str | None, Callable[[AwardProgress], object]], ...] = (
+    ("cluster.receive-files", "Nhận hồ sơ khen thưởng", None, lambda award: award.file),
     (
         "cluster.find-standards",
         "Thẩm định tiêu chuẩn theo luật",
+        "STANDARDS",
         lambda award: award.standards_met is not None,
     ),
     (
         "cluster.publish-awards",
         "Công khai đơn vị được đề nghị",
+        "PUBLISHED",
         lambda award: award.published_from,
     ),
 )
-"""What the standing body does for nominated units: the act, its name, and whether it is done."""
+"""What the standing body does for nominated units: act, name, step, and whether it is done."""

@@ -5,9 +5,9 @@ Decisions made outside the ledger are recorded even if they break the rules (R-2
 """
 
 from collections.abc import Iterable
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, get_args
 
-from ledger.rulebook.regulation import AwardRule, Regulation, regulation
+from ledger.rulebook.regulation import AwardRule, Regulation, Step, regulation
 from ledger.topics import ClauseAbout, clause_about
 
 STANDARD = clause_about("award.standards")
@@ -35,6 +35,7 @@ ContradictionCode = Literal[
     "FILE_RETURNED",
     "FILE_LATE",
     "NEEDS_TITLE",
+    "NOT_IN_REGULATION",
     "CLUSTER_BALLOT_UNMET",
 ]
 
@@ -80,6 +81,17 @@ class Contradiction(NamedTuple):
     positions: tuple[int, ...] = ()
 
 
+def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
+    """Return the steps that people are reminded of for an award.
+
+    Under the shipped regulations a council is offered all of them for every award.
+    """
+    award = rules.award(level)
+    if award is None:
+        return ()
+    return get_args(Step) if rules.is_shipped else award.before
+
+
 def void_grounds(positions: Iterable[int]) -> str:
     """Return in Vietnamese that grounds of a verdict are void; empty when there are none.
 
@@ -103,6 +115,9 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     """
     rules = rules or regulation()
     award, found = rules.award(case.level), []
+    if award is None and not case.granted and (case.nominated or case.proposed):
+        says = "Quy định đang áp dụng không còn mức khen thưởng này"
+        found.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
     if case.against_rules:
         says = f"Kết quả xét điều kiện chưa cho mức này{void_grounds(case.void)}"
         found.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))

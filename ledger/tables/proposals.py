@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ledger.rulebook.regulation import AWARDS, AwardCode
+from ledger.rulebook.regulation import AWARDS
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import words
 from ledger.tables.damage import no_value
@@ -58,7 +58,7 @@ class Proposal(NamedTuple):
     """A collective proposed for an award, with the votes in favour and the number of voters."""
 
     unit: str
-    level: AwardCode
+    level: str
     in_favour: int | None
     voters: int | None
     line: int
@@ -75,16 +75,22 @@ class ProposalList:
 
 
 def read_proposals(
-    sheets: Sheets, units: Mapping[str, str], answers: Answers = NOTHING_ANSWERED
+    sheets: Sheets,
+    units: Mapping[str, str],
+    answers: Answers = NOTHING_ANSWERED,
+    awards: Mapping[str, str] = AWARDS,
 ) -> ProposalList | None:
-    """Return the proposals in a list; None if the file is none. `units` has their names by code."""
+    """Return the proposals in a list; None if the file is none.
+
+    `units` and `awards` have their names by code.
+    """
     found = [(sheet, find_header(sheet.rows, HEADINGS, _NEEDED)) for sheet in sheets.visible]
     lists = [(sheet, h) for sheet, h in found if h and h.places.keys() >= _NEEDED]
     if not lists:
         return None
     result = ProposalList()
     for sheet, header in lists:
-        reading = _List(sheets.file, sheet, units, result, header, answers)
+        reading = _List(sheets.file, sheet, units, result, header, answers, awards)
         for row in sheet.rows[header.last + 1 :]:
             reading.read(row)
         result.remarks += rows_left_out(sheet, reading.passed_over, "không phải là một đề nghị")
@@ -101,6 +107,7 @@ class _List:
     result: ProposalList
     header: Header
     answers: Answers
+    awards: Mapping[str, str]
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
@@ -132,7 +139,7 @@ class _List:
         ]:
             for column, why in errors:
                 self._fault(row, column, *why)
-        elif not name and award_named(award, self.award_above):
+        elif not name and award_named(award, self.award_above, self.awards):
             self._fault(row, "name", "để trống")
         elif name and (award or self._is_listed(row, name)):
             self._listed(row, name, award)
@@ -148,13 +155,17 @@ class _List:
         """Tell whether a row without an award is somebody's, and no heading."""
         if unit_named(name, self.units):
             return True
-        if _SECTION.match(plain(name)) or _AN_AWARD.search(plain(name)):
+        if _SECTION.match(plain(name)) or self._names_award(name):
             return False
         first = words((row.cells or [""])[0])
         return bool(first.isdigit() or is_collective(name) or self._text(row, "position"))
 
+    def _names_award(self, text: str) -> bool:
+        own = (plain(name) in plain(text) for name in self.awards.values())
+        return bool(_AN_AWARD.search(plain(text))) or any(own)
+
     def _heading(self, row: SheetRow, text: str) -> None:
-        section, is_award = _SECTION.match(plain(text)), _AN_AWARD.search(plain(text))
+        section, is_award = _SECTION.match(plain(text)), self._names_award(text)
         self.award_above = text
         if section:
             self.section = section[1]
@@ -178,7 +189,7 @@ class _List:
             self.result.left_out.append(name)
             return
         self.collectives.add(unit or name)
-        level = award_named(award or self.award_above, self.award_above)
+        level = award_named(award or self.award_above, self.award_above, self.awards)
         if unit is None:
             fault = self._at(row, "name", "không rõ là đơn vị nào trong sổ cái")
             unit = confirmed_unit(self, fault, name, self.units)
@@ -187,7 +198,7 @@ class _List:
             self._fault(row, "name", says, suggestion(name, self.units))
         if level is None:
             says = "không rõ là hình thức khen thưởng nào"
-            self._fault(row, "award", says, ", ".join(AWARDS.values()))
+            self._fault(row, "award", says, ", ".join(self.awards.values()))
         if unit and level and not in_doubt:
             self.result.proposals.append(Proposal(unit, level, *self._votes(row), row.number))
 
@@ -233,7 +244,7 @@ def bare_name(unit: str) -> str:
     return _KIND.sub("", plain(unit), count=1)
 
 
-def award_named(award: str, above: str = "") -> AwardCode | None:
+def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS) -> str | None:
     """Return the award that a cell means, with the help of the heading above it.
 
     >>> award_named("Cờ thi đua", "Cờ thi đua của UBND Thành phố"), award_named("Bằng khen")
@@ -252,9 +263,10 @@ def award_named(award: str, above: str = "") -> AwardCode | None:
     if _telling(award) <= _telling(above) and _GIVER.search(plain(above)):
         award = above  # the heading says whose award it is
     own, both = _telling(award), _telling(f"{award} {above}")
-    named = {code: _telling(name) for code, name in AWARDS.items()}
+    named = {code: _telling(name) for code, name in awards.items()}
     whole = [code for code, telling in named.items() if telling <= own]
     whole = whole or [code for code, telling in named.items() if telling <= both]
+    whole = [code for code in whole if not any(named[code] < named[other] for other in whole)]
     likely = whole or [code for code, telling in named.items() if own and own <= telling]
     return likely[0] if len(likely) == 1 else None
 

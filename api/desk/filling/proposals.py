@@ -5,7 +5,6 @@ from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, Filled
 from api.desk.filling.reading import OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
-from ledger.rulebook.regulation import AWARDS
 from ledger.tables import Column
 from ledger.tables.cells import a_text
 from ledger.tables.proposals import HEADINGS, read_proposals
@@ -28,7 +27,8 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     table.name_ignored()
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
-    read = read_proposals(table.sheets, names, table.answers)
+    awards = choices.names("award")
+    read = read_proposals(table.sheets, names, table.answers, awards)
     if read is None:
         return form
     table.faults += read.faults
@@ -47,9 +47,11 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         row = f"lines.{rows.pop(one.unit, free + n)}."
         given = {GIVEN: "unit about", "unit": one.unit, "about": "", "level": one.level}
         fields |= {f"{row}{part}": value for part, value in given.items()}
-        if before := proposed.get(one.unit):
-            was = ", ".join(AWARDS[level] for level in before)
-            form.sent.append(FileDifference(names[one.unit], was, AWARDS[one.level]))
+        titles = choices.rules.titles
+        before = [level for level in proposed.get(one.unit, ()) if level not in titles]
+        if before and one.level not in titles:
+            was = ", ".join(awards.get(level, level) for level in before)
+            form.sent.append(FileDifference(names[one.unit], was, awards[one.level]))
             reasons.append(f"{row}reason")
     form.typed = [*((name, value) for name, value in typed if name not in fields), *fields.items()]
     form.reason_in = reasons

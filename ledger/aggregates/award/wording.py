@@ -1,9 +1,10 @@
 """The names that an event on awards needs for its sentence, which takes no regulation."""
 
+from collections.abc import Iterable
 from typing import Annotated, Self
 
 from ledger.aggregates.award.terms import AUTHORITIES, body_name
-from ledger.events import Event
+from ledger.events import AnyRecorded, Event
 from ledger.fields import FOR_PROGRAMS, Called
 from ledger.rulebook.regulation import AWARDS, Regulation
 from ledger.values import Code, Text, Value
@@ -70,3 +71,9 @@ class EventOnAwards(Event):
     def said(self) -> Wording:
         """Return the names of its sentence."""
         return self.wording or SHIPPED_WORDING
+
+
+def recorded_names(events: Iterable[AnyRecorded]) -> dict[str, str]:
+    """Return the names that events give to awards, also to those of an earlier regulation."""
+    named = (r.facts.said.awards for r in events if isinstance(r.facts, EventOnAwards))
+    return {award.code: award.name for awards in named for award in awards}

@@ -8,8 +8,6 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 
 from ledger.aggregates.award import (
-    AWARDS,
-    LADDER,
     Award,
     AwardCancelled,
     AwardDecided,
@@ -18,6 +16,7 @@ from ledger.aggregates.award import (
     AwardReviewFlagged,
     Level,
 )
+from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.events import AnyRecorded
@@ -43,15 +42,16 @@ def awards(of: Dossier) -> Iterator[Finding]:
         if recorded.facts.against_rules:
             void = void_grounds(p for p in recorded.facts.verdict.positions if p in of.void)
             yield Finding(
-                code="AGAINST_RULES", clause=recorded.clause or "B.III.1", rule="R-26",
-                says=recorded.facts.words() + void, unit=recorded.stream.split("/")[2],
+                code="AGAINST_RULES", clause=recorded.clause or clause_about("award.general"),
+                rule="R-26", says=recorded.facts.words() + void,
+                unit=recorded.stream.split("/")[2],
                 positions=(recorded.position, *recorded.facts.verdict.positions),
                 arose_on=recorded.on, **cured(_cancelled(of, recorded)),
             )  # fmt: skip
     for flagged in of.of(AwardReviewFlagged, "award"):
         yield Finding(
-            code="MOVED_AFTER_AWARD", clause=flagged.clause or "B.II.3", rule="R-27",
-            says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
+            code="MOVED_AFTER_AWARD", clause=flagged.clause or clause_about("award.decide"),
+            rule="R-27", says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(_cancelled(of, flagged)),
         )  # fmt: skip
@@ -72,27 +72,30 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
     guided = guidance_of(of)
     for unit, history in _awards(of).items():
         state = Award(stream=f"award/{of.code}/{unit}")
+        names = recorded_names(history)
         open_: dict[tuple[Level, str], tuple[Contradiction, AnyRecorded]] = {}
         for recorded in history:
             state = state.after(recorded)
             now = {
                 (level, c.code): c
-                for level in LADDER
-                for c in contradictions(case_of_award(state, level, guided))
+                for level in of.rules.in_order(state.levels)
+                for c in contradictions(case_of_award(state, level, guided), of.rules)
                 if c.code not in _TOLD_APART
             }
             for key in [k for k in open_ if k not in now]:
-                yield _finding(unit, key, *open_.pop(key), recorded)
+                yield _finding(unit, names[key[0]], *open_.pop(key), recorded)
             for key, contradiction in now.items():
                 open_.setdefault(key, (contradiction, recorded))
         for key, (contradiction, since) in open_.items():
-            yield _finding(unit, key, contradiction, since, None)
+            yield _finding(unit, names[key[0]], contradiction, since, None)
 
 
 def over_quota(of: Dossier) -> Iterator[Finding]:
-    """More units up for an award than the annual guidance gives the cluster (B.III.2)."""
+    """More units up for an award than the annual guidance, or else the regulation, gives."""
     cluster = of.cluster.code(1)
-    quotas = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
+    guided = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
+    stated = {award.code: award.places for award in of.rules.awards if award.places is not None}
+    quotas = {level: n for level, n in (stated | guided).items() if level in of.rules.rank}
     histories = _awards(of)
     states = {unit: Award(stream=f"award/{of.code}/{unit}") for unit in histories}
     since: dict[Level, AnyRecorded] = {}
@@ -104,9 +107,9 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
             if len(up) > quota:
                 since.setdefault(level, recorded)
             elif first := since.pop(level, None):
-                yield _over(level, quota, first, recorded)
+                yield _over(of, level, quota, first, recorded)
     for level, first in since.items():
-        yield _over(level, quotas[level], first, None)
+        yield _over(of, level, quotas[level], first, None)
 
 
 def unequal_ties(of: Dossier) -> Iterator[Finding]:
@@ -118,10 +121,11 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
         if len({*totals.values()}) < 2:  # noqa: PLR2004 — alike means one total
             continue
         later = [r for r in decided[n:] if r.facts.level == recorded.facts.level]
+        award = recorded.facts.said.award(recorded.facts.level)
         named = "; ".join(f"{unit} {viet(points)}" for unit, points in totals.items())
         yield Finding(
             code="UNEQUAL_TIE", clause=clause_about("award.quota"), rule="R-25",
-            says=f"Hội đồng quyết định thứ tự xét {AWARDS[recorded.facts.level]} giữa các đơn vị "
+            says=f"Hội đồng quyết định thứ tự xét {award} giữa các đơn vị "
             f"không ngang điểm: {named}",
             positions=(recorded.position,), arose_on=recorded.on, **cured(later),
         )  # fmt: skip
@@ -150,7 +154,7 @@ def _awards(of: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
 
 def _is_up_for(award: Award, level: Level) -> bool:
     return (
-        award.nominated == level
+        award.is_nominated(level)
         or any(proposed == level for _, proposed in award.proposals)
         or award.granted(level)
     )
@@ -158,23 +162,27 @@ def _is_up_for(award: Award, level: Level) -> bool:
 
 def _finding(
     unit: str,
-    key: tuple[Level, str],
+    award: str,
     contradiction: Contradiction,
     since: AnyRecorded,
     by: AnyRecorded | None,
 ) -> Finding:
-    level, code = key
     return Finding(
-        code=code, clause=contradiction.clause, rule="R-26",
-        says=f"{unit}, {AWARDS[level]}: {contradiction.says}", unit=unit,
+        code=contradiction.code, clause=contradiction.clause, rule="R-26",
+        says=f"{unit}, {award}: {contradiction.says}", unit=unit,
         positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
         arose_on=since.on, **cured([by] if by else []),
     )  # fmt: skip
 
 
-def _over(level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None) -> Finding:
+def _over(
+    of: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
+) -> Finding:
+    guided = (of.cluster.code(1), level) in guidance_of(of).quotas
+    award = of.rules.awards[of.rules.rank[level]]
     return Finding(
-        code="OVER_QUOTA", clause=clause_about("award.quota"), rule="R-25",
-        says=f"Cụm, khối có nhiều hơn {quota} đơn vị cho {AWARDS[level]} theo hướng dẫn hằng năm",
-        positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
+        code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
+        says=f"Cụm, khối có nhiều hơn {quota} đơn vị cho {of.rules.award_name(level)} "
+        f"theo {'hướng dẫn hằng năm' if guided else 'quy định'}",
+        rule="R-25", positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
     )  # fmt: skip
