@@ -44,7 +44,7 @@ from ledger.questions.explanation import Explanation
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
-from ledger.rulebook.regulation import DEFAULT, SILENT, Regulation, regulation
+from ledger.rulebook.regulation import BODIES, DEFAULT, SILENT, Regulation, regulation
 from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
 
 
@@ -312,8 +312,16 @@ def called(code: str | None, names: Mapping[str, str], on: date | None = None) -
         return "—"
     if on is not None and isinstance(names, NamesView):
         borne = names.on(code, on)
-        return AUTHORITIES.get(code, code) if borne == code else borne
-    return names.get(code, AUTHORITIES.get(code, code))
+        return _authority(code) if borne == code else borne
+    return names[code] if code in names else _authority(code)
+
+
+def _authority(code: str) -> str:
+    """Return the name of a code that stands for a body which is not registered, such as CITY."""
+    if code not in AUTHORITIES:
+        return code
+    own = rules_of().names if _DRAWN.get(None) else {}
+    return {**AUTHORITIES, **BODIES, **own}[code]
 
 
 def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
@@ -341,7 +349,7 @@ def regulation_said(code: str) -> str:
 
 def role_said(code: str) -> str:
     """Return the Vietnamese name of a role."""
-    return Role(code).viet if code in Role.__members__ else code
+    return Role(code).called(rules_of().names) if code in Role.__members__ else code
 
 
 def escaped(value: object) -> str:

@@ -73,10 +73,8 @@ def hearing_file_command(
             say(f"    {line.criterion:<10}tối đa {viet(line.max)}; {figures_in_words(line)}")
     for session in file.sessions:
         came = f"{len(session.present)} trên {len(session.members)} thành viên"
-        enough = "đủ" if session.quorate else "không đủ"
-        say(
-            f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}, {enough} số dự họp"
-        )
+        enough = "đủ số dự họp" if session.quorate else "không đủ số dự họp"
+        say(f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}, {enough}")
     _say_procedure(file.procedure, rules)
     for event in answer.referred:
         say_event(event, clauses)

@@ -66,6 +66,7 @@ def scorecard_command(
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
     with opened() as ledger:
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        rules = ledger.regulations.by_id(answer.scale.regulation if answer.scale else None)
     if json:
         say_json(answer)
         return
@@ -156,7 +157,6 @@ def year_command(
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        rules = ledger.regulations.by_id(answer.regulation)
     if json:
         say_json(answer)
         return
@@ -248,7 +248,7 @@ def say_regulation(regulation: str | Regulation, status: str) -> None:
 
 
 def _named(rules: str | Regulation) -> str:
-    """Return a shipped regulation by its id, which commands take, and an issued one by its title."""
+    """Return a shipped regulation by its id, which commands take; an issued one by its title."""
     if isinstance(rules, str):
         return f"quy định {rules}"
     return f"quy định {rules.id}" if rules.is_shipped else rules.known_as
