@@ -10,8 +10,8 @@ from typing import Annotated
 from ledger.actors import Role
 from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import histories_about, verdict_now
-from ledger.acts.lookups import conflict, held_meeting
-from ledger.acts.needed import Paper, Reason
+from ledger.acts.lookups import cluster_meeting, conflict, roster
+from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.rights import (
     CITY,
     COUNCIL,
@@ -37,7 +37,6 @@ from ledger.aggregates.award.terms import (
     body_name,
 )
 from ledger.aggregates.body import Body, BodyKind
-from ledger.aggregates.meeting import MeetingKind
 from ledger.fields import Called
 from ledger.journal.journal import Receipt
 from ledger.refusals import Faults, NotAllowed, Refused
@@ -118,15 +117,15 @@ def nominate(
     unit: UnitCode,
     *,
     level: NominatedLevel,
-    meeting: MeetingCode,
+    meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có hội nghị tổng kết")] = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Nominate a member at the cluster's year-end conference."""
+    """Nominate a member at the cluster's year-end conference, if the regulation has one."""
     must_be_award(desk, level, desk.scope.rules.requestable)
-    held = held_meeting(desk, f"meeting/{season}/{meeting}", MeetingKind.YEAREND)
+    held = cluster_meeting(desk, season, meeting, "YEAREND")
     desk.faults.check(
-        unit in held.members,
-        f"đơn vị {unit} không phải thành viên cụm, khối ngày hội nghị",
+        unit in (held.members if held else roster(desk)),
+        f"đơn vị {unit} không phải thành viên cụm, khối{' ngày hội nghị' if held else ''}",
         under=clause_about("cluster.members"),
         field="unit",
     )
@@ -136,14 +135,14 @@ def nominate(
         AWARD.format(season=season, unit=unit),
         lambda a: a.nominate(
             level,
-            meeting=held.stream,
-            quorate=held.quorate,
+            meeting=held.stream if held else None,
+            quorate=held is None or held.quorate,
             verdict=verdict,
             document=document,
             conflict=conflict(desk, unit),
             rules=desk.scope.rules,
         ),
-        relies_on={held.stream: held.version, **relies_on},
+        relies_on={held.stream: held.version, **relies_on} if held else relies_on,
     )
 
 

@@ -35,7 +35,7 @@ class GradeByRules(Value):
     """The grade that the rules give a unit; None if they give none, or none yet.
 
     `points` is the total of `layer`, and `positions` are the events relied on. `pending`: something
-    that is not known yet could still change it.
+    that is not known yet could still lower it.
     """
 
     grade: GradeCode | None = None
@@ -47,15 +47,21 @@ class GradeByRules(Value):
 
     def words(self) -> str:
         """Return it in plain Vietnamese."""
-        if self.points is None and self.name is None:
+        if self.points is None and (self.pending or self.name is None):
             return "chưa có điểm"
         points = "" if self.points is None else f"{viet(self.points)} điểm, "
-        grade = f"loại {self.name}" if self.name else "chưa thuộc loại nào"
+        grade = (
+            f"{'không quá ' if self.pending else ''}loại {self.name}"
+            if self.name
+            else "chưa thuộc loại nào"
+        )
         return f"{points}{grade}{', còn thiếu thông tin' if self.pending else ''}"
 
-    def is_contradicted_by(self, grade: str) -> bool:
-        """Tell whether a grade is another one than this; without points, none is."""
-        return grade != self.grade and (self.points is not None or self.grade is not None)
+    def is_contradicted_by(self, grade: str, rules: Regulation) -> bool:
+        """Tell whether a grade is another one than this; while it is pending, a higher one."""
+        if not self.pending:
+            return grade != self.grade
+        return rules.grade_rank.get(grade, 0) < rules.grade_rank.get(self.grade or "", 0)
 
 
 class GradeDecided(
@@ -100,8 +106,12 @@ class UnitGrade(State, kind="grade", called="xếp loại của {1}, năm {0}"):
         document: DocumentRef | None,
         meeting: str | None = None,
         reason: str | None = None,
+        too_many: bool = False,
     ) -> GradeDecided:
-        """Give the unit one of the regulation's grades, even if the rules give it another."""
+        """Give the unit one of the regulation's grades, even if the rules give it another.
+
+        `too_many`: the unit tied for the grade's last place, and more units get it than may.
+        """
         names, faults = {one.code: one.name for one in rules.grades}, Faults(DECISION)
         accepted = ", ".join(f"{code} ({name})" for code, name in names.items())
         faults.check(
@@ -118,7 +128,7 @@ class UnitGrade(State, kind="grade", called="xếp loại của {1}, năm {0}"):
             grade=grade,
             name=names[grade],
             by_rules=by_rules,
-            contradicts=by_rules.is_contradicted_by(grade),
+            contradicts=too_many or by_rules.is_contradicted_by(grade, rules),
             replaces=self.position or None,
             meeting=meeting,
             document=paper,

@@ -43,6 +43,7 @@ from ledger.aggregates.award.wording import Wording
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Faults, Refused, resting_on
 from ledger.rulebook.regulation import Regulation, regulation
+from ledger.rulebook.steps import has_meeting
 from ledger.terms import Conflicted, CouncilOrDistrict
 from ledger.topics import clause_about
 from ledger.values import DocumentRef
@@ -156,11 +157,16 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         conflict: Conflicted = None,
         rules: Regulation | None = None,
     ) -> AwardNominated:
-        """Nominate the unit at a meeting with a quorum, in place of any earlier nomination."""
+        """Nominate the unit at a meeting with a quorum, in place of any earlier nomination.
+
+        Where the regulation has no year-end conference, it needs no meeting.
+        """
         said = Wording.of(rules)
         faults = Faults(CONFERENCE)
-        session = faults.given(
-            meeting, "suy tôn phải được thực hiện tại hội nghị của cụm, khối", field="meeting"
+        faults.check(
+            meeting or not has_meeting(rules or regulation(), "YEAREND"),
+            "suy tôn phải được thực hiện tại hội nghị của cụm, khối",
+            field="meeting",
         )
         quorum = (rules or regulation()).quorum
         share = f"{quorum.present}/{quorum.of} " if quorum else ""
@@ -176,7 +182,7 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         faults.refuse()
         return AwardNominated(
             level=level,
-            meeting=session,
+            meeting=meeting,
             verdict=verdict,
             contradicts=contradicts(level, verdict, rules)
             and not only_lowered(level, verdict, said),

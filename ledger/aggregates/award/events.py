@@ -23,6 +23,7 @@ from ledger.fields import Called
 from ledger.rulebook.eligibility import HEADLINES, Headline
 from ledger.rulebook.regulation import AWARDS, AwardLevel
 from ledger.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
+from ledger.topics import clause_about
 from ledger.values import Points, Position, Text, Value, viet
 
 LADDER: tuple[Level, ...] = tuple(AWARDS)
@@ -88,13 +89,13 @@ VerdictThen = Annotated[Verdict, Called("Kết quả xét điều kiện")]
 class AwardNominated(
     EventOnAwards, topic="award.nominated.v1", about="meeting.yearend", called="cụm, khối suy tôn"
 ):
-    """The cluster nominated the unit (suy tôn) at a meeting.
+    """The cluster nominated the unit (suy tôn), at a meeting if its regulation has one.
 
     `beside`: for a title that is held beside an award, so that no earlier nomination is replaced.
     """
 
     level: NominatedLevel
-    meeting: MeetingNamed
+    meeting: MeetingNamed | None = None
     verdict: VerdictThen
     contradicts: AgainstRules
     document: Document | None = None
@@ -112,11 +113,12 @@ class AwardNominated(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
-        return (
-            f"Cụm, khối suy tôn {self.said.award(self.level)} tại cuộc họp "
-            f"{self.meeting.rpartition('/')[2]}"
-            f"{_against(self)}{own}"
-        )
+        at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        return f"Cụm, khối suy tôn {self.said.award(self.level)}{at}{_against(self)}{own}"
+
+    def happens_under(self) -> str | None:
+        """Return the clause: without a conference, that of nominating."""
+        return super().happens_under() if self.meeting else clause_about("award.nominate")
 
 
 class AwardProposed(

@@ -16,10 +16,11 @@ Level = AnyAward
 Outcome = Literal["GRANTED", "REFUSED", "DEFERRED"]
 name_codes(Outcome, {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét"})
 
-ReviewCause = Literal["SCORE_MOVED", "PARTY_RATING_MOVED", "CONDUCT_MOVED"]
+ReviewCause = Literal["SCORE_MOVED", "PARTY_RATING_MOVED", "CONDUCT_MOVED", "GRADE_MOVED"]
 CAUSES: dict[ReviewCause, str] = {
     "SCORE_MOVED": "điểm thay đổi",
     "PARTY_RATING_MOVED": "xếp loại tổ chức đảng thay đổi",
+    "GRADE_MOVED": "xếp loại của đơn vị thay đổi",
     "CONDUCT_MOVED": "việc chấp hành pháp luật thay đổi",
 }
 name_codes(ReviewCause, CAUSES)
