@@ -116,7 +116,7 @@ def feed(
     if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
     answer = calendars.subscribed(ledger, season, cluster)
-    body = ics(answer, ledger_mark(ledger))
+    body = ics(answer, ledger_mark(ledger), ledger.regulations.by_id(answer.regulation))
     return Response(
         body,
         headers={

@@ -11,6 +11,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
+from api.desk.charges import charged, with_tariff
 from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
 from api.desk.places import about_one, chosen, concerned, lacking
@@ -83,6 +84,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     # A batch that the address does not name is only today's: it says nothing about the month.
     known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
     typed = proposed(action, choices, {**asked, **known})
+    typed = with_tariff(typed, act, charged(ledger, act, where), choices)
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
     return slip(request, ledger, hat, form, Filled(typed))
@@ -119,6 +121,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         fields=fields,
         place=place,
         besides=besides,
+        charged=charged(ledger, form.act, form.place),
         verified=cards_to_verify(ledger, form),
         general=elsewhere(fields, filled),
         wrong=list(wrong_fields(fields)),

@@ -159,6 +159,7 @@ def scorecard_page(
         verdicts=verdicts_on_card(ledger, explained, **cut._asdict()),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
+        charged=whole.charged,
         disagreements=whole.disagreements,
         awards=whole.awards,
     )

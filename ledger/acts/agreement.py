@@ -90,6 +90,7 @@ def agree(
             return card.agree(
                 meeting=at,
                 quorate=quorate,
+                quorum_of=held.quorum_of if held else None,
                 rules=desk.scope.rules,
                 unsettled=agreed.unsettled,
                 document=document,

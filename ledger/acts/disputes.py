@@ -330,7 +330,9 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     registered(desk, (v.unit for v in votes), "votes")
     known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     held = _session(desk, season, meeting, known)
-    session = CouncilSession(held.stream, held.members, held.quorate) if held else None
+    session = (
+        CouncilSession(held.stream, held.members, held.quorate, held.quorum_of) if held else None
+    )
     figure = _moved_from(desk, season, known, motion) if motion else None
     receipt = desk.decide(
         Dispute,

@@ -48,6 +48,7 @@ from ledger.aggregates.scorecard.terms import (
 from ledger.fields import Called
 from ledger.journal.journal import Act, Decided, Receipt
 from ledger.refusals import NotAllowed
+from ledger.rulebook.quorum import too_few
 from ledger.terms import (
     ClusterCode,
     ComputablePoints,
@@ -289,7 +290,7 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
     held = meeting_named(desk, season, meeting, MeetingKind.PREPARATORY)
     desk.faults.check(
         held is None or held.quorate,
-        "cuộc họp không đủ 2/3 thành viên nên không điều chỉnh điểm được",
+        f"cuộc họp {too_few(held.quorum_of if held else None)} nên không điều chỉnh điểm được",
         under=clause_about("cluster.quorum"),
         field="meeting",
     )

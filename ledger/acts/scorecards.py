@@ -35,7 +35,7 @@ from ledger.aggregates.year import ClusterYear
 from ledger.events import Event
 from ledger.fields import Called
 from ledger.journal.journal import Receipt
-from ledger.rulebook.deadlines import yearly_day
+from ledger.rulebook.deadlines import due_in_season, yearly_day
 from ledger.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
 from ledger.values import DocumentRef
 
@@ -150,12 +150,18 @@ def _first_points(
     ends_with_season=True,
 )
 def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
-    """Record that the unit sent no self-score, once the cluster's last day for it is over."""
+    """Record that the unit sent no self-score, once the last day for it is over."""
     year = desk.state(ClusterYear, f"year/{season}/{desk.scope.cluster}")
     due, of = year.self_score_due, desk.scope.season_state
     last = None
-    if due and of and of.starts_on and of.ends_on:
-        last = yearly_day(due[0], of.starts_on, of.ends_on)
+    if of and of.starts_on and of.ends_on:
+        days, school = (of.starts_on, of.ends_on), of.kind == "SCHOOL"
+        if by_rules := due_in_season(
+            "SELF_SCORE", *days, school=school, regulation=desk.scope.rules
+        ):
+            last = by_rules.last
+        elif due:
+            last = yearly_day(due[0], *days)
     return on_card(
         desk,
         season,

@@ -58,7 +58,7 @@ def calendar_command(
         mark = ledger_mark(ledger)
         rules = ledger.regulations.by_id(answer.regulation)
     if ics_:
-        typer.echo(ics(answer, mark).decode(), nl=False)
+        typer.echo(ics(answer, mark, rules).decode(), nl=False)
         return
     if json:
         say_json(answer)
@@ -81,9 +81,10 @@ def _duty(duty: DutyView, rules: Regulation) -> str:
     whose = f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".rstrip()
     done = f", ngày {viet_day(duty.done_on)}" if duty.done_on else ""
     by = f" (sự kiện {', '.join(map(str, duty.done_by))})" if duty.done_by else ""
+    note = f" ({duty.note})" if duty.note else ""
     unit = f" của {duty.unit}" if duty.unit else ""
     clause = rules.cited(duty.clause)
-    return f"{due:>10}  {duty.name}{unit}: {duty.state_name}{done}{by}; {whose}; {clause}"
+    return f"{due:>10}  {duty.name}{unit}: {duty.state_name}{note}{done}{by}; {whose}; {clause}"
 
 
 def findings_command(

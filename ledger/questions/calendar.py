@@ -285,9 +285,11 @@ def _dossiers(
             yield of
 
 
-def dossiers_of_season(ledger: Ledger, season: str, cut: Cut, on: date) -> Iterator[Dossier]:
-    """Yield the year of each cluster of the season as of a day. The season is read once."""
-    return _dossiers(ledger, season, cut, on=on)
+def dossiers_of_season(
+    ledger: Ledger, season: str, cut: Cut, on: date, *, unit: str | None = None
+) -> Iterator[Dossier]:
+    """Yield the year of each cluster of the season, or of a unit's, as of a day, in one reading."""
+    return _dossiers(ledger, season, cut, unit, on)
 
 
 def duties_by_cluster(

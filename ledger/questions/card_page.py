@@ -23,10 +23,12 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.questions.award_register import AwardStatus
+from ledger.questions.charges import charges_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import NamesView, names_in_season
 from ledger.questions.eligibility import Eligibility, eligibilities_at
 from ledger.questions.explanation import Explanation, explained
+from ledger.questions.findings.charges import ChargedCard
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands_of_card
 from ledger.questions.scorecard import card
@@ -80,6 +82,7 @@ class CardPage(NamedTuple):
     disagreements: tuple[DisagreementOnCard, ...]
     awards: tuple[AwardOnCard, ...]
     names: NamesView
+    charged: ChargedCard | None = None
 
 
 def card_page(
@@ -116,6 +119,7 @@ def card_page(
     year = Season.folded(of_season, around.get(of_season, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     return CardPage(
+        charged=charges_of(ledger, season, unit, of.cut) if rules.tariffs else None,
         explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
         papers=papers,
         disagreements=disagreements,

@@ -29,12 +29,13 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.calendar import duties_of_cluster
+from ledger.questions.charges import charges_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.reprimands import reprimands
 from ledger.questions.standings import places
 from ledger.refusals import Unknown
 from ledger.rulebook.leadership import VIET_LEADS
-from ledger.values import DocumentRef, Points
+from ledger.values import DocumentRef, Points, viet
 
 _NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _Table = Mapping[str, Criterion]
@@ -247,6 +248,11 @@ def _awaited(
         yield Awaited(
             says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
         )
+    for unit, card in cards.items() if rules_at_hand(ledger, season).tariffs else ():
+        charged = charges_of(ledger, season, unit) if card.stage in _OPEN else None
+        if charged and charged.to_apply:
+            says = f"còn {viet(charged.to_apply)} điểm chưa trừ theo mức quy định"
+            yield Awaited(says=says, unit=unit, act="scorecard.adjust")
     for unit, card in cards.items():
         for position, criterion in _unanswered(card).items():
             yield Awaited(

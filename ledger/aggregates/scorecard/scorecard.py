@@ -72,6 +72,7 @@ from ledger.aggregates.scorecard.stages import (
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf, Others
+from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.rulebook.steps import stages_under
@@ -213,6 +214,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         unsettled: Sequence[str] = (),
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
+        quorum_of: tuple[int, int] | None = None,
     ) -> ScoresAgreed:
         """Agree the card at a preparatory meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
@@ -229,7 +231,7 @@ class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {
         faults = Faults(COLLECTIVE)
         faults.check(
             quorate,
-            "cuộc họp không đủ 2/3 thành viên nên không thống nhất điểm được",
+            f"cuộc họp {too_few(quorum_of)} nên không thống nhất điểm được",
             field="meeting",
         )
         for n, criterion in enumerate(unsettled):

@@ -20,17 +20,23 @@ _UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
 _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
 
 
-def reprimands(of: Dossier) -> Iterator[Finding]:
-    """Documents of the season on the cluster's units that are not dealt with, or were too late."""
+def papers_of(of: Dossier) -> Iterator[ReprimandView]:
+    """Yield the documents of the season that name the cluster's units."""
     members = {m.unit for m in of.members}
     batches = {s: h for s, h in of.streams.items() if s.startswith("reprimand/")}
     cards = {s: h for s, h in of.streams.items() if s.startswith("scorecard/")}
-    known = {r.position: r for h in (*batches.values(), *cards.values()) for r in h}
+    for paper in reprimand_states(batches, cards, of.seasons):
+        if paper.unit in members and (paper.belongs_to or paper.season) == of.code:
+            yield paper
+
+
+def reprimands(of: Dossier) -> Iterator[Finding]:
+    """Documents of the season on the cluster's units that are not dealt with, or were too late."""
+    histories = (h for s, h in of.streams.items() if s.startswith(("reprimand/", "scorecard/")))
+    known = {r.position: r for history in histories for r in history}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
     costs = of.rules.windows or of.asked("reprimand.batch") or for_reprimand(of.rules)
-    for paper in reprimand_states(batches, cards, of.seasons):
-        if paper.unit not in members or (paper.belongs_to or paper.season) != of.code:
-            continue
+    for paper in papers_of(of):
         if paper.state in _UNAPPLIED and costs:
             yield from _unapplied(paper, known)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:

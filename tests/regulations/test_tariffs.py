@@ -1,0 +1,103 @@
+"""The ledger proposes what a reprimand, a discipline or a late report costs; a person applies it."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from ledger.questions.calendar import findings_of_unit
+from ledger.rulebook.regulation import from_text
+from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
+from tests.acts.conftest import HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, A, member
+from tests.desk.conftest import at_desk
+from tests.desk.test_recording import confirm
+from tests.regulations.ward import SEASON, WARD, under
+
+__all__ = ["at_desk"]
+
+ROWS = (
+    'on = "REPRIMAND"; points = "-10.00"',
+    'on = "DISCIPLINE"; points = "-10.00"; form = "REPRIMAND"; who = "CHIEFS"',
+    'on = "DISCIPLINE"; points = "-20.00"; form = "WARNING"; who = "CHIEFS"',
+    'on = "DISCIPLINE"; points = "-7.00"; form = "DISMISSAL"',
+    'on = "LATE_REPORT"; points = "-5.00"; from_days = 5',
+    'on = "LATE_REPORT"; points = "-20.00"; from_days = 15',
+    'on = "LATE_REPORT"; points = "-10.00"; from_days = 10',
+)
+TEXT = WARD + "".join(f'\n[[tariffs]]\nclause = "10.1"; {row}'.replace("; ", "\n") for row in ROWS)
+
+
+def points(tariff) -> Decimal | int:
+    return tariff.points if tariff else 0
+
+
+def test_a_late_report_costs_by_its_days():
+    found = [points(for_late_report(from_text(TEXT), days)) for days in (4, 5, 9, 10, 14, 15)]
+    assert found == [0, -5, -5, -10, -10, -20]
+
+
+@pytest.mark.parametrize(
+    ("form", "leader", "chief", "costs"),
+    [
+        ("REPRIMAND", True, True, -10),
+        ("DISMISSAL", True, True, -20),
+        ("WARNING", True, False, 0),
+        ("FORCED_RESIGNATION", True, False, -7),
+        ("DISMISSAL", False, False, 0),
+    ],
+)
+def test_a_discipline_costs_by_its_form_and_whose_it_is(form, leader, chief, costs):
+    assert points(for_discipline(from_text(TEXT), form, leader=leader, chief=chief)) == costs
+
+
+def test_without_a_tariff_nothing_is_proposed():
+    assert for_reprimand(from_text(WARD)) is for_late_report(from_text(WARD), 99) is None
+
+
+def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, at_desk):
+    stand = office.stand
+    ward, head = under(stand, TEXT), at_desk(HEAD.person)
+    ward.put(
+        "year.register-model", member(A), date(2026, 2, 15), season=SEASON, cluster="C1",
+        kind="MODEL", title="Một cửa",
+    )  # fmt: skip
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[{"code": "V1", "document": PAPER, "kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    ward.put(
+        "conduct.record-discipline", STANDING, code="KL1", form="DISMISSAL", leader=True,
+        person="p-1", document={"printed": "QĐ 7/QĐ-KL"}, **ward.of(A),
+    )  # fmt: skip
+    ward.reviewing(A)
+    acts, on_card = f"/desk/{HEAD_UNIT}:HEAD/acts", f"season={SEASON}&unit={A}&criterion=P.1"
+
+    def proposed(address: str) -> str:
+        form = head.read(f"{acts}/{address}").main
+        assert "QĐ 12/QĐ-UBND: trừ 10,00 điểm (Điều 10 khoản 1" in form.text
+        return form.one("input", name="points").attributes["value"]
+
+    def differences() -> list[str]:
+        found = findings_of_unit(stand.ledger, SEASON, A).findings
+        return [one.says.partition(": ")[2] for one in found if one.finding == "OFF_TARIFF"]
+
+    assert proposed(f"scorecard.apply-reprimand?{on_card}&batch=D1") == "-10,00"
+    typed = {"o.season": SEASON, "o.unit": A, "criterion": "P.1", "batch": "D1", "document": "V1"}
+    check = head.send(f"{acts}/scorecard.apply-reprimand", **typed, points="-4", seen="0")
+    short = "QĐ 12/QĐ-UBND đã trừ 4,00 điểm, mức là 10,00 điểm"
+    assert short in check.main.text
+    assert differences() == []
+    confirm(head, check)
+    assert differences() == [short]
+    assert short in head.read(f"/seasons/{SEASON}/units/{A}/scorecard").main.text
+
+    # 10 for the reprimand, 7 for the discipline, 5 for five days
+    assert proposed(f"scorecard.adjust?{on_card}") == "-22,00"
+    line = {"criterion": "P.1", "reason": "Theo mức", "documents": [{"printed": "Biên bản"}]}
+    ward.put("scorecard.adjust", HEAD, points="-21.99", seen="-4", **line, **ward.of(A))
+    assert differences() == []  # the review is not over
+    ward.put("scorecard.complete-review", HEAD, **ward.of(A))
+    (difference,) = differences()
+    assert difference.startswith("đã trừ 21,99 điểm, mức là 22,00 điểm")
+    ward.put("scorecard.adjust", HEAD, points="-22", seen="-21.99", **line, **ward.of(A))
+    assert differences() == []
