@@ -14,27 +14,24 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, Moment
 from ledger.questions.award_register import AWARD_STATUSES, AwardRegister, award_register
-from ledger.questions.award_words import AWARDS
 from ledger.questions.card_results import CardResult, PointsChange, card_results
 from ledger.questions.clauses import event_clauses
 from ledger.questions.directory import NamesView, names_in_season, season_listed, short_name
 from ledger.questions.eligibility import eligibilities_at, verdict_words
 from ledger.questions.log_root import made_from
 from ledger.questions.standings import Standing, Standings, standings
+from ledger.rulebook.regulation import Regulation
 from ledger.values import viet, viet_day, viet_moment
 from ledger.workbooks.book import Cell, Drawn
 from ledger.workbooks.criteria_table import CriteriaTable
 from ledger.workbooks.sheet import Tab, TabColumn, workbook
 
-LEVELS = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT")
 CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (
     TabColumn("Hạng", 6), TabColumn("Đơn vị", 24), TabColumn("Mã đơn vị", 8),
     TabColumn("Tự chấm", 9), TabColumn("Cụm, khối chấm", 9), TabColumn("Thống nhất", 9),
     TabColumn("Hội đồng", 9), TabColumn("Tổng điểm", 10, bold=True), TabColumn("Theo bước", 11),
     TabColumn("Tình trạng phiếu", 16), TabColumn("Ghi chú", 20),
-    *(TabColumn(f"Nếu đề nghị {AWARDS[level]}", 19) for level in LEVELS),
-    TabColumn("Sự kiện số", 8),
 )  # fmt: skip
 CHANGES = (
     TabColumn("Ngày", 11), TabColumn("Đơn vị", 20), TabColumn("Mục", 7), TabColumn("Tiêu chí", 24),
@@ -97,7 +94,10 @@ def _results(
         for of in eligibilities_at(ledger, season, units, at, as_of=as_of, valid_on=valid_on)
         for verdict in of.verdicts
     }
-    sheets: list[Drawn] = [found.standings(verdicts), *found.tables()]
+    sheets: list[Drawn] = [
+        found.standings(verdicts, ledger.regulations.by_id(register.regulation)),
+        *found.tables(),
+    ]
     proof = made_from(
         ledger,
         at,
@@ -152,11 +152,15 @@ class _Found(NamedTuple):
         about = f"{self.ranked[0].name}. {self.shown}"
         return Tab(name, columns, [row[1:] for row in rows], title, about, kept)
 
-    def standings(self, verdicts: Mapping[tuple[str, str], str]) -> Tab:
+    def standings(self, verdicts: Mapping[tuple[str, str], str], rules: Regulation) -> Tab:
         """Return the units of each cluster in order, with what they could be proposed for."""
-        return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", STANDINGS, self._places(verdicts))
+        asked = (TabColumn(f"Nếu đề nghị {rules.award_label(c)}", 19) for c in rules.requestable)
+        columns = (*STANDINGS, *asked, TabColumn("Sự kiện số", 8))
+        return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", columns, self._places(verdicts, rules))
 
-    def _places(self, verdicts: Mapping[tuple[str, str], str]) -> Iterator[tuple[Cell, ...]]:
+    def _places(
+        self, verdicts: Mapping[tuple[str, str], str], rules: Regulation
+    ) -> Iterator[tuple[Cell, ...]]:
         layers, stages = names_of(Layer), names_of(CardStage)
         for of in self.ranked:
             for row in of.rows:
@@ -165,7 +169,8 @@ class _Found(NamedTuple):
                     row.review, row.agreed, row.council, row.figure,
                     _capital(layers.get(row.layer or "", "")),
                     _capital(stages.get(row.stage, row.stage)), _capital(_note(row)),
-                    *(verdicts.get((row.unit, level)) for level in LEVELS), row.position,
+                    *(verdicts.get((row.unit, level)) for level in rules.requestable),
+                    row.position,
                 )  # fmt: skip
 
     def tables(self) -> Iterator[CriteriaTable]:
@@ -221,7 +226,7 @@ class _Found(NamedTuple):
         rows = (
             (
                 names.get(one.cluster or ""), self.names.get(one.unit, one.unit),
-                AWARDS.get(one.level, one.level), _capital(AWARD_STATUSES[one.status]),
+                one.level_name, _capital(AWARD_STATUSES[one.status]),
                 one.decision.printed if one.decision else None,
                 (one.decision and one.decision.date) or one.decided_on, one.points_then,
                 one.points, one.points_on, "Có" if one.review_flagged else None,
