@@ -186,7 +186,6 @@ def test_awards_of_an_earlier_regulation_are_still_shown_and_can_be_cancelled(st
     client, season = at_desk(STANDING.person).client, f"/seasons/{SEASON}"
     desk = "/desk/PNV:STANDING_BODY"
     named = (f"{season}/awards", f"{season}/units/{B}/scorecard", f"/events/{granted.position}")
-    client._transport.raise_server_exceptions = True
     for path in named:
         assert "Giấy khen của xã" in client.get(path).text, path
     for path in (
