@@ -3,7 +3,8 @@
 from typing import Annotated, Literal
 
 from fastapi import APIRouter, Path, Query
-from pydantic import Field
+from fastapi.exceptions import RequestValidationError
+from pydantic import Field, ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -97,8 +98,18 @@ def clause(
     operation_id="assess",
     summary="Xét điều kiện danh hiệu từ các dữ kiện gửi lên; không cần sổ cái",
     tags=["questions"],
-    responses=errors(403, 413, 415, 422),
+    responses=errors(403, 404, 413, 415, 422),
 )
-def assess(body: AssessmentRequest) -> AssessmentAnswer:
+def assess(
+    body: AssessmentRequest,
+    ledger: Asked,
+    regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
+) -> AssessmentAnswer:
     """Return the verdict on a case, with every finding and its clause."""
-    return assess_request(body)
+    rules = ledger.regulations.by_id(regulation)
+    try:
+        given = body.model_dump(mode="json", exclude_unset=True)
+        return assess_request(AssessmentRequest.model_validate(given, context=rules), rules)
+    except ValidationError as error:
+        faults = [{**fault, "loc": ("body", *fault["loc"])} for fault in error.errors()]
+        raise RequestValidationError(faults) from None

@@ -7,10 +7,20 @@ each with its line and field.
 """
 
 import re
+from collections.abc import Mapping
 from decimal import Decimal
 from typing import Annotated
 
-from pydantic import BeforeValidator, Field, StrictBool, ValidationError, WithJsonSchema
+from pydantic import (
+    BeforeValidator,
+    Field,
+    StrictBool,
+    ValidationError,
+    ValidationInfo,
+    WithJsonSchema,
+    field_validator,
+    model_validator,
+)
 from pydantic_core import PydanticCustomError
 
 from ledger.fields import Called
@@ -27,6 +37,7 @@ from ledger.json_input import (
     shown,
 )
 from ledger.rulebook.case import (
+    Confirmation,
     DeferralException,
     Discipline,
     Facts,
@@ -35,10 +46,11 @@ from ledger.rulebook.case import (
     Shortcoming,
     VerifiedMatter,
 )
-from ledger.rulebook.eligibility import Effect, Ground, Headline, assess
+from ledger.rulebook.eligibility import Effect, Ground, Headline, assess, grade_of, to_confirm
 from ledger.rulebook.raters import Rater
 from ledger.rulebook.regulation import (
-    AwardCode,
+    AnyAward,
+    ClauseId,
     FormOfDiscipline,
     InspectionStatus,
     KindOfShortcoming,
@@ -46,11 +58,10 @@ from ledger.rulebook.regulation import (
     OutcomeOfCase,
     PartyLevel,
     Regulation,
-    RequestedAward,
     StageOfCase,
     regulation,
 )
-from ledger.values import SCALE, Text, Value
+from ledger.values import MOST_POINTS, Code, Text, Value
 
 _LINES = (".jsonl", ".ndjson")
 _POINTS = re.compile(r"(0|[1-9][0-9]*)(\.[0-9]+)?")
@@ -58,18 +69,29 @@ _TWO_DECIMALS = 2
 
 
 def _points(given: object) -> Decimal:
-    """Return the points in a text with at most two decimals, 0 to 1000 (B.I); refuse others."""
+    """Return the points in a text with at most two decimals, up to any scale; refuse others."""
     if isinstance(given, bool | int | JsonNumber | Decimal) or not isinstance(given, str):
         says = f'phải là chuỗi như "900.00", không phải {shown(given)}'
     elif not _POINTS.fullmatch(given):
         says = f"«{shown(given)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
     elif len(given.partition(".")[2]) > _TWO_DECIMALS:
         says = f"«{shown(given)}» có quá hai chữ số thập phân"
-    elif Decimal(given) > SCALE:
-        says = f"«{shown(given)}» nằm ngoài khoảng từ 0 đến 1000"
+    elif Decimal(given) > MOST_POINTS:
+        says = f"«{shown(given)}» lớn hơn mọi thang điểm"
     else:
         return Decimal(given)
-    raise PydanticCustomError("invalid", "{says}", {"says": says})
+    raise _invalid(says)
+
+
+def _invalid(says: str) -> PydanticCustomError:
+    return PydanticCustomError("invalid", "{says}", {"says": says})
+
+
+def _one_of(given: object, accepted: Mapping[str, str]) -> None:
+    if not isinstance(given, str) or given not in accepted:
+        names = ", ".join(f"{code} ({name})" for code, name in accepted.items())
+        choices = f"các giá trị được nhận: {names}" if names else "quy định không có mục này"
+        raise _invalid(f"«{shown(given)}» không được nhận; {choices}")
 
 
 AssessedPoints = Annotated[
@@ -78,7 +100,7 @@ AssessedPoints = Annotated[
     WithJsonSchema(
         {
             "type": "string",
-            "pattern": r"^(1000(\.0{1,2})?|(0|[1-9][0-9]{0,2})(\.[0-9]{1,2})?)$",
+            "pattern": r"^(0|[1-9][0-9]{0,3})(\.[0-9]{1,2})?$",
             "examples": ["900.00"],
         }
     ),
@@ -139,6 +161,10 @@ class DisciplineAsked(Value):
         Called("Cán bộ lãnh đạo", "Người bị kỷ luật có giữ chức vụ lãnh đạo hay không."),
     ]
     form: FormOfDiscipline
+    chief: Annotated[
+        StrictBool | None,
+        Called("Người đứng đầu hoặc cấp phó", "Cần nêu khi quy định chỉ tính những người này."),
+    ] = None
 
 
 class ProsecutionAsked(Value):
@@ -165,15 +191,25 @@ class AssessmentRequest(Value):
     """The facts about a unit; points are the total including bonus and penalty.
 
     `rated_by` is who issued the party rating (B.III.1.2-2); if omitted, it has no negative effect.
+    Validated with a regulation as its context, it takes only that one's codes and points.
     """
 
+    scale: Annotated[
+        AssessedPoints | None,
+        Called("Thang điểm", "Thang điểm của phiếu; bỏ trống là thang của quy định.", "1000.00"),
+    ] = None
     points: Annotated[
         AssessedPoints,
         Called("Tổng điểm", "Tổng điểm của đơn vị, đã gồm điểm thưởng và điểm trừ.", "912.50"),
     ]
     requested: Annotated[
-        RequestedAward, Called("Đề nghị xét", "Danh hiệu, hình thức khen thưởng được đề nghị.")
-    ]
+        AnyAward | None,
+        Called(
+            "Đề nghị xét",
+            "Danh hiệu, hình thức khen thưởng được đề nghị; bỏ trống nếu chỉ hỏi xếp loại.",
+            "CITY_FLAG",
+        ),
+    ] = None
     party_rating: Annotated[
         PartyLevel | None,
         Called("Xếp loại tổ chức đảng", "Mức xếp loại trong năm; bỏ trống nếu chưa có."),
@@ -206,10 +242,65 @@ class AssessmentRequest(Value):
         Called("Vụ việc đang xác minh", "Từng vụ việc chưa có kết luận, hoặc kết luận của nó."),
     ] = ()
 
+    zero: Annotated[
+        StrictBool, Called("Có tiêu chí 0 điểm", "Có tiêu chí nào bị 0 điểm hay không.")
+    ] = False
+    no_self_score: Annotated[
+        StrictBool, Called("Không tự chấm điểm", "Đơn vị không gửi điểm tự chấm.")
+    ] = False
+    conditions: Annotated[
+        tuple[ClauseId, ...],
+        Called(
+            "Các trường hợp đơn vị mắc", "Mã của những điều kiện trong quy định.", ["KHONG-DANG-KY"]
+        ),
+    ] = ()
+    grade: Annotated[
+        Code | None, Called("Xếp loại đã quyết định", "Bỏ trống thì tính theo quy định.", "TOT")
+    ] = None
+
+    @model_validator(mode="before")
+    @classmethod
+    def _with_what_is_needed(cls, given: object, info: ValidationInfo) -> object:
+        """Mark the fields that the regulation needs, so that their absence is one of the faults."""
+        rules = info.context
+        if not (isinstance(rules, Regulation) and isinstance(given, dict)):
+            return given
+        needed = {"requested": not rules.grades, "scale": rules.scale.total == "CRITERIA"}
+        return {name: ... for name, so in needed.items() if so} | given
+
+    @field_validator("scale", "points", "requested", "conditions", "grade", mode="before")
+    @classmethod
+    def _under_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+        rules = info.context
+        if not isinstance(rules, Regulation):
+            return given
+        if given is ...:
+            raise _invalid("thiếu, đây là trường bắt buộc")
+        match info.field_name:
+            case "scale" if given is not None and not _points(given):
+                raise _invalid("thang điểm phải lớn hơn 0")
+            case "points":
+                of_card = info.data.get("scale")
+                top = max(of_card or 0, rules.scale.highest or 0) or rules.scale.total
+                if isinstance(top, Decimal) and _points(given) > top:
+                    raise _invalid(
+                        f"«{shown(given)}» nằm ngoài khoảng từ 0 đến {top.normalize():f}"
+                    )
+            case "requested" if given is not None or not rules.grades:
+                _one_of(given, {code: rules.award_name(code) for code in rules.requestable})
+            case "grade" if given is not None:
+                _one_of(given, {grade.code: grade.name for grade in rules.grades})
+            case "conditions" if isinstance(given, list):
+                for code in given:
+                    _one_of(code, {one.code: one.name for one in to_confirm(rules)})
+            case _:
+                pass
+        return given
+
     def facts(self) -> Facts:
         """Return the facts as an argument of the rule."""
         return Facts(
-            self.requested,
+            self.requested or "",
             self.points,
             self.party_rating,
             tuple(Shortcoming(s.kind) for s in self.shortcomings),
@@ -221,18 +312,23 @@ class AssessmentRequest(Value):
                 )
                 for i in self.inspections
             ),
-            tuple(Discipline(d.leader, d.form) for d in self.disciplines),
+            tuple(Discipline(d.leader, d.form, chief=d.chief) for d in self.disciplines),
             tuple(ProsecutionCase(p.stage, p.ended) for p in self.prosecutions),
             rated_by=self.rated_by,
             matters=tuple(VerifiedMatter(m.kind, m.violation) for m in self.matters),
+            scale=self.scale,
+            zero=self.zero,
+            no_self_score=self.no_self_score,
+            confirmed=tuple(Confirmation(code, applies=True) for code in self.conditions),
+            grade=self.grade,
         )
 
 
 class AssessedFinding(Value):
     """A ground, an unmet condition, an exception or a hint; `fact` names the field concerned."""
 
-    rule: Annotated[str, Field(examples=["R-16"])]
-    clause: Annotated[str, Field(examples=["B.III.1.2-1"])]
+    rule: Annotated[str | None, Field(examples=["R-16"])]
+    clause: Annotated[str | None, Field(examples=["B.III.1.2-1"])]
     ground: Ground
     effect: Effect
     says: str
@@ -240,19 +336,30 @@ class AssessedFinding(Value):
 
 
 class AssessmentAnswer(Value):
-    """The verdict; see `ledger.rulebook.eligibility.Verdict`."""
+    """The verdict; see `ledger.rulebook.eligibility.CaseVerdict`.
+
+    `grade` is what the unit's own facts give, where the regulation has grades. If no award was
+    requested, headline and findings are about that grade.
+    """
 
     headline: Headline
-    award: AwardCode | None
-    merit: AwardCode | None
+    award: AnyAward | None
+    merit: AnyAward | None
     requested_met: bool
     findings: tuple[AssessedFinding, ...]
     regulation: str
+    grade: Annotated[str | None, Field(exclude_if=lambda grade: grade is None)] = None
 
 
 def assess_request(request: AssessmentRequest, under: Regulation | None = None) -> AssessmentAnswer:
     """Return the verdict on a request; without a regulation, the default one applies."""
-    verdict = assess(request.facts(), under or regulation())
+    facts, rules = request.facts(), under or regulation()
+    verdict, graded = assess(facts, rules), grade_of(facts, rules) if rules.grades else None
+    if graded and request.requested is None:
+        headline: Headline = (
+            "PENDING" if graded.pending else "ELIGIBLE" if graded.grade else "NOT_ELIGIBLE"
+        )
+        verdict = verdict._replace(headline=headline, findings=graded.findings)
     return AssessmentAnswer(
         headline=verdict.headline,
         award=verdict.award,
@@ -270,6 +377,7 @@ def assess_request(request: AssessmentRequest, under: Regulation | None = None) 
             for f in verdict.findings
         ),
         regulation=verdict.regulation,
+        grade=graded.grade if graded else None,
     )
 
 
@@ -292,7 +400,7 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
         line = content.count(b"\n", 0, error.start) + 1
         raise FaultyInput((InputFault(line, WHOLE, "không phải chữ mã hóa UTF-8"),)) from None
     lines = name.lower().endswith(_LINES) or is_json_lines(text)
-    requests, faults = _requests(text, lines=lines)
+    requests, faults = _requests(text, under or regulation(), lines=lines)
     if faults:
         raise FaultyInput(tuple(sorted(faults, key=lambda fault: fault.line)))
     indent = None if lines or "\n" not in text.strip() else 2
@@ -301,7 +409,9 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
     )
 
 
-def _requests(text: str, *, lines: bool) -> tuple[list[AssessmentRequest], list[InputFault]]:
+def _requests(
+    text: str, rules: Regulation, *, lines: bool
+) -> tuple[list[AssessmentRequest], list[InputFault]]:
     """Return the requests that could be read, and every error, in the order of the input."""
     requests: list[AssessmentRequest] = []
     faults: list[InputFault] = []
@@ -314,7 +424,7 @@ def _requests(text: str, *, lines: bool) -> tuple[list[AssessmentRequest], list[
             faults += located(entry, too_long)
             continue
         try:
-            requests.append(AssessmentRequest.model_validate(value))
+            requests.append(AssessmentRequest.model_validate(value, context=rules))
         except ValidationError as error:
             faults += located(entry, error.errors(include_url=False))
     return requests, faults

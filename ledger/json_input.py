@@ -375,6 +375,7 @@ def _accepted(codes: str) -> str:
 
 PATTERNS: Mapping[str, str] = {
     r"^20\d{2}-(0[1-9]|1[0-2])$": "không phải là tháng viết theo năm-tháng, như 2024-11",
+    r"^\w[\w.+-]{0,39}$": "không phải là mã của một điều kiện hay điều khoản, như 7.2",
     "^[0-9a-f]{64}$": (
         "không phải là mã SHA-256 của tệp: 64 chữ số và chữ cái thường từ a đến f, như sổ trả lời "
         "khi nhận tệp"

@@ -8,10 +8,17 @@ from ledger.acts.act import Desk
 from ledger.acts.recomputing import imagined, recomputations, recomputations_of_clusters
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
+from ledger.aggregates.grade import grade_stream
 from ledger.aggregates.scorecard import Scorecard
 from ledger.events import AnyRecorded, Event
 from ledger.journal.journal import Act, Decided, Receipt
-from ledger.projections.eligibility import KnownFacts, UnitCase, case, known_in_memory, verdict_for
+from ledger.projections.eligibility import (
+    NOTHING_KNOWN,
+    UnitCase,
+    case,
+    known_in_memory,
+    verdict_for,
+)
 from ledger.rulebook.regulation import Regulation
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
@@ -32,6 +39,7 @@ def histories_about(desk: Desk, season: str, unit: str) -> Histories:
             f"scorecard/{season}/{unit}",
             f"conduct/{season}/{unit}",
             f"matter/{season}/{unit}",
+            grade_stream(season, unit),
             *sorted(ratings.union(journal.streams(f"party-rating/{season}/"))),
         ]
     )
@@ -44,7 +52,7 @@ def versions(histories: Histories) -> dict[str, int]:
 
 def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     """Return the facts about a unit in these histories, under the regulation of a day."""
-    return case(known_in_memory(histories, season, unit) or KnownFacts(None, None, 0, 0, ()), on)
+    return case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, on)
 
 
 def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = None) -> Relied:

@@ -26,6 +26,7 @@ from ledger.aggregates.conduct.terms import (
     FactCode,
     IsLeader,
     KindOfInspection,
+    LeadingPost,
     OffenceFrom,
     OffenceTo,
     OffenceUnit,
@@ -236,6 +237,7 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
     offence_from: OffenceFrom | None = None,
     offence_to: OffenceTo | None = None,
     offence_unit: OffenceUnit | None = None,
+    post: LeadingPost | None = None,
 ) -> Receipt:
     """Record that a person of the unit was disciplined; the person is an opaque reference."""
     registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
@@ -251,6 +253,7 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
             document=document,
             offence_from=offence_from,
             offence_to=offence_to,
+            post=post,
             offence_unit=offence_unit,
         ),
     )

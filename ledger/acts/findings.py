@@ -7,9 +7,9 @@ from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.conduct import CONDUCT, EXCLUSION, OF_UNIT, on_record
 from ledger.acts.lookups import council_meeting, named_in_words, registered_units
-from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.reprimand_papers import batches_known
-from ledger.acts.rights import COUNCIL
+from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scorecards import CARD
 from ledger.acts.shared_cases import acts_on_records, has_case, record_on, records_of
 from ledger.aggregates.conduct import (
@@ -20,6 +20,7 @@ from ledger.aggregates.conduct import (
 )
 from ledger.aggregates.conduct.terms import (
     AssessedBy,
+    ConditionCode,
     FactCode,
     GroundText,
     OccurredOn,
@@ -31,8 +32,9 @@ from ledger.fields import Called, CodeOf
 from ledger.journal.journal import Act, Receipt
 from ledger.questions.reprimand_costs import already_cost
 from ledger.refusals import Faults
+from ledger.rulebook.eligibility import condition_name, to_confirm
 from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
-from ledger.terms import MeetingCode, SeasonCode, UnitCode
+from ledger.terms import Document, MeetingCode, ReasonText, SeasonCode, UnitCode
 from ledger.topics import clause_about
 from ledger.values import Code
 
@@ -178,6 +180,53 @@ def withdraw_replacement(
         unit,
         lambda c: c.withdraw_replacement(replacement, document=document, reason=reason),
     )
+
+
+@act(
+    "conduct.confirm-conditions",
+    OF_UNIT + "/confirmations",
+    says="Xác nhận điều kiện mà sổ cái không tự kiểm tra",
+    about="award.conditions",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CONDUCT,
+)
+def confirm_conditions(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    applies: Annotated[
+        tuple[ConditionCode, ...],
+        Called(
+            "Đơn vị thuộc trường hợp",
+            "Chỉ chọn những trường hợp mà đơn vị mắc; còn lại được xác nhận là không mắc.",
+            ["KHONG-DANG-KY"],
+        ),
+        CodeOf("condition"),
+    ] = (),
+    alike: Annotated[
+        tuple[Code, ...],
+        Called("Xác nhận như vậy cho cả", "Những đơn vị khác có cùng câu trả lời.", ["PB"]),
+        CodeOf("unit"),
+    ] = (),
+    document: Document | None = None,
+    reason: Annotated[
+        ReasonText | None, NeededWhen("khi đơn vị thuộc, hoặc không còn thuộc, một trường hợp")
+    ] = None,
+) -> Receipt:
+    """Answer, for one unit or several, the conditions and clauses that are applied by hand."""
+    registered_units(desk, alike, "alike")
+    asked = {one.code: condition_name(one) for one in to_confirm(desk.scope.rules)}
+    units = list(dict.fromkeys([unit, *alike]))
+    acts: list[Act[Any]] = [
+        Act(
+            Conduct,
+            CONDUCT.format(season=season, unit=one),
+            lambda c: c.confirm_conditions(asked, applies, document=document, reason=reason),
+        )
+        for one in units
+    ]
+    return record_with_reviews(desk, season, units, acts, cause="CONDUCT_MOVED")
 
 
 @act(

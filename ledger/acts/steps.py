@@ -22,6 +22,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.ledger import Ledger
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
+from ledger.rulebook.eligibility import to_confirm
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, has_meeting
 
@@ -55,6 +56,7 @@ _NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] 
         lambda rules: has_meeting(rules, "YEAREND"),
         {"cluster.hold-conference"},
     ),
+    ("không có điều kiện nào phải xác nhận", to_confirm, {"conduct.confirm-conditions"}),
     ("không có xếp loại", lambda rules: rules.grades, {"grade.decide", "grade.decide-all"}),
 )  # fmt: skip
 """What to say of a regulation that lacks a step, whether it has it, and the acts of that step."""
@@ -128,6 +130,7 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
     kind = _AT_MEETING.get(act)
     exists = {
         "with_deputy": rules.scoring.review,
+        "post": any(row.who == "CHIEFS" for row in (*rules.discipline_forms, *rules.tariffs)),
         "evaluator": rules.is_shipped,
         "meeting": kind is None or has_meeting(rules, kind),
     }

@@ -38,6 +38,7 @@ from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_ti
 from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
 from ledger.questions.persons import seer, stored_names
+from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.terms import CouncilOrDistrict
@@ -263,6 +264,7 @@ class Choices(KnownPlace):
             "award": self._levels,
             "requestable-award": lambda: self._levels(requestable=True),
             "dossier-item": self._dossier_items,
+            "condition": self._conditions,
             "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
             "duty": self._duties,
             "calendar-address": self._addresses,
@@ -490,6 +492,17 @@ class Choices(KnownPlace):
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
                 found.append(ChoiceGroup(f"Đợt {batch.code(2)}", papers))
+        return found
+
+    def _conditions(self) -> Names:
+        """Return what is asked about a unit, each with what it does and its clause, quoted."""
+        rules, found = self.rules, {}
+        for asked in to_confirm(rules):
+            effect, text = effect_of(asked, rules), rules.clause(asked.clause).text
+            said = f"{condition_name(asked)}{f': {effect}' if effect else ''}"
+            found[asked.code] = (
+                f"{said} ({rules.cited(asked.clause)}{f': «{text}»' if text else ''})"
+            )
         return found
 
     def _dossier_items(self) -> Names:

@@ -16,6 +16,7 @@ from typing import Any, ClassVar, NamedTuple, get_args
 from psycopg import Connection
 
 from ledger.aggregates.conduct import Conduct, counting
+from ledger.aggregates.grade import UnitGrade, grade_stream
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
@@ -26,8 +27,9 @@ from ledger.journal.mapper import canonical
 from ledger.projections.directory import Contents, StateDraft
 from ledger.projections.past import NOW, Stood
 from ledger.projections.projection import Projection, RowBuilder, Table, in_memory, kind_of
-from ledger.projections.scores import FIGURE, SCORE, CardDraft
+from ledger.projections.scores import CARD_SCALE, FIGURE, SCORE, ZERO, CardDraft
 from ledger.rulebook.case import (
+    Confirmation,
     DeferralException,
     Discipline,
     Facts,
@@ -36,10 +38,9 @@ from ledger.rulebook.case import (
     Shortcoming,
     VerifiedMatter,
 )
-from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level, requests
+from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level
 from ledger.rulebook.regulation import (
     DEFAULT,
-    AwardCode,
     Regulation,
     RequestedAward,
     regulation,
@@ -80,10 +81,10 @@ class ConductFacts(StateDraft[Conduct]):
         """
         del recorded
         c = self.state
-        if not c.codes:
+        if not (c.codes or c.confirmed):
             return {FACT.name: {}}
         replacement = counting(c.replacements)
-        facts = {
+        facts: dict[str, Any] = {
             "shortcomings": [[g.kind, g.positions] for g in counting(c.shortcomings)],
             "inspections": [
                 [
@@ -96,12 +97,17 @@ class ConductFacts(StateDraft[Conduct]):
                 ]
                 for g in counting(c.inspections)
             ],
-            "disciplines": [[g.leader, g.form, g.positions] for g in counting(c.disciplines)],
+            "disciplines": [
+                [g.leader, g.form, g.positions, *([g.post == "CHIEF"] if g.post else [])]
+                for g in counting(c.disciplines)
+            ],
             "prosecutions": [[g.stage, g.ended, g.positions] for g in counting(c.prosecutions)],
             "replacement": [replacement[-1].level, replacement[-1].positions]
             if replacement
             else None,
         }
+        if c.confirmed:
+            facts["confirmed"] = [[code, *answer] for code, answer in c.confirmed.items()]
         season, unit = self.path[1], self.path[2]
         return {FACT.name: {(season, unit, self.stream): (_as_json(facts),)}}
 
@@ -121,6 +127,22 @@ class MatterFacts(StateDraft[Matters]):
         found = [[m.kind, m.violation, m.positions] for m in self.state.matters.values()]
         season, unit = self.path[1], self.path[2]
         return {FACT.name: {(season, unit, self.stream): (_as_json({"matters": found}),)}}
+
+
+class GradeFacts(StateDraft[UnitGrade]):
+    """The grade that was decided for a unit."""
+
+    kind = UnitGrade
+    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
+    tables: ClassVar[tuple[Table, ...]] = (FACT,)
+
+    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+        """Return the grade with the position of its decision."""
+        del recorded
+        if self.state.decided is None:
+            return {FACT.name: {}}
+        facts = {"grade": self.state.decided.grade, "graded_at": [self.state.position]}
+        return {FACT.name: {(self.path[1], self.path[2], self.stream): (_as_json(facts),)}}
 
 
 class RatingFacts(StateDraft[PartyRating]):
@@ -168,6 +190,7 @@ class SeasonFacts(StateDraft[Season]):
 
 DRAFTS: dict[str, type[RowBuilder]] = {
     "conduct": ConductFacts,
+    "grade": GradeFacts,
     "matter": MatterFacts,
     "party-rating": RatingFacts,
     "season": SeasonFacts,
@@ -203,7 +226,7 @@ class KnownFacts(NamedTuple):
     """What is recorded of a unit: the points that stand on its card, and the facts of each stream.
 
     `at` is the event its points rest on, 0 without one, `moved` the one that last moved them; facts
-    are (JSON, position).
+    are (JSON, position). `scale` is the card's, and `zero` says that a criterion has no points.
     """
 
     points: Decimal | None
@@ -211,6 +234,11 @@ class KnownFacts(NamedTuple):
     at: int
     moved: int
     facts: Sequence[tuple[str, int]]
+    scale: Decimal | None = None
+    zero: bool = False
+
+
+NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
 
 
 def case(known: KnownFacts, on: date | None = None) -> UnitCase:
@@ -243,6 +271,13 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         party_positions=rested_on,
         rated_by=rated_by,
         matters=found.get("matters", ()),
+        scale=known.scale,
+        zero=known.zero,
+        no_self_score=bool(known.at) and known.layer is None,
+        confirmed=found.get("confirmed", ()),
+        must_confirm=True,
+        grade=found.get("grade"),
+        grade_positions=found.get("graded_at", ()),
     )
     adopted: tuple[InForce, ...] = found.get("adopted", ())
     begun = adopted if on is None else [a for a in adopted if a.since <= on]
@@ -271,9 +306,13 @@ _READ: Mapping[str, Callable[[Any], Any]] = {
     "inspections": lambda rows: tuple(
         Inspection(signs, status, _exception(e), tuple(p)) for signs, status, e, p in rows
     ),
-    "disciplines": lambda rows: tuple(Discipline(leader, f, tuple(p)) for leader, f, p in rows),
+    "disciplines": lambda rows: tuple(
+        Discipline(leader, f, tuple(p), *chief) for leader, f, p, *chief in rows
+    ),
+    "confirmed": lambda rows: tuple(Confirmation(code, so, (at,)) for code, so, at in rows),
     "prosecutions": lambda rows: tuple(ProsecutionCase(s, ended, tuple(p)) for s, ended, p in rows),
     "matters": lambda rows: tuple(VerifiedMatter(kind, v, tuple(p)) for kind, v, p in rows),
+    "graded_at": tuple,
     "adopted": lambda rows: tuple(InForce(date.fromisoformat(day), r) for day, r in rows),
     "days": lambda days: days and tuple(map(date.fromisoformat, days)),
 }
@@ -311,20 +350,18 @@ def _rating(
     return None, (), None
 
 
-def verdicts(
-    of: UnitCase, under: Regulation | None = None
-) -> Iterator[tuple[RequestedAward, CaseVerdict]]:
+def verdicts(of: UnitCase, under: Regulation | None = None) -> Iterator[tuple[str, CaseVerdict]]:
     """Return the verdict on each award that can be requested.
 
     `under` may be left out only where the case is under a shipped regulation.
     """
     rules = under or regulation(of.regulation)
-    return assess_each(of.facts, rules, requests(rules))
+    return assess_each(of.facts, rules, rules.requestable)
 
 
 def verdict_for(
-    of: UnitCase, level: AwardCode, nominated: AwardCode | None, under: Regulation | None = None
-) -> tuple[RequestedAward, CaseVerdict]:
+    of: UnitCase, level: str, nominated: str | None, under: Regulation | None = None
+) -> tuple[str, CaseVerdict]:
     """Return the verdict that an act on a level goes by, and the award it was judged for.
 
     `nominated` is what the unit was nominated for before any lowering (B.III.1.2-3).
@@ -339,6 +376,7 @@ def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = No
         f"scorecard/{season}/{unit}",
         f"conduct/{season}/{unit}",
         f"matter/{season}/{unit}",
+        grade_stream(season, unit),
         *journal.streams(f"party-rating/{season}/", cut),
     ]
 
@@ -347,7 +385,8 @@ def known_in_memory(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
 ) -> KnownFacts | None:
     """Return what the histories of the streams about a unit give; None when they hold nothing."""
-    points = layer = None
+    points = layer = scale = None
+    zero = False
     at = card_moved = 0
     found: list[tuple[str, int]] = []
     of_unit_itself = False
@@ -358,13 +397,15 @@ def known_in_memory(
         if stream == f"scorecard/{season}/{unit}":
             for row in in_memory(CardDraft, stream, history)[SCORE.name].values():
                 points, layer, at, card_moved = row[FIGURE], row[FIGURE + 1], row[-2], row[-1]
+                scale, zero = row[CARD_SCALE], bool(row[ZERO])
         elif kind in DRAFTS:
             rows = in_memory(DRAFTS[kind], stream, history)[FACT.name]
             for (of_season, of_unit, _), row in rows.items():
                 if of_season == season and of_unit in {unit, SEASON_ITSELF}:
                     found.append((row[0], row[1]))
                     of_unit_itself |= of_unit == unit and row[0] != NOTHING_SAID
-    return KnownFacts(points, layer, at, card_moved, found) if at or of_unit_itself else None
+    known = KnownFacts(points, layer, at, card_moved, found, scale, zero)
+    return known if at or of_unit_itself else None
 
 
 class Now(NamedTuple):
@@ -378,9 +419,10 @@ class Now(NamedTuple):
 _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}), k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
-    " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts"
+    " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
+    "  s.scale, s.zero"
     "  from {{at}}score s where s.season = %(season)s and s.unit {of}"
-    " union all select f.unit, null, null, null, f.position, f.facts"
+    " union all select f.unit, null, null, null, f.position, f.facts, null, null"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
     ") k on true"
 )
@@ -410,19 +452,20 @@ def known_now(
     cards: dict[str, tuple[Any, ...]] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
     said: set[str] = set()
-    for _, _, unit, figure, layer, rests_on, moved, contents in rows:
+    for _, _, unit, figure, layer, rests_on, moved, contents, scale, zero in rows:
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved)
+            cards[unit] = (figure, layer, rests_on, moved, scale, zero)
         if rests_on or contents not in {None, NOTHING_SAID}:
             said.add(unit)
     of_season = facts.pop(SEASON_ITSELF, [])
     known: dict[str, KnownFacts] = {}
     for unit in dict.fromkeys([*cards, *facts]):
         if unit in said:
-            points, layer, at, moved = cards.get(unit, (None, None, 0, 0))
-            known[unit] = KnownFacts(points, layer, at, moved, [*facts.get(unit, []), *of_season])
+            points, layer, at, moved, scale, zero = cards.get(unit, (None, None, 0, 0, None, None))
+            about = [*facts.get(unit, []), *of_season]
+            known[unit] = KnownFacts(points, layer, at, moved, about, scale, bool(zero))
     return Now(known, *rows[0][:2])
 
 

@@ -115,6 +115,10 @@ def dispute_options(
 
 def _reached(outcome: UnitOutcome) -> tuple[str | None, str]:
     """Return the award within reach, and what the verdict on the highest one says."""
+    if outcome.place:
+        return next(iter(outcome.place.awards), None), outcome.place.says
+    if not outcome.verdicts:
+        return None, f"xếp loại: {outcome.grade.says}" if outcome.grade else ""
     highest = outcome.verdicts[0]
     return highest.award, HEADLINES[highest.headline]
 
@@ -122,7 +126,7 @@ def _reached(outcome: UnitOutcome) -> tuple[str | None, str]:
 def _hindrances(cases: Sequence[UnitSupposed]) -> tuple[EligibilityFindingView, ...]:
     """Return what hinders the highest award in every case."""
     found = [
-        {f.says: f for f in case.after.verdicts[0].findings if f.effect in _HINDERS}
+        {f.says: f for v in case.after.verdicts[:1] for f in v.findings if f.effect in _HINDERS}
         for case in cases
     ]
     return tuple(f for says, f in found[0].items() if all(says in other for other in found))

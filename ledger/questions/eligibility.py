@@ -3,8 +3,11 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import NamedTuple
 
-from ledger.aggregates.award import AWARDS, LADDER, Award
+from pydantic import Field
+
+from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
@@ -20,10 +23,24 @@ from ledger.projections.eligibility import (
 from ledger.questions import award_words
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.party_basis import PartyBases
+from ledger.questions.place_views import GradeOfUnit, PlaceOfUnit, grade_of_unit, places_of_units
+from ledger.questions.placing import Placings
 from ledger.questions.reprimands import double_effects
 from ledger.refusals import Unknown
-from ledger.rulebook.eligibility import HEADLINES, LOWERING, CaseVerdict
-from ledger.rulebook.regulation import AwardCode, RequestedAward
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import (
+    HEADLINES,
+    CaseVerdict,
+    EligibilityFinding,
+    Grounds,
+    condition_name,
+    effect_of,
+    grade_of,
+    lowered_by,
+    to_confirm,
+)
+from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import Points, Value, viet_day
 
@@ -53,6 +70,25 @@ class VerdictView:
     requested_met: bool
     provisional: bool
     findings: tuple[EligibilityFindingView, ...]
+    name: str | None = None
+    """The award's name under an office's own regulation, where `says` is the verdict in words."""
+    says: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConfirmationView:
+    """What the person in charge is asked about a unit, with its clause's `text`, and the answer.
+
+    `applies` is None until it is answered. `effect` is what follows if it does, in Vietnamese.
+    """
+
+    condition: str
+    name: str
+    clause: str
+    text: str
+    effect: str
+    applies: bool | None = None
+    positions: tuple[int, ...] = ()
 
 
 class UnderPrevious(Value):
@@ -65,6 +101,7 @@ class UnderPrevious(Value):
     since: date
     says: str
     verdicts: tuple[VerdictView, ...]
+    grade: GradeOfUnit | None = None
 
 
 class Lowered(Value):
@@ -77,14 +114,15 @@ class Lowered(Value):
     award: str
     clause: str | None
     says: str
+    fitting: tuple[str, ...] = Field(default=(), exclude=True)
+    """That award and all below it."""
 
 
 def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
     """Return whether an award is at most the one to which a nominated unit was lowered."""
     if lowered is None or verdict.headline != "DOWNGRADED":
         return False
-    levels: tuple[str, ...] = LADDER
-    return levels.index(verdict.requested) >= levels.index(lowered.award)
+    return verdict.requested in lowered.fitting
 
 
 def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
@@ -95,8 +133,8 @@ def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
     said = HEADLINES[verdict.headline].capitalize()
     if fits_lowered(verdict, lowered):
         return "Được xét mức này, không hạ thêm"
-    if verdict.award is None or verdict.requested_met:
-        return said
+    if verdict.says or verdict.award is None or verdict.requested_met:
+        return verdict.says or said
     award = award_words.AWARDS[verdict.award]
     if verdict.headline == "ELIGIBLE":
         return f"Chưa đủ điều kiện; chỉ được xét {award}"
@@ -112,6 +150,8 @@ class Eligibility(Answer):
     `party_basis` says, where there is no party rating, which organisation covers the unit, if one
     does, and what would be accepted.
     `lowered`: from what to what a unit that was nominated is lowered, which is once.
+    The verdicts are on the unit's own case. `place` is what its rank in the cluster gives it,
+    `grade` its grade and `grade_findings` why that is no higher, under such regulations.
     """
 
     season: str
@@ -127,6 +167,11 @@ class Eligibility(Answer):
     under_previous: UnderPrevious | None = None
     lowered: Lowered | None = None
     position: int
+    out_of: Points | None = None
+    place: PlaceOfUnit | None = None
+    grade: GradeOfUnit | None = None
+    grade_findings: tuple[EligibilityFindingView, ...] = ()
+    confirmations: tuple[ConfirmationView, ...] = ()
 
 
 def eligibility(
@@ -145,7 +190,7 @@ def eligibility(
         if not ledger.journal.history(f"season/{season}", Cut(at.position, valid_on)):
             raise unknown_season(ledger, season)
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
-    return _judged(ledger, season, unit, known, at, PartyBases(ledger, season, _cut(at, valid_on)))
+    return _judged(ledger, season, unit, known, _around(ledger, season, at, valid_on))
 
 
 def eligibilities(
@@ -168,8 +213,8 @@ def eligibilities(
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
         known, at = now.known, AsOf(now.position, now.recorded_at)
-    bases = PartyBases(ledger, season, _cut(at, valid_on))
-    return [_judged(ledger, season, u, known[u], at, bases) for u in units if u in known]
+    around = _around(ledger, season, at, valid_on)
+    return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
 
 
 def eligibilities_at(
@@ -196,65 +241,126 @@ def _known_at(ledger: Ledger, season: str, unit: str, cut: Cut) -> KnownFacts | 
     return known_in_memory(ledger.journal.histories(streams, cut), season, unit)
 
 
-def _cut(at: AsOf, valid_on: date | None) -> Cut:
-    return Cut(at.position, valid_on)
+class _Around(NamedTuple):
+    """What several units of a season share at a point in time; each part is read when needed."""
+
+    at: AsOf
+    bases: PartyBases
+    placings: Placings
+
+
+def _around(ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> _Around:
+    cut = Cut(at.position, valid_on)
+    return _Around(at, PartyBases(ledger, season, cut), Placings(ledger, season, cut))
 
 
 def _judged(
-    ledger: Ledger, season: str, unit: str, known: KnownFacts, at: AsOf, bases: PartyBases
+    ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
 ) -> Eligibility:
     """Return the verdicts on what is known of a unit."""
-    cut = bases.cut
+    cut = around.bases.cut
     of = case(known, cut.valid_on)
     rules = ledger.regulations.by_id(of.regulation)
     found = tuple(verdicts(of, rules))
     cost = _cost(ledger, season, unit, found, cut)
+    placing = around.placings.of_unit(unit) if depends_on_cluster(rules) else None
+    in_cluster = placing.grounds[unit] if placing else None
+    unrated = rules.party_levels and not of.facts.party_rating
+    grade = grade_findings = None
+    if rules.grades:
+        computed = placing.grades[unit] if placing else grade_of(of.facts, rules)
+        grade = grade_of_unit(computed, of.facts, rules)
+        grade_findings = _finding_views(computed.findings, None)
     return Eligibility(
-        as_of=cut_view(at),
+        as_of=cut_view(around.at),
         valid_on=cut.valid_on,
         season=season,
         unit=unit,
         points=of.facts.points,
         layer=of.layer,
         party_rating=of.facts.party_rating,
-        party_basis=None if of.facts.party_rating else bases.of(unit),
+        party_basis=around.bases.of(unit, rules) if unrated else None,
         regulation=of.regulation,
         regulation_since=of.since,
         regulation_status=status_on(rules, of.day),
         position=of.position,
-        verdicts=tuple(verdict_view(requested, v, cost) for requested, v in found),
+        verdicts=tuple([verdict_view(code, v, cost, rules, in_cluster) for code, v in found]),
         under_previous=_under_previous(ledger, of, found) if of.previous else None,
-        lowered=_lowered(ledger, season, unit, found, cut),
+        lowered=_lowered(ledger, (season, unit), found, rules, cut),
+        out_of=of.facts.scale,
+        place=places_of_units(placing, rules, [unit]).get(unit) if placing else None,
+        grade=grade,
+        grade_findings=grade_findings or (),
+        confirmations=() if rules.is_shipped else _confirmations(of.facts, rules),
+    )
+
+
+def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, ...]:
+    answers = {answer.code: answer for answer in facts.confirmed}
+    return tuple(
+        ConfirmationView(
+            condition=asked.code,
+            name=condition_name(asked),
+            clause=asked.clause,
+            text=rules.clause(asked.clause).text,
+            effect=effect_of(asked, rules),
+            applies=answer.applies if (answer := answers.get(asked.code)) else None,
+            positions=answer.positions if answer else (),
+        )
+        for asked in to_confirm(rules)
     )
 
 
 def _under_previous(
-    ledger: Ledger, of: UnitCase, now: tuple[tuple[RequestedAward, CaseVerdict], ...]
+    ledger: Ledger, of: UnitCase, now: tuple[tuple[str, CaseVerdict], ...]
 ) -> UnderPrevious | None:
     """Return the verdicts that differ under the previous regulation; None if none differs."""
     if of.previous is None or of.since is None:
         return None
-    since, before = of.previous
+    since = of.previous.since
+    before, rules = map(ledger.regulations.by_id, (of.previous.regulation, of.regulation))
     differ = [
         (requested, was)
-        for requested, was in verdicts(of, ledger.regulations.by_id(before))
-        if (requested, was._replace(regulation=of.regulation)) not in now
+        for requested, was in verdicts(of, before)
+        if (requested, was._replace(regulation=rules.id)) not in now
     ]
-    if not differ:
+    graded = grade_of(of.facts, before) if before.grades else None
+    if graded and rules.grades and graded.grade == grade_of(of.facts, rules).grade:
+        graded = None
+    if not (differ or graded):
         return None
+    shipped = before.is_shipped and rules.is_shipped
+    former, present = (f"quy định {r.id}" if shipped else r.known_as for r in (before, rules))
     return UnderPrevious(
-        regulation=before,
+        regulation=before.id,
         since=since,
-        says=f"Áp dụng quy định {of.regulation} từ ngày {viet_day(of.since)}; trước đó, từ ngày "
-        f"{viet_day(since)}, áp dụng quy định {before} và kết quả xét theo quy định đó là khác",
-        verdicts=tuple(verdict_view(requested, was) for requested, was in differ),
+        says=f"Áp dụng {present} từ ngày {viet_day(of.since)}; trước đó, từ ngày "
+        f"{viet_day(since)}, áp dụng {former} và kết quả xét theo quy định đó là khác",
+        verdicts=tuple(verdict_view(requested, was, None, before) for requested, was in differ),
+        grade=grade_of_unit(graded, of.facts._replace(grade=None), before) if graded else None,
     )
 
 
 def verdict_view(
-    requested: str, verdict: CaseVerdict, cost: Mapping[int, tuple[int, ...]] | None = None
+    requested: str,
+    verdict: CaseVerdict,
+    cost: Mapping[int, tuple[int, ...]] | None = None,
+    rules: Regulation | None = None,
+    in_cluster: Grounds | None = None,
 ) -> VerdictView:
-    """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown."""
+    """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown.
+
+    `in_cluster` are the unit's grounds with the limits of its cluster. Where these close the award,
+    words and hints say so; the verdict stays that on the unit's own case.
+    """
+    findings, name, says = verdict.findings, None, None
+    if rules is not None and not rules.is_shipped:
+        name, says = rules.award_name(requested), _words(requested, verdict, rules)
+        limited = in_cluster.verdict(requested) if in_cluster else verdict
+        if verdict.award and limited.award != verdict.award:
+            says = f"Tính trong cả cụm, khối: {_words(requested, limited, rules)}"
+            more = (f._replace(effect="HINT") for f in limited.findings if f not in findings)
+            findings = (*findings, *more)
     return VerdictView(
         requested=requested,
         headline=verdict.headline,
@@ -262,22 +368,53 @@ def verdict_view(
         merit=verdict.merit,
         requested_met=verdict.requested_met,
         provisional=verdict.provisional,
-        findings=tuple(
-            [
-                EligibilityFindingView(
-                    rule=f.rule,
-                    clause=f.clause,
-                    ground=f.ground,
-                    effect=f.effect,
-                    says=f.says,
-                    positions=f.positions,
-                    double_effect=tuple(sorted({p for at in f.positions for p in cost.get(at, ())}))
-                    if cost
-                    else (),
-                )
-                for f in verdict.findings
-            ]
-        ),
+        findings=_finding_views(findings, cost) if findings else (),
+        name=name,
+        says=says,
+    )
+
+
+def _words(requested: str, verdict: CaseVerdict, rules: Regulation) -> str:
+    """Return a verdict under an office's own regulation in plain Vietnamese."""
+    award = rules.award(verdict.award) if verdict.award else None
+    by_place = ", theo thứ hạng" if award and award.by_place else ""
+    if verdict.headline == "DOWNGRADED":
+        far, left = _how_far(verdict, rules), f"còn {award.name}" if award else "không còn mức nào"
+        far = far.capitalize() if verdict.merit == requested else f"Chưa đủ điều kiện; {far}"
+        return f"{far}, {left}{by_place}"
+    if award is None:
+        return HEADLINES[verdict.headline].capitalize()
+    if verdict.requested_met:
+        return f"Đủ điều kiện{' xét theo thứ hạng' if by_place else ''}"
+    return f"Chưa đủ điều kiện; chỉ được xét {award.name}{by_place}"
+
+
+def _how_far(verdict: CaseVerdict, rules: Regulation) -> str:
+    """Return how many rungs of the ladder a verdict lowers, in Vietnamese."""
+    if verdict.merit is None or verdict.award is None:
+        return "hạ mức"
+    between = rules.awards[rules.rank[verdict.merit] : rules.rank[verdict.award]]
+    return lowered_by(sum(not award.beside for award in between))
+
+
+def _finding_views(
+    findings: Sequence[EligibilityFinding], cost: Mapping[int, tuple[int, ...]] | None
+) -> tuple[EligibilityFindingView, ...]:
+    return tuple(
+        [
+            EligibilityFindingView(
+                rule=f.rule,
+                clause=f.clause,
+                ground=f.ground,
+                effect=f.effect,
+                says=f.says,
+                positions=f.positions,
+                double_effect=tuple(sorted({p for at in f.positions for p in cost.get(at, ())}))
+                if cost
+                else (),
+            )
+            for f in findings
+        ]
     )
 
 
@@ -297,34 +434,29 @@ def _cost(
 
 def _lowered(
     ledger: Ledger,
-    season: str,
-    unit: str,
-    found: Sequence[tuple[RequestedAward, CaseVerdict]],
+    about: tuple[str, str],
+    found: Sequence[tuple[str, CaseVerdict]],
+    rules: Regulation,
     cut: Cut,
 ) -> Lowered | None:
     """Return to what a unit is lowered from its nomination; asked only where something lowers."""
-    awards: dict[AwardCode, AwardCode | None] = {
-        requested: v.award for requested, v in found if v.headline == "DOWNGRADED"
-    }
-    if not awards:
+    lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
+    if not lowered:
         return None
-    stream = f"award/{season}/{unit}"
+    stream = f"award/{'/'.join(about)}"
     history = ledger.journal.histories([stream], cut)[stream]
     first = Award.folded(stream, history).nominated_for
-    award = awards.get(first) if first else None
-    if first is None or award is None:
+    verdict = lowered.get(first) if first else None
+    if first is None or verdict is None or verdict.award is None:
         return None
-    rules = ledger.regulations.by_id(found[0][1].regulation)
-    higher, lower = (
-        AWARDS[code] if rules.is_shipped else rules.awards[rules.rank[code]].name
-        for code in (first, award)
-    )
+    higher, lower = rules.award_name(first), rules.award_name(verdict.award)
     return Lowered(
         nominated=first,
-        award=award,
-        clause=rules.cite(LOWERING),
-        says=f"Được suy tôn {higher}; xét điều kiện, hạ một mức còn {lower}: "
+        award=verdict.award,
+        clause=next(f.clause for f in verdict.findings if f.effect == "LOWERS"),
+        says=f"Được suy tôn {higher}; xét điều kiện, {_how_far(verdict, rules)} còn {lower}: "
         f"đề nghị, tặng {lower} là đúng quy định, không hạ thêm lần nữa",
+        fitting=tuple(award.code for award in rules.awards[rules.rank[verdict.award] :]),
     )
 
 

@@ -34,7 +34,9 @@ LIMIT = 1_000
 Row = tuple[Any, ...]
 
 
-def _with_verdicts(connection: Connection[Any], rows: list[Row], among: Stood) -> list[Row]:
+def _with_verdicts(
+    ledger: Ledger, connection: Connection[Any], rows: list[Row], among: Stood
+) -> list[Row]:
     """Return (season, unit, requested, position) rows with their verdicts."""
     units: dict[str, set[str]] = {}
     for season, unit, _, _ in rows:
@@ -43,7 +45,7 @@ def _with_verdicts(connection: Connection[Any], rows: list[Row], among: Stood) -
     for season, named in units.items():
         for unit, known in known_now(connection, season, sorted(named), among).known.items():
             of = case(known)
-            for requested, v in verdicts(of):
+            for requested, v in verdicts(of, ledger.regulations.by_id(of.regulation)):
                 found[season, unit, requested] = (
                     v.headline, v.award, v.merit, v.requested_met, v.provisional, of.facts.points,
                     of.layer, of.facts.party_rating, v.regulation,
@@ -64,7 +66,7 @@ class Feed(NamedTuple):
     select: str
     columns: tuple[str, ...]
     key: int
-    fill: Callable[[Connection[Any], list[Row], Stood], list[Row]] | None = None
+    fill: Callable[[Ledger, Connection[Any], list[Row], Stood], list[Row]] | None = None
     """Works out the columns between key and position, where the select gives only those two."""
 
     def position(self, row: Row) -> int:
@@ -220,7 +222,7 @@ def feed(
         query = among.over(f"{_ordered(shape, condition)} limit {limit + 1}")
         rows = connection.execute(query, {**given, **among.params}).fetchall()
         more = len(rows) > limit
-        shown = shape.fill(connection, rows[:limit], among) if shape.fill else rows[:limit]
+        shown = shape.fill(ledger, connection, rows[:limit], among) if shape.fill else rows[:limit]
     return FeedPage(
         as_of=cut_view(at),
         feed=name,
@@ -243,7 +245,7 @@ def whole_feed(
         query = among.over(_ordered(shape, "position > %(begun)s"))
         with connection.cursor(name="whole_feed") as cursor:
             cursor.execute(query, {"begun": after, **among.params})
-            yield WholeFeed(at, shape.columns, _each(cursor, connection, shape, among))
+            yield WholeFeed(at, shape.columns, _each(ledger, cursor, connection, shape, among))
 
 
 def shape_of(name: str) -> Feed:
@@ -270,10 +272,14 @@ def _ordered(shape: Feed, condition: str) -> str:
 
 
 def _each(
-    cursor: ServerCursor[Row], connection: Connection[Any], shape: Feed, among: Stood
+    ledger: Ledger,
+    cursor: ServerCursor[Row],
+    connection: Connection[Any],
+    shape: Feed,
+    among: Stood,
 ) -> Iterator[FeedRow]:
     while rows := cursor.fetchmany(LIMIT):
-        for row in shape.fill(connection, rows, among) if shape.fill else rows:
+        for row in shape.fill(ledger, connection, rows, among) if shape.fill else rows:
             yield _by_column(shape, row)
 
 

@@ -6,11 +6,13 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
+from ledger.rulebook.eligibility import PARTY_CONDITION
+from ledger.rulebook.regulation import Regulation, regulation
 
 ACCEPTED = (
     "được chấp nhận: kết quả xếp loại của tổ chức đảng riêng của đơn vị; hoặc văn bản của cấp ủy "
     "có thẩm quyền xác nhận tổ chức đảng khác bao gồm đơn vị, hay xếp loại của nó áp dụng cho "
-    "đơn vị; hoặc quyết định của Hội đồng thay điều kiện này (B.III.1.2-2)"
+    "đơn vị; hoặc quyết định của Hội đồng thay điều kiện này"
 )
 
 
@@ -24,9 +26,14 @@ class PartyBases:
         """Take the season and the point in time; nothing is read yet."""
         self._ledger, self._season, self.cut = ledger, season, cut
 
-    def of(self, unit: str) -> str:
+    def of(self, unit: str, rules: Regulation | None = None) -> str:
         """Return which organisations covered a unit in the season, none with a rating for it."""
         year, organisations = self._known
+        rules = rules or regulation()
+        clause = rules.cite(PARTY_CONDITION)
+        accepted = ACCEPTED
+        if clause:
+            accepted += f" ({clause if rules.is_shipped else rules.cited(clause)})"
         first, last = year.starts_on, year.ends_on
         covering = [
             f"tổ chức đảng {organisation.name} ({organisation.code(1)}) bao gồm đơn vị {b.days()}"
@@ -35,9 +42,9 @@ class PartyBases:
             if b.what == unit and (first is None or b.overlaps(first, last))
         ]
         if not covering:
-            return f"Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {ACCEPTED}"
+            return f"Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {accepted}"
         named = "; ".join(covering)
-        return f"Chưa có xếp loại nào tính cho đơn vị trong năm: {named}; {ACCEPTED}"
+        return f"Chưa có xếp loại nào tính cho đơn vị trong năm: {named}; {accepted}"
 
     @cached_property
     def _known(self) -> tuple[Season, list[PartyOrganisation]]:

@@ -4,7 +4,7 @@ Units are ranked by the last complete layer of their scorecards, so that the sta
 changes no rank. The figure is the sum of the lines before it is limited to the scale (B.I), unless
 the season's regulation ranks by the limited total. Units with equal figures share a rank and are
 listed by code. A unit without a complete layer has no rank, and neither has one that left the
-cluster.
+cluster. Cards with different scales are ranked in per cent of their own scale.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -12,7 +12,9 @@ from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from operator import attrgetter
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+from psycopg import Connection
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
@@ -23,8 +25,21 @@ from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.entrants import RankedCase, facts_at, place_cases, streams_on_places
+from ledger.questions.place_views import (
+    IN_PER_CENT,
+    GradeOfUnit,
+    PlaceOfUnit,
+    PlacesOfAward,
+    grades_of_units,
+    places_of_awards,
+    places_of_units,
+)
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints, ScaleCut, scale_cut
 from ledger.refusals import Unknown
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import per_cent
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import Points, total
@@ -50,6 +65,10 @@ class Standing(LayerPoints):
     position: int | None = None
     out_of: Points | None = None
     """The points in all of the unit's card."""
+    percent: Points | None = None
+    """What it is ranked by, rounded down, where the cards have different scales."""
+    grade: GradeOfUnit | None = None
+    place: PlaceOfUnit | None = None
 
 
 class Standings(Answer):
@@ -57,7 +76,8 @@ class Standings(Answer):
 
     `regulation` is the one in force on the day asked for, else at the season's end; so are the
     names. `scale` says by which clause a total was cut, where one was, and by what units are ranked
-    then.
+    then. `places` says who gets each award, where awards go by place or number. `compared` says
+    that units are compared in per cent, where they are.
     """
 
     season: str
@@ -67,6 +87,8 @@ class Standings(Answer):
     regulation_status: str = ""
     scale: ScaleCut | None = None
     rows: tuple[Standing, ...]
+    places: tuple[PlacesOfAward, ...] = ()
+    compared: str | None = None
 
 
 class Score(NamedTuple):
@@ -153,7 +175,13 @@ def standings(
     else:
         then = Cut(cut.position, valid_on)
         scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
-    rows = ranked(members, scores, names, rules)
+    placing = None
+    if depends_on_cluster(rules):
+        units = [unit for unit, left_on in members if left_on is None]
+        placing = placed(
+            ledger, (season, cluster), units, scores, rules, Cut(at.position, valid_on)
+        )
+    rows = ranked(members, scores, names, rules, placing)
     return Standings(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -164,7 +192,34 @@ def standings(
         regulation_status=status_on(rules, day),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
         rows=rows,
+        places=places_of_awards(placing, rules) if placing else (),
+        compared=IN_PER_CENT if any(row.percent is not None for row in rows) else None,
     )
+
+
+def placed(
+    ledger: Ledger,
+    where: tuple[str, str],
+    units: Sequence[str],
+    scores: Mapping[str, Score],
+    rules: Regulation,
+    cut: Cut,
+) -> Placing:
+    """Return the grades and awards of a cluster's units; `where` is the season and the cluster."""
+    season, cluster = where
+    cases = ranked_cases(facts_at(ledger, season, units, cut), scores, rules)
+    histories = ledger.journal.histories(streams_on_places(season, units), cut)
+    return place_cases(season, cluster, cases, histories, rules)
+
+
+def ranked_cases(
+    facts: Mapping[str, Facts], scores: Mapping[str, Score], rules: Regulation
+) -> dict[str, RankedCase]:
+    """Return each unit's facts with the figures by which it is ranked."""
+    return {
+        unit: RankedCase(one, (score := scores.get(unit, NO_SCORE)).figure, score.ranks_by(rules))
+        for unit, one in facts.items()
+    }
 
 
 def ranked(
@@ -172,8 +227,13 @@ def ranked(
     scores: Mapping[str, Score],
     names: Mapping[str, str],
     rules: Regulation,
+    placing: Placing | None = None,
 ) -> tuple[Standing, ...]:
-    """Return members in order, as a regulation ranks them."""
+    """Return members in order, as a regulation ranks them, with what a placing gives them."""
+    staying = {unit: scores.get(unit, NO_SCORE) for unit, left_on in members if left_on is None}
+    figures, in_per_cent = comparable({u: (s.ranks_by(rules), s.scale) for u, s in staying.items()})
+    place = places_of_units(placing, rules) if placing else {}
+    grades = grades_of_units(placing, rules) if placing else {}
     found: list[tuple[Decimal | None, Standing]] = []
     for unit, left_on in members:
         score = scores.get(unit, NO_SCORE)
@@ -182,8 +242,12 @@ def ranked(
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
             position=score.position, out_of=score.scale,
+            grade=grades.get(unit), place=place.get(unit),
         )  # fmt: skip
-        found.append((score.ranks_by(rules), row))
+        points = score.ranks_by(rules)
+        if in_per_cent and points is not None and score.scale:
+            row = replace(row, percent=per_cent(points, score.scale))
+        found.append((figures.get(unit, points), row))
     found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
     rank, last = 0, None
     rows: list[Standing] = []
@@ -203,18 +267,32 @@ def _now(
     units = [unit for unit, _ in members]
     with ledger.reading() as connection:
         at = head_of(connection)
-        scores = connection.execute(
-            "select unit, stage, self, review, agreed, council, lacking, whole_layer, whole_sum,"
-            " position, scale from reading.score where season = %s and unit = any(%s)",
-            (season, units),
-        ).fetchall()
+        scores = _stored(connection, season, units)
         names = connection.execute(
             "select unit, coalesce((select n.name from reading.name n where n.code = u.unit"
             " order by n.from_day > %s, abs(n.from_day - %s) limit 1), u.name)"
             " from reading.unit u where unit = any(%s)",
             (day, day, units),
         ).fetchall()
-    return {row[0]: Score(*row[1:]) for row in scores}, dict(names), at
+    return scores, dict(names), at
+
+
+def _stored(connection: Connection[Any], season: str, units: Sequence[str]) -> dict[str, Score]:
+    rows = connection.execute(
+        "select unit, stage, self, review, agreed, council, lacking, whole_layer, whole_sum,"
+        " position, scale from reading.score where season = %s and unit = any(%s)",
+        (season, list(units)),
+    )
+    return {row[0]: Score(*row[1:]) for row in rows}
+
+
+def scores_at(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> dict[str, Score]:
+    """Return the scores of units, from the read models if those stand at the cut."""
+    if cut.valid_on is None:
+        with ledger.reading() as connection:
+            if head_of(connection).position == cut.position:
+                return _stored(connection, season, units)
+    return _then(ledger, season, [MemberPlace(unit, None) for unit in units], cut)
 
 
 def _then(
@@ -235,22 +313,8 @@ def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[st
     found: dict[str, Score] = {}
     for stream, history in histories:
         for (_, unit), row in in_memory(CardDraft, stream, history)["score"].items():
-            (
-                stage,
-                own,
-                review,
-                agreed,
-                council,
-                _,
-                _,
-                lacking,
-                layer,
-                whole,
-                scale,
-                *_,
-                position,
-            ) = row
+            stage, own, review, agreed, council, _, _, lacking, layer, whole, scale, *_ = row
             found[unit] = Score(
-                stage, own, review, agreed, council, lacking, layer, whole, position, scale
+                stage, own, review, agreed, council, lacking, layer, whole, row[-1], scale
             )
     return found

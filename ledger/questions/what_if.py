@@ -21,15 +21,24 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.directory import Membership, belongs_to
 from ledger.projections.eligibility import (
-    KnownFacts,
+    NOTHING_KNOWN,
     case,
     known_in_memory,
     streams_about,
     verdicts,
 )
 from ledger.questions.answer import Answer, cut_view, unknown_season
-from ledger.questions.eligibility import VerdictView, verdict_view
+from ledger.questions.award_words import AWARDS
+from ledger.questions.eligibility import VerdictView, verdict_view, verdict_words
+from ledger.questions.entrants import place_cases, streams_on_places
 from ledger.questions.left_out import Affected, left_out
+from ledger.questions.place_views import (
+    GradeOfUnit,
+    PlaceOfUnit,
+    PlacesOfAward,
+    grade_of_unit,
+    places_of_awards,
+)
 from ledger.questions.scenario import (
     FindShortcoming,
     RateParty,
@@ -46,9 +55,12 @@ from ledger.questions.standings import (
     Standing,
     places,
     ranked,
+    ranked_cases,
     scores_of,
 )
 from ledger.refusals import Refused, Unknown
+from ledger.rulebook.eligibility import grade_of
+from ledger.rulebook.placing import depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import DocumentRef, Points, Value
@@ -69,6 +81,14 @@ class UnitOutcome(Value):
     regulation: str
     regulation_status: str
     verdicts: tuple[VerdictView, ...]
+    grade: GradeOfUnit | None = None
+    place: PlaceOfUnit | None = None
+
+    def in_words(self) -> dict[str, str]:
+        """Return its grade, its place and the verdict on each award, by what they are called."""
+        views = {"Xếp loại": self.grade, "Xét theo thứ hạng": self.place}
+        said = {name: view.says for name, view in views.items() if view}
+        return said | {v.name or AWARDS[v.requested]: verdict_words(v) for v in self.verdicts}
 
 
 class UnitSupposed(Value):
@@ -79,6 +99,12 @@ class UnitSupposed(Value):
     after: UnitOutcome
     changed: bool
 
+    def in_words(self) -> list[tuple[str, str, str]]:
+        """Return its grade, its place and each award by name, each as it is and as it would be."""
+        was, would = self.before.in_words(), self.after.in_words()
+        lacking = "Quy định không có"
+        return [(n, was.get(n, lacking), would.get(n, lacking)) for n in was | would]
+
 
 class ClusterSupposed(Value):
     """A cluster's standings before and after."""
@@ -86,6 +112,8 @@ class ClusterSupposed(Value):
     cluster: str
     before: tuple[Standing, ...]
     after: tuple[Standing, ...]
+    places_before: tuple[PlacesOfAward, ...] = ()
+    places_after: tuple[PlacesOfAward, ...] = ()
 
 
 class Supposition(Answer):
@@ -105,6 +133,11 @@ class _World(NamedTuple):
     rules: Regulation
     on: date | None
     supposed_rules: bool = False
+
+
+class _Outcomes(NamedTuple):
+    units: Mapping[str, UnitOutcome]
+    clusters: Mapping[str, tuple[tuple[Standing, ...], tuple[PlacesOfAward, ...]]]
 
 
 def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
@@ -130,23 +163,31 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     )
     as_they_are = _histories(ledger, scenario.season, list(everyone), cut)
     rules = ledger.regulations.of(season, on)
+    if depends_on_cluster(rules) or (other and depends_on_cluster(other)):
+        on_places = streams_on_places(scenario.season, list(everyone))
+        as_they_are |= ledger.journal.histories(on_places, cut)
     before = _World(as_they_are, rules, scenario.valid_on)
     supposed = {s: standing(h, without.gone) for s, h in before.histories.items()}
     would_be = _supposed(known, scenario, supposed, cut)
     after = _World(would_be, other or rules, scenario.valid_on, supposed_rules=other is not None)
-    scores = _scores(before), _scores(after)
+    was, would = (
+        _outcomes(scenario.season, everyone, {c: both[n] for c, both in rosters.items()}, world)
+        for n, world in enumerate((before, after))
+    )
     return Supposition(
         as_of=cut_view(at),
         valid_on=scenario.valid_on,
         season=scenario.season,
-        units=tuple(_unit(scenario.season, u, before, after, scores) for u in everyone),
+        units=tuple(_unit(unit, was, would) for unit in everyone),
         clusters=tuple(
             ClusterSupposed(
                 cluster=c,
-                before=ranked(was, scores[0], {}, rules),
-                after=ranked(would, scores[1], {}, after.rules),
+                before=was.clusters[c][0],
+                after=would.clusters[c][0],
+                places_before=was.clusters[c][1],
+                places_after=would.clusters[c][1],
             )
-            for c, (was, would) in rosters.items()
+            for c in rosters
         ),
         consequences=without.consequences,
         resting=without.resting,
@@ -206,7 +247,7 @@ def _units(known: _Known, scenario: Scenario, left_out: Iterable[AnyRecorded]) -
     units = list(scenario.units)
     for recorded in left_out:
         kind, *parts = recorded.stream.split("/")
-        if kind in {"scorecard", "conduct", "matter", "award"}:
+        if kind in {"scorecard", "conduct", "matter", "award", "grade"}:
             units.append(parts[1])
         units += recorded.facts.concerns()
     for decision in scenario.decisions:
@@ -314,29 +355,53 @@ def _imagined(stream: str, event: Event, position: int) -> AnyRecorded:
     )
 
 
-def _unit(
-    season: str, unit: str, before: _World, after: _World, scores: tuple[Scores, Scores]
-) -> UnitSupposed:
-    was = _case(season, unit, before, scores[0].get(unit, NO_SCORE))
-    would = _case(season, unit, after, scores[1].get(unit, NO_SCORE))
+def _unit(unit: str, before: _Outcomes, after: _Outcomes) -> UnitSupposed:
+    was, would = before.units[unit], after.units[unit]
     under = {"regulation": was.regulation, "regulation_status": was.regulation_status}
     changed = was != would.model_copy(update=under)
     return UnitSupposed(unit=unit, before=was, after=would, changed=changed)
 
 
-def _case(season: str, unit: str, world: _World, score: Score) -> UnitOutcome:
-    known = known_in_memory(world.histories, season, unit) or KnownFacts(None, None, 0, 0, ())
-    of = case(known, world.on)
-    rules = world.rules
-    day = None if world.supposed_rules else of.day  # a supposed regulation counts as in force
-    return UnitOutcome(
-        figure=score.figure,
-        layer=score.whole_layer,
-        regulation=rules.id,
-        regulation_status=status_on(rules, day),
-        verdicts=tuple(verdict_view(requested, v) for requested, v in verdicts(of, rules)),
-    )
-
-
-def _scores(world: _World) -> Scores:
-    return scores_of((s, h) for s, h in world.histories.items() if s.startswith("scorecard/"))
+def _outcomes(
+    season: str, units: Iterable[str], rosters: Mapping[str, list[MemberPlace]], world: _World
+) -> _Outcomes:
+    """Return the verdicts, grades and places of units and clusters in one world."""
+    histories, rules = world.histories, world.rules
+    scores = scores_of((s, h) for s, h in histories.items() if s.startswith("scorecard/"))
+    cases = {}
+    for unit in units:
+        of = case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, world.on)
+        if rules.id != of.regulation:  # a grade that was decided belongs to its own regulation
+            of = of._replace(facts=of.facts._replace(grade=None))
+        cases[unit] = of
+    clusters, placings = {}, {}
+    for cluster, members in rosters.items():
+        placing = None
+        if depends_on_cluster(rules):
+            facts = {unit: cases[unit].facts for unit, left_on in members if left_on is None}
+            entrants = ranked_cases(facts, scores, rules)
+            placing = place_cases(season, cluster, entrants, histories, rules)
+            placings |= dict.fromkeys(facts, placing)
+        rows = ranked(members, scores, {}, rules, placing)
+        clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
+    in_cluster = {row.unit: row for rows, _ in clusters.values() for row in rows if not row.left_on}
+    outcomes = {}
+    for unit, of in cases.items():
+        score, row = scores.get(unit, NO_SCORE), in_cluster.get(unit)
+        grounds = placings[unit].grounds[unit] if unit in placings else None
+        grade = row.grade if row else None
+        if rules.grades and grade is None:
+            grade = grade_of_unit(grade_of(of.facts, rules), of.facts, rules)
+        outcomes[unit] = UnitOutcome(
+            figure=score.figure,
+            layer=score.whole_layer,
+            regulation=rules.id,
+            # A supposed regulation counts as in force.
+            regulation_status=status_on(rules, None if world.supposed_rules else of.day),
+            verdicts=tuple(
+                verdict_view(c, v, None, rules, grounds) for c, v in verdicts(of, rules)
+            ),
+            grade=grade,
+            place=row.place if row else None,
+        )
+    return _Outcomes(outcomes, clusters)

@@ -76,12 +76,11 @@ class VerifiedMatter(NamedTuple):
 class Confirmation(NamedTuple):
     """The answer of the person in charge on a condition, or on a clause that is applied by hand.
 
-    `code` is the condition's code or the clause's id. `applies`: it speaks against the unit; None
-    while the question is unanswered.
+    `code` is the condition's code or the clause's id. `applies`: it speaks against the unit.
     """
 
     code: str
-    applies: bool | None
+    applies: bool
     positions: Positions = ()
 
 
@@ -101,9 +100,10 @@ class Facts(NamedTuple):
     `rated_by` is None if only the level is known.
 
     `scale` is the card's, None for the regulation's own. `zero`: a criterion has no points.
-    `confirmed` lists the questions that were asked; a condition that it lacks does not apply.
-    `grade` is the decided one, None while the rules alone give it. `lacks` names titles that the
-    unit does not get although it may qualify, such as for want of a place.
+    `confirmed` are the answers on conditions; one without an answer is an open question if
+    `must_confirm`, and otherwise does not apply. `grade` is the decided one, None while the rules
+    alone give it. `holds` names titles that were granted, `lacks` those that were refused or for
+    which the cluster has no place.
     """
 
     requested: str
@@ -124,5 +124,7 @@ class Facts(NamedTuple):
     confirmed: tuple[Confirmation, ...] = ()
     grade: str | None = None
     grade_positions: Positions = ()
+    must_confirm: bool = False
+    holds: tuple[str, ...] = ()
     lacks: tuple[str, ...] = ()
     beyond: tuple[Beyond, ...] = ()

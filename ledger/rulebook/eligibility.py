@@ -129,11 +129,6 @@ class GradeVerdict(NamedTuple):
     highest: str | None = None
 
 
-def requests(regulation: Regulation) -> tuple[str, ...]:
-    """Return the codes of the awards that can be requested, the highest first."""
-    return tuple([award.code for award in regulation.awards if not award.lowered_only])
-
-
 def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
     """Return the verdict on a case: B.III.1.2-1 to -5, in the order of the guidance (R-16 to R-24).
 
@@ -187,6 +182,21 @@ def assess_level(
 def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
     """Return the grade that a unit's own facts give; limits on the number are in `placing`."""
     return Grounds(facts, regulation).grade()
+
+
+def to_confirm(regulation: Regulation) -> list[Condition]:
+    """Return what the ledger cannot know, and asks the person in charge about for each unit."""
+    return [*(c for c in regulation.conditions if c.fact is None), *_clauses_by_hand(regulation)]
+
+
+def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
+    """Return the clauses that are applied by hand, as conditions without an effect."""
+    asked = {condition.clause for condition in regulation.conditions if condition.fact is None}
+    return [
+        Condition(clause=one.id, code=one.id, name=f"chưa đúng {regulation.cited(one.id)}")
+        for one in regulation.clauses
+        if one.by_hand and one.id not in asked
+    ]
 
 
 def effect_of(rule: Condition, regulation: Regulation) -> str:
@@ -276,7 +286,8 @@ class Grounds:
         self._party()
         self._disciplines()
         self._prosecutions()
-        self._conditions()
+        if regulation.conditions or facts.confirmed:
+            self._conditions()
         for beyond in facts.beyond:
             self._beyond(beyond)
 
@@ -422,7 +433,10 @@ class Grounds:
                 lacking.append(rules.grades[max(grades)].code)
         seen = (*seen, award.code)
         for code in award.needs:
-            if (rung := rules.rank.get(code)) is not None and code not in seen:
+            if (rung := rules.rank.get(code)) is not None and code not in (
+                *seen,
+                *self.facts.holds,
+            ):
                 closed = code in self.facts.lacks or rung < limits.award
                 if closed or not self._meets(rules.awards[rung], limits, seen):
                     lacking.append(code)
@@ -660,7 +674,7 @@ class Grounds:
     def _other_rater(self) -> str | None:
         """Return who rated, if the regulation asks for the rating of another (B.III.1.2-2)."""
         by = self.facts.rated_by
-        if by is None or by in PERMITTED or not self._shipped:
+        if by is None or by in PERMITTED or not self.rules.party_committee_rates:
             return None
         committee = self.rules.name_of("PARTY")
         return RATERS[by] if self._shipped else f"nơi không phải {committee}"
@@ -714,25 +728,33 @@ class Grounds:
     def _conditions(self) -> None:
         """Find the regulation's further grounds, which the ledger knows or a person confirms."""
         facts = self.facts
-        for rule in self.rules.conditions:
+        answers = {answer.code: answer for answer in facts.confirmed}
+        for rule in (*self.rules.conditions, *(_clauses_by_hand(self.rules) if answers else ())):
+            answer = answers.get(rule.code)
             if rule.fact == "NO_SELF_SCORE":
                 answer = Confirmation(rule.code, facts.no_self_score, facts.points_positions)
-            else:
-                answers = (answer for answer in facts.confirmed if answer.code == rule.code)
-                answer = next(answers, Confirmation(rule.code, applies=False))
-            if answer.applies is False:
+            if not (answer.applies if answer else facts.must_confirm):
                 continue
             sets = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
             says = f"Đơn vị thuộc trường hợp «{condition_name(rule)}»"
             fact = "no_self_score" if rule.fact else "conditions"
             finding = EligibilityFinding(
-                None, rule.clause, "CONDITION", "EXCLUDES", says, fact, answer.positions
+                None,
+                rule.clause,
+                "CONDITION",
+                "EXCLUDES",
+                says,
+                fact,
+                answer.positions if answer else (),
             )
-            if answer.applies is None:
+            if answer is None:
                 says = (
                     f"Chưa xác nhận đơn vị có thuộc trường hợp «{condition_name(rule)}» hay không"
                 )
-                self._missing.append(_Ground(finding._replace(effect="PENDING", says=says), sets))
+                if sets != _NO_LIMITS:
+                    self._missing.append(
+                        _Ground(finding._replace(effect="PENDING", says=says), sets)
+                    )
                 continue
             self._close(finding, rule.ceiling, excludes=rule.excludes)
             if rule.steps and not rule.excludes:

@@ -69,7 +69,14 @@ class Placing(NamedTuple):
 
 def has_places(rules: Regulation) -> bool:
     """Tell whether a regulation gives any award by place or in a limited number."""
-    return any(a.by_place or a.places is not None or a.at_most for a in rules.awards)
+    return any(award.by_place or award.is_limited for award in rules.awards)
+
+
+def depends_on_cluster(rules: Regulation) -> bool:
+    """Tell whether a unit's grade or awards may depend on more than its own case."""
+    return not rules.is_shipped and (
+        has_places(rules) or bool(rules.grades) or any(award.needs for award in rules.awards)
+    )
 
 
 def comparable(

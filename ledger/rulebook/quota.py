@@ -5,11 +5,9 @@ shown (R-25). Units with equal points at the last place are ordered by the regul
 no step decides, the tie stays open until the council records an order.
 """
 
-import tomllib
 from collections.abc import Sequence
 from decimal import Decimal
 from fractions import Fraction
-from importlib.resources import files
 from math import floor
 from typing import Literal, NamedTuple
 
@@ -45,8 +43,6 @@ def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
     ['POINTS', 'WOMEN', 'COUNCIL']
     """
     rules = rules or regulation()
-    steps = tomllib.loads(files(__package__).joinpath("ties.toml").read_text("utf-8"))["steps"]
-    sources = {step["code"]: step["source"] for step in steps if rules.is_shipped}
     women = f"từ {rules.women_percent} % trở lên" if rules.women_percent else "cao hơn"
     names = {
         "POINTS": "tổng điểm cao hơn xếp trước",
@@ -58,7 +54,7 @@ def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
         TieStep(
             code=code,
             name=names[code],
-            source=sources.get(code, names[code]),
+            source=rules.tie_sources.get(code, names[code]),
             per_cent=rules.women_percent if code == "WOMEN" else None,
         )
         for code in dict.fromkeys(("POINTS", *rules.ties, "COUNCIL"))

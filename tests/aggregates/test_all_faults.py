@@ -269,6 +269,10 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         conduct.conduct(conduct.REPLACED), conduct.withdraw_replacement(**NOTHING),
         "document B.III.1.2-2; reason B.III.1.2-2",
     )],
+    "Conduct.confirm_conditions": [(
+        conduct.conduct(), lambda c: c.confirm_conditions({"A": "a"}, ["B"], **NOTHING),
+        "applies/0 B.III.1.2; reason B.III.1.2",
+    )],
     "Conduct.record_deep_review": [(
         conduct.conduct(conduct.REVIEWED), conduct.review(result=None, document=None),
         "code C.4; result C.4; document C.4",

@@ -271,7 +271,7 @@ def test_an_answer_keeps_to_its_schema_and_a_request_to_its_own():
     )
     request = Draft202012Validator(AssessmentRequest.model_json_schema())
     request.validate(WHOLE)
-    for points in (900, "900.001", "1000.01", "-1", "0900"):
+    for points in (900, "900.001", "10000.00", "-1", "0900"):
         assert not request.is_valid({**LEAST, "points": points})
 
 

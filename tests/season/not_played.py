@@ -53,6 +53,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "cluster.submit-scores": (("STANDING_BODY",), MANY),
     "cluster.verify-scores": (("COUNCIL", "STANDING_BODY"), MANY),
+    "conduct.confirm-conditions": (("COUNCIL", "STANDING_BODY"), OWN_RULES),
     "erasure.order": (
         ("COUNCIL", "STANDING_BODY"),
         "erases what is stored, which no oracle of facts can know; tests/acts/test_erasures.py",

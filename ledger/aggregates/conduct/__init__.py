@@ -2,8 +2,10 @@
 
 from ledger.aggregates.conduct.conduct import Conduct
 from ledger.aggregates.conduct.events import (
+    ConditionAnswer,
     ConditionReplacedByDecision,
     ConditionReplacementWithdrawn,
+    ConditionsConfirmed,
     ConductAttributed,
     DeepReviewRecorded,
     DeferralExceptionApproved,
@@ -24,8 +26,10 @@ from ledger.rulebook.regulation import SHORTCOMINGS
 
 __all__ = [
     "SHORTCOMINGS",
+    "ConditionAnswer",
     "ConditionReplacedByDecision",
     "ConditionReplacementWithdrawn",
+    "ConditionsConfirmed",
     "Conduct",
     "ConductAttributed",
     "DeepReviewRecorded",

@@ -9,6 +9,7 @@
     ShortcomingFound -> ShortcomingWithdrawn
     DeepReviewRecorded                     no effect of its own
     ConditionReplacedByDecision -> ConditionReplacementWithdrawn
+    ConditionsConfirmed+                   answers on what the ledger cannot know
 
 Each fact has a code of its own, which is never used for another fact. Facts are recorded whenever
 they arrive, even late, and nothing here judges an award: the rulebook does so from the grounds.
@@ -17,13 +18,15 @@ void too.
 Stream: `conduct/<season>/<unit>`.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from ledger.aggregates.conduct.events import (
+    ConditionAnswer,
     ConditionReplacedByDecision,
     ConditionReplacementWithdrawn,
+    ConditionsConfirmed,
     ConductAttributed,
     DeepReviewRecorded,
     DeferralExceptionApproved,
@@ -40,6 +43,7 @@ from ledger.aggregates.conduct.events import (
     ShortcomingWithdrawn,
 )
 from ledger.aggregates.conduct.grounds import (
+    CONDITIONS,
     DEFERRAL,
     DOWNGRADE,
     EXCLUSION,
@@ -49,7 +53,7 @@ from ledger.aggregates.conduct.grounds import (
     known,
     paper,
 )
-from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Reviewed
+from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
 from ledger.refusals import Faults, Refused, resting_on
 from ledger.rulebook.regulation import (
     DisciplineForm,
@@ -175,7 +179,7 @@ class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của
 
     # Decisions on persons
 
-    def record_discipline(
+    def record_discipline(  # noqa: PLR0913 — each is a fact of the event
         self,
         code: str,
         form: DisciplineForm,
@@ -186,6 +190,7 @@ class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của
         offence_from: date | None = None,
         offence_to: date | None = None,
         offence_unit: str | None = None,
+        post: Post | None = None,
     ) -> DisciplineRecorded:
         """Record that a person of the unit was disciplined, and where and when the offence was."""
         faults = Faults(EXCLUSION)
@@ -199,6 +204,7 @@ class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của
             "thời gian vi phạm kết thúc trước khi bắt đầu",
             field="offence_to",
         )
+        faults.check(leader or not post, "chỉ nêu chức vụ của cán bộ lãnh đạo", field="post")
         basis = faults.paper(document, "ghi nhận kỷ luật")
         faults.refuse()
         return DisciplineRecorded(
@@ -209,6 +215,7 @@ class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của
             document=basis,
             offence_from=offence_from,
             offence_to=offence_to,
+            post=post,
             offence_unit=offence_unit,
         )
 
@@ -393,6 +400,32 @@ class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của
             document=basis,
             reason=why,
         )
+
+    def confirm_conditions(
+        self,
+        asked: Mapping[str, str],
+        applies: Sequence[str],
+        *,
+        document: DocumentRef | None,
+        reason: str | None,
+    ) -> ConditionsConfirmed:
+        """Answer every question of the regulation, given by code and name: these apply, no others.
+
+        An answer against the unit, or one that changes an earlier one, needs its reason.
+        """
+        faults = Faults(CONDITIONS)
+        accepted = ", ".join(f"{code} ({name})" for code, name in asked.items())
+        for n, code in enumerate(applies):
+            says = f"không có trường hợp {code}; quy định có: {accepted}"
+            faults.check(code in asked, says, path=("applies", n))
+        if applies or any(self.confirmed[code][0] for code in asked.keys() & self.confirmed.keys()):
+            faults.reason(reason, "xác nhận đơn vị thuộc, hoặc không còn thuộc, một trường hợp")
+        faults.refuse()
+        answers = (
+            ConditionAnswer(condition=code, name=name, applies=code in applies)
+            for code, name in asked.items()
+        )
+        return ConditionsConfirmed(answers=tuple(answers), document=document, reason=reason)
 
     def record_deep_review(
         self,

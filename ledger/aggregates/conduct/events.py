@@ -10,13 +10,16 @@ from typing import Annotated
 from ledger.aggregates.conduct.terms import (
     INSPECTIONS,
     OUTCOMES,
+    POSTS,
     REVIEWED,
     AssessedBy,
     Authority,
+    ConditionCode,
     FactCode,
     GroundText,
     IsLeader,
     KindOfInspection,
+    LeadingPost,
     OccurredOn,
     OffenceFrom,
     OffenceTo,
@@ -52,7 +55,7 @@ from ledger.terms import (
     Person,
     Subject,
 )
-from ledger.values import Code, Position, Text, viet_day
+from ledger.values import Code, Position, Text, Value, viet_day
 
 
 def _units(*units: str | None) -> tuple[str, ...]:
@@ -202,10 +205,12 @@ class DisciplineRecorded(
     offence_from: OffenceFrom | None = None
     offence_to: OffenceTo | None = None
     offence_unit: OffenceUnit | None = None
+    post: LeadingPost | None = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         who = "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
+        who = POSTS[self.post] if self.post else who
         begun = f" từ {viet_day(self.offence_from)}" if self.offence_from else ""
         ended = f" đến {viet_day(self.offence_to)}" if self.offence_to else ""
         where = f" tại {self.offence_unit}" if self.offence_unit else ""
@@ -471,3 +476,34 @@ class ConditionReplacementWithdrawn(
             f"Hội đồng rút quyết định {self.code} thay điều kiện tại {self.clause}, "
             f"theo {self.document.printed}"
         )
+
+
+class ConditionAnswer(Value):
+    """Whether a condition of the regulation, or a clause applied by hand, speaks against a unit."""
+
+    condition: ConditionCode
+    name: Annotated[Text, Called("Tên trường hợp")]
+    applies: Annotated[bool, Called("Đơn vị thuộc trường hợp này")]
+
+
+class ConditionsConfirmed(
+    Event,
+    topic="conduct.conditions-confirmed.v1",
+    about="award.conditions",
+    called="xác nhận điều kiện mà sổ cái không tự kiểm tra",
+):
+    """The person in charge answered what the ledger cannot know; later answers replace these."""
+
+    answers: Annotated[tuple[ConditionAnswer, ...], Called("Các trường hợp")]
+    document: Document | None = None
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        parts = [
+            f"{verb} trường hợp {', '.join(names)}"
+            for applies, verb in ((True, "thuộc"), (False, "không thuộc"))
+            if (names := [f"«{one.name}»" for one in self.answers if one.applies is applies])
+        ]
+        paper = f", theo {self.document.printed}" if self.document else ""
+        return f"Xác nhận đơn vị {'; '.join(parts)}{paper}"

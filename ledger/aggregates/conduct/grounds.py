@@ -12,6 +12,7 @@ from typing import Any, Self, TypeVar
 from ledger.aggregates.conduct.events import (
     ConditionReplacedByDecision,
     ConditionReplacementWithdrawn,
+    ConditionsConfirmed,
     ConductAttributed,
     DeepReviewRecorded,
     DeferralExceptionApproved,
@@ -27,7 +28,7 @@ from ledger.aggregates.conduct.events import (
     ShortcomingFound,
     ShortcomingWithdrawn,
 )
-from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Reviewed
+from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
 from ledger.events import AnyRecorded, State
 from ledger.refusals import Refused
 from ledger.rulebook.regulation import (
@@ -45,6 +46,7 @@ FLAG_PARTY_RATING = clause_about("party.condition")
 DOWNGRADE = clause_about("award.lower")
 DEFERRAL = clause_about("award.defer")
 EXCLUSION = clause_about("conduct.exclude")
+CONDITIONS = clause_about("award.conditions")
 PARTY_FACTS = clause_about("party.rating")
 
 
@@ -92,6 +94,7 @@ class DisciplineState(Ground):
     leader: bool
     form: DisciplineForm
     offence_unit: str | None = None
+    post: Post | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -145,6 +148,8 @@ class Grounds(State):
     shortcomings: Mapping[str, ShortcomingState] = field(default_factory=dict)
     deep_reviews: Mapping[str, DeepReview] = field(default_factory=dict)
     replacements: Mapping[str, Replacement] = field(default_factory=dict)
+    confirmed: Mapping[str, tuple[bool, int]] = field(default_factory=dict)
+    """For each condition, whether it applies by the last answer, and that answer's position."""
 
     @property
     def unit(self) -> str:
@@ -221,6 +226,7 @@ class Grounds(State):
                     positions=(at,),
                     leader=e.leader,
                     form=e.form,
+                    post=e.post,
                     offence_unit=e.offence_unit,
                 )
                 return replace(self, disciplines={**self.disciplines, e.code: discipline})
@@ -263,6 +269,9 @@ class Grounds(State):
                 return replace(self, replacements={**self.replacements, e.code: replacement})
             case ConditionReplacementWithdrawn(code=c):
                 return replace(self, replacements=moved(self.replacements, c, at, withdrawn=True))
+            case ConditionsConfirmed(answers=answers):
+                said = {answer.condition: (answer.applies, at) for answer in answers}
+                return replace(self, confirmed={**self.confirmed, **said})
             case _:
                 return self
 

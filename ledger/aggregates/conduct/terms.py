@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from ledger.code_names import name_codes
 from ledger.fields import NEW_CODE, Called, CodeOf, Topics
+from ledger.rulebook.regulation import ClauseId
 from ledger.values import Code, OneLine, PastDay, Position, Text
 
 FactCode = Annotated[
@@ -44,6 +45,19 @@ Authority = Annotated[
 
 IsLeader = Annotated[
     bool, Called("Cán bộ lãnh đạo", "Người bị kỷ luật có giữ chức vụ lãnh đạo hay không.")
+]
+Post = Literal["CHIEF", "OTHER"]
+"""Whether a leading official is the unit's chief or a deputy of the chief, or leads below them."""
+POSTS: dict[Post, str] = {
+    "CHIEF": "người đứng đầu hoặc cấp phó của người đứng đầu",
+    "OTHER": "cán bộ lãnh đạo, quản lý khác",
+}
+name_codes(Post, POSTS)
+LeadingPost = Annotated[
+    Post, Called("Chức vụ lãnh đạo", "Cần nêu khi quy định chỉ tính người đứng đầu và cấp phó.")
+]
+ConditionCode = Annotated[
+    ClauseId, Called("Trường hợp", "Mã của điều kiện, hoặc của điều khoản.", "KHONG-DANG-KY")
 ]
 OffenceFrom = Annotated[
     PastDay, Called("Vi phạm từ ngày", "Ngày bắt đầu vi phạm, nếu biết.", "2024-03-01")

@@ -1,0 +1,212 @@
+"""What the placing of a cluster says of each award and of each unit, in answers and in words."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import GradeVerdict
+from ledger.rulebook.placing import AwardPlaces, Placing, has_places
+from ledger.rulebook.quota import TIES
+from ledger.rulebook.regulation import AwardRule, Regulation
+
+IN_PER_CENT = "Các phiếu có thang điểm khác nhau nên so theo phần trăm thang điểm của từng phiếu"
+
+
+@dataclass(frozen=True, kw_only=True)
+class PlacesOfAward:
+    """The units that the rules give one award; `number` is None without a limit, or while unset."""
+
+    level: str
+    name: str
+    clause: str
+    number: int | None = None
+    inside: tuple[str, ...] = ()
+    tie: str = "NONE"
+    tied: tuple[str, ...] = ()
+    says: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class PlaceOfUnit:
+    """What a unit's place in its cluster gives it: an award, and any titles beside it.
+
+    `provisional`: points, facts or a tie in the cluster can still change it.
+    """
+
+    rank: int | None = None
+    awards: tuple[str, ...] = ()
+    provisional: bool
+    says: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class GradeOfUnit:
+    """A unit's grade: the decided one once there is one, else `by_rules`, which the rules give.
+
+    `decided` is the position of the decision. `pending`: the rules wait for a fact.
+    """
+
+    grade: str | None = None
+    by_rules: str | None = None
+    decided: int | None = None
+    pending: bool
+    says: str
+
+
+def grades_of_units(placing: Placing, rules: Regulation) -> dict[str, GradeOfUnit]:
+    """Return each unit's grade; nothing under a regulation without grades."""
+    return {
+        unit: grade_of_unit(computed, placing.grounds[unit].facts, rules)
+        for unit, computed in placing.grades.items()
+    }
+
+
+def grade_of_unit(computed: GradeVerdict, facts: Facts, rules: Regulation) -> GradeOfUnit:
+    """Return a unit's grade, from what the rules give and what was decided."""
+    names: dict[str | None, str] = {grade.code: grade.name for grade in rules.grades}
+    decided = facts.grade if facts.grade in names else None
+    if decided:
+        differs = computed.grade not in {None, decided}
+        by_rules = f"; theo quy định là {names[computed.grade]}" if differs else ""
+        says = f"{names[decided]} (đã quyết định{by_rules})"
+    elif computed.grade:
+        early = facts.points_provisional and not facts.no_self_score
+        says = f"{names[computed.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
+    elif computed.pending and computed.by_points and computed.highest:
+        says = f"Chưa đủ thông tin; cao nhất là {names[computed.highest]}"
+    else:
+        says = "Chưa đủ thông tin" if computed.pending else "Không xếp loại"
+    return GradeOfUnit(
+        grade=decided or computed.grade,
+        by_rules=computed.grade,
+        decided=facts.grade_positions[0] if decided and facts.grade_positions else None,
+        pending=computed.pending,
+        says=says,
+    )
+
+
+def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward, ...]:
+    """Return who gets each award, the highest first; without those that only lowering gives."""
+    return tuple(
+        PlacesOfAward(
+            level=award.code,
+            name=award.name,
+            clause=award.clause,
+            number=places.number,
+            inside=places.inside,
+            tie=places.state,
+            tied=places.tied,
+            says="; ".join(_about_award(placing, award)),
+        )
+        for award in (rules.awards if has_places(rules) else ())
+        if (places := placing.awards[award.code]).inside or not award.lowered_only
+    )
+
+
+def places_of_units(
+    placing: Placing, rules: Regulation, units: Sequence[str] | None = None
+) -> dict[str, PlaceOfUnit]:
+    """Return what its place gives each unit; nothing where no award goes by place or number."""
+    if not has_places(rules):
+        return {}
+    provisional = is_provisional(placing)
+    return {
+        unit: PlaceOfUnit(
+            rank=placing.ranks.get(unit),
+            awards=tuple(code for code, places in placing.awards.items() if unit in places.inside),
+            provisional=provisional,
+            says=_about_unit(placing, rules, unit),
+        )
+        for unit in units or placing.grounds
+    }
+
+
+def is_provisional(placing: Placing) -> bool:
+    """Tell whether points that are not the council's, a missing fact or a tie may change places."""
+    cases = (grounds.facts for grounds in placing.grounds.values())
+    return any(facts.points_provisional and not facts.no_self_score for facts in cases) or any(
+        not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
+        for code, places in placing.awards.items()
+    )
+
+
+def _waits(placing: Placing, unit: str, code: str) -> bool:
+    return placing.grounds[unit].verdict(code).headline == "PENDING"
+
+
+def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
+    places = placing.awards[award.code]
+    if places.unnumbered:
+        yield "xét theo thứ hạng, nhưng hướng dẫn hằng năm chưa giao số lượng"
+        return
+    yield "không giới hạn số lượng" if places.number is None else f"có {places.number} suất"
+    if places.inside:
+        yield f"xét {', '.join(places.inside)}"
+    elif not places.contending:
+        yield "không có đơn vị nào" if places.settled else "chưa xác định được đơn vị"
+    yield from _moved_up(placing, award.code, list(places.moved_up))
+    yield from _tie(places)
+
+
+def _tie(places: AwardPlaces) -> Iterator[str]:
+    if places.tied:
+        by = f": {places.source}" if places.state == "BY_RULE" else ""
+        yield f"{', '.join(places.contending or places.tied)} {TIES[places.state]}{by}"
+    elif places.contending:
+        yield f"{', '.join(places.contending)} còn chờ phân định ở mức trên"
+
+
+def _moved_up(placing: Placing, code: str, units: Sequence[str]) -> Iterator[str]:
+    """Yield for whom these units stand in, if they do."""
+    moved_up = placing.awards[code].moved_up
+    if out := dict.fromkeys(other for unit in units for other in moved_up.get(unit, ())):
+        why = ", ".join(f"{other} {_why_out(placing, other, code)}" for other in out)
+        yield f"{why} nên {', '.join(units)} được xét thay"
+
+
+def _why_out(placing: Placing, unit: str, code: str) -> str:
+    headline = placing.grounds[unit].verdict(code).headline
+    if headline == "EXCLUDED":
+        return "bị loại"
+    if headline == "DEFERRED":
+        return "chưa được xét"
+    return "bị hạ mức" if unit in placing.lowered else "không đủ điều kiện"
+
+
+def _about_unit(placing: Placing, rules: Regulation, unit: str) -> str:
+    """Return a unit's place and what follows from it, such as «Đứng thứ 2, được xét Cờ»."""
+    if unit not in placing.ranks:
+        return "Chưa có điểm nên chưa xếp hạng"
+    said = list(_chances(placing, rules, unit)) or [_why_out(placing, unit, rules.awards[0].code)]
+    instead = [
+        other for p in placing.awards.values() for other, out in p.moved_up.items() if unit in out
+    ]
+    said += [f"{', '.join(dict.fromkeys(instead))} được xét thay"] if instead else []
+    by = " theo phần trăm thang điểm" if placing.in_per_cent else ""
+    return f"Đứng thứ {placing.ranks[unit]}{by}, {'; '.join(said)}"
+
+
+def _chances(placing: Placing, rules: Regulation, unit: str) -> Iterator[str]:
+    """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
+    if first := placing.lowered.get(unit):
+        yield f"bị hạ mức từ {rules.award_name(first)}"
+    has_award = bool(first)
+    missed: list[tuple[AwardRule, str]] = []
+    for award in rules.awards:
+        code, places = award.code, placing.awards[award.code]
+        name = award.name if places.number is None else f"{award.name} (có {places.number} suất)"
+        if unit in places.inside:
+            yield f"được xét {name}{', còn thiếu thông tin' if _waits(placing, unit, code) else ''}"
+            yield from _moved_up(placing, code, [unit])
+            has_award |= not award.beside
+        elif unit in places.contending:
+            yield f"có thể được xét {name}"
+        elif placing.grounds[unit].admits(code) and not award.lowered_only:
+            if places.unnumbered and (award.beside or not has_award):
+                yield f"{award.name} chưa được giao số lượng"
+            elif places.settled or places.inside or places.contending:
+                missed.append((award, name))
+        if unit in (places.contending or places.tied):
+            yield from _tie(places)
+    if names := [name for award, name in missed if award.beside or not has_award]:
+        yield f"ngoài số lượng {', '.join(names)}"
