@@ -204,7 +204,7 @@ def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
             name=first.name, clause=first.clause, cluster=rows[0][0] if of_cluster else None,
             units=tuple(dict.fromkeys(d.unit for _, d in rows if d.unit)),
             owed_by=first.owed.role.viet, due=first.due.last if first.due else None,
-            days=first.days, act=act_for(first.code), urges=first.code,
+            days=first.days, act=act_for(first.key), urges=first.code,
             batch=first.part if first.code == "REPRIMANDS" else None, at_latest=first.at_latest,
             reminded_by=tuple(sorted({*reminders})) if all(reminders) else (),
         )  # fmt: skip
@@ -212,5 +212,7 @@ def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
 
 def act_for(duty: str) -> str | None:
     """Return the act that meets a duty of the calendar; None if no act of the ledger does."""
-    code = duty.partition("/")[0]
+    code, _, unit = duty.partition("/")
+    if unit and code.startswith("REPORT_"):
+        return "year.report-unit"
     return ACTS.get(code) or ACTS.get(code.partition("_")[0])

@@ -27,6 +27,7 @@ from tests.acts.conftest import (
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 
 C1 = {"season": SEASON, "cluster": "C1"}
+REMINDER = {**PAPER, "date": "2026-08-10"}
 YEAR = date(2026, 1, 1), date(2026, 12, 31)
 
 
@@ -115,7 +116,7 @@ def test_a_block_that_does_just_what_the_ward_asks_has_no_finding_and_nothing_le
     met(ward, "MIDYEAR", date(2026, 7, 14), UNITS[:5])
     ward.put(
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
-        documents=[{"code": "V1", "document": PAPER, "kind": "NHAC_NHO", "units": [A]}],
+        documents=[{"code": "V1", "document": REMINDER, "kind": "NHAC_NHO", "units": [A]}],
     )  # fmt: skip
     for unit in UNITS:
         ward.put(

@@ -15,6 +15,7 @@ from tests.regulations.ward import SEASON, WARD, under
 
 __all__ = ["at_desk"]
 
+REMINDER = {**PAPER, "date": "2026-08-10"}
 ROWS = (
     'on = "REPRIMAND"; points = "-10.00"',
     'on = "DISCIPLINE"; points = "-10.00"; form = "REPRIMAND"; who = "CHIEFS"',
@@ -63,7 +64,7 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     )  # fmt: skip
     ward.put(
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
-        documents=[{"code": "V1", "document": PAPER, "kind": "NHAC_NHO", "units": [A]}],
+        documents=[{"code": "V1", "document": REMINDER, "kind": "NHAC_NHO", "units": [A]}],
     )  # fmt: skip
     ward.put(
         "conduct.record-discipline", STANDING, code="KL1", form="DISMISSAL", leader=True,
