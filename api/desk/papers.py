@@ -31,6 +31,7 @@ from ledger.documents.kinds import PaperKind, kinds_about
 from ledger.documents.office import Particulars
 from ledger.ledger import Ledger
 from ledger.questions.award_register import award_register
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import NamesView, names_in_season, season_listed
 from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.present_roles import at_work
@@ -94,12 +95,15 @@ def of_cluster(
     rows = standings(ledger, season, cluster, **cut._asdict()).rows
     found = disputes(ledger, season, cluster=cluster, **cut._asdict()).disputes
     names = names_in_season(ledger, season, **cut._asdict())
+    rules = rules_at_hand(ledger, season)
     of = [
-        *(WantedPaper(kind, cluster) for kind in kinds_about("cluster")),
+        *(WantedPaper(kind, cluster) for kind in kinds_about("cluster", rules)),
         *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
     ]
     units = sorted((row.unit for row in rows if row.own is not None), key=lambda u: names.get(u, u))
-    of_units = {WantedPaper(kind, unit): unit for unit in units for kind in kinds_about("unit")}
+    of_units = {
+        WantedPaper(kind, unit): unit for unit in units for kind in kinds_about("unit", rules)
+    }
     own, said = dict.fromkeys(of, cluster), _said(found, names)
     return render(
         request,

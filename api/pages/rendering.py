@@ -45,6 +45,7 @@ from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import BODIES, DEFAULT, SILENT, Regulation, regulation
+from ledger.rulebook.steps import layer_names, stages_under
 from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
 
 
@@ -228,6 +229,16 @@ def rules_of(under: str | None = None) -> Regulation:
     if drawing is None:
         return regulation(under or DEFAULT)
     return drawing.ledger.regulations.by_id(under) if under else drawing.rules
+
+
+def layer_said(code: str | None) -> str:
+    """Return the name of a layer of figures under the regulation of the page."""
+    return said(code, layer_names(rules_of().scoring))
+
+
+def stage_said(code: str | None) -> str:
+    """Return the name of a scorecard's stage under the regulation of the page."""
+    return said(code, stages_under(rules_of()))
 
 
 def award_said(code: str | None, under: str | None = None) -> str:
@@ -467,6 +478,8 @@ def _environment() -> Environment:
         signed=signed,
         said=said,
         award=award_said,
+        layer=layer_said,
+        stage=stage_said,
         batch=batch_named,
         called=called,
         role=role_said,

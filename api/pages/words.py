@@ -10,7 +10,9 @@ from ledger.questions.award_register import AWARD_STATUSES
 from ledger.questions.award_words import AWARDS, RATINGS
 from ledger.questions.eligibility import fits_lowered, verdict_words
 from ledger.questions.reprimand_states import STATES, TURNS
+from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS
+from ledger.rulebook.steps import first_points, layer_names, layers_under
 from ledger.terms import Conflict
 
 __all__ = [
@@ -18,10 +20,14 @@ __all__ = [
     "AWARD_STATUSES",
     "EFFECTS",
     "FILE_STATES",
+    "LAYER_FIELDS",
     "RATINGS",
     "SCORERS",
     "TURNS",
+    "first_points",
     "fits_lowered",
+    "layer_names",
+    "layers_under",
     "verdict_words",
 ]
 

@@ -10,6 +10,7 @@ from typing import Annotated
 import typer
 
 from ledger import demo
+from ledger.aggregates.council import Level
 from ledger.bootstrap import (
     Addresses,
     addresses,
@@ -112,6 +113,12 @@ def init_command(
     from_day: Annotated[
         datetime | None, typer.Option("--from", formats=["%Y-%m-%d"], help="Từ ngày nào.")
     ] = None,
+    level: Annotated[
+        Level, typer.Option(help="Cấp: COMMUNE (xã, phường), CITY (tỉnh), DISTRICT (huyện cũ).")
+    ] = "DISTRICT",
+    body_name: Annotated[
+        str, typer.Option(help="Tên cơ quan thường trực.")
+    ] = "Thường trực Hội đồng Thi đua - Khen thưởng",
 ) -> None:
     """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
     person, body = _person_of_body(who)
@@ -122,6 +129,8 @@ def init_command(
             body=body,
             council=council,
             council_name=name,
+            body_name=body_name,
+            level=level,
             from_day=day(from_day),
         )
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"

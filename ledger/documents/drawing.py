@@ -89,6 +89,8 @@ class Drawing:
     def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
         """Return a paper. Unknown: the ledger did not have what it is about."""
         letter = self.letter(wanted, typed)
+        if not wanted.kind.exists_under(self._rules):
+            raise Unknown(f"quy định đang áp dụng không có {wanted.kind.trait.viet}")
         match wanted.kind.trait.about:
             case "unit":
                 card = self._card(wanted.about)
@@ -201,6 +203,10 @@ class Drawing:
         if wanted.kind.trait.about == "unit":
             return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=filed)
         known = self._known(office)
+        if not known.rules.scoring.review:
+            return OfficeSettings(
+                name=known.standing_body, signs_as=("Thủ trưởng cơ quan",), receivers=filed
+            )
         head = self._names.get(known.head_unit or "")
         return OfficeSettings(
             over=head, name=short_name(name), signs_as=(known.titles[Role.HEAD],), receivers=filed

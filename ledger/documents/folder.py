@@ -35,6 +35,7 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
             for unit in sorted(scores.cards, key=scores.unit)
         ),
     ]
+    wanted = [(about, one) for about, one in wanted if one.kind.exists_under(scores.places.rules)]
     files = {}
     for n, (about, one) in enumerate(wanted, start=1):
         name = f"{n:02d}-{plain_name(one.kind.trait.viet + about)}"

@@ -4,6 +4,8 @@ from enum import StrEnum
 from typing import Literal, NamedTuple
 
 from ledger.code_names import name_codes
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import has_meeting
 
 About = Literal["unit", "cluster", "dispute", "council"]
 
@@ -19,6 +21,12 @@ class PaperKind(StrEnum):
     HEARING_PAPER = "hearing-paper"
     SCORE_SHEET = "score-sheet"
     AWARD_PROPOSAL = "award-proposal"
+
+    def exists_under(self, rules: Regulation) -> bool:
+        """Tell whether a regulation has the step that the paper belongs to."""
+        if self is PaperKind.MINUTES:
+            return has_meeting(rules, "PREPARATORY")
+        return self is not PaperKind.SELF_SCORE or rules.scoring.self
 
     @property
     def trait(self) -> "Trait":
@@ -77,10 +85,11 @@ _TRAITS = {
 name_codes(PaperKind, {kind: trait.viet for kind, trait in _TRAITS.items()})
 
 
-def kinds_about(subject: About) -> tuple[PaperKind, ...]:
+def kinds_about(subject: About, rules: Regulation | None = None) -> tuple[PaperKind, ...]:
     """Return the kinds of papers about a unit, a cluster and so on, in the order of a season.
 
     >>> [str(kind) for kind in kinds_about("unit")]
     ['self-score', 'score-sheet']
     """
-    return tuple(kind for kind in PaperKind if kind.trait.about == subject)
+    kinds = (kind for kind in PaperKind if rules is None or kind.exists_under(rules))
+    return tuple(kind for kind in kinds if kind.trait.about == subject)

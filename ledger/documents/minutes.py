@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ledger.actors import Role
 from ledger.documents.office import BLANK, Letterhead, day_in_words
 from ledger.documents.parts import (
     Cell,
@@ -54,7 +53,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
     ]
     concluded = "Các đơn vị thống nhất kết quả chấm điểm tại mục 2."
     if open_ones:
-        leader = scores.places.titles[Role.HEAD]
+        leader = scores.places.reviewer
         concluded += f" {leader} báo cáo {council} quyết định các ý kiến tại mục 4."
     ended = letter.typed.ended or f"{BLANK} giờ {BLANK}"
     return letter.paper(
@@ -65,7 +64,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
             *_facts(scores, meeting.held, letter),
             Heading("2. Kết quả thống nhất"),
             _results(scores),
-            Heading("3. Các tiêu chí có điểm khác với điểm tự chấm"),
+            Heading(f"3. Các tiêu chí có điểm khác với điểm {scores.places.first_points}"),
             *differing,
             *([Paragraph(same)] if same else []),
             Heading("4. Ý kiến chưa thống nhất"),
@@ -133,7 +132,13 @@ def _name(person: str | None) -> str:
 def _results(scores: ClusterScores) -> PrintedTable:
     return PrintedTable(
         widths=(11, None, 26, 28, 26),
-        head=head("STT", "Đơn vị", "Tự chấm", f"{scores.places.kind} rà soát", "Thống nhất"),
+        head=head(
+            "STT",
+            "Đơn vị",
+            scores.places.first_points.capitalize(),
+            f"{scores.places.kind} rà soát",
+            "Thống nhất",
+        ),
         rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
     )
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from ledger.actors import Role
 from ledger.documents.office import Letterhead
 from ledger.documents.parts import (
     Cell,
@@ -17,22 +16,27 @@ from ledger.documents.parts import (
 from ledger.documents.scores import ClusterScores, changes, why
 from ledger.documents.summary import without_score
 from ledger.questions.standings import Standing
+from ledger.rulebook.steps import has_meeting
 from ledger.values import viet
 
 
 def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the notice of the reviewed scores (B.II.2)."""
     known = scores.places
-    moved = tuple(_moved(scores))
+    moved, first = tuple(_moved(scores)), known.first_points
+    until = "cuộc họp thống nhất kết quả chấm điểm"
+    if not has_meeting(known.rules, "PREPARATORY"):
+        until = "khi thống nhất điểm" if known.rules.scoring.agreed else "khi Hội đồng quyết định"
+    copies = (known.standing_body,) if known.rules.scoring.review else ()
     parts: list[Part] = [
         Paragraph(
-            f"{known.titles[Role.HEAD]} đã rà soát điểm tự chấm năm {scores.season} của các đơn "
+            f"{known.reviewer} đã rà soát điểm {first} năm {scores.season} của các đơn "
             f"vị thành viên và thông báo kết quả như sau:"
         ),
         Heading("1. Kết quả rà soát"),
         PrintedTable(
             widths=(11, None, 26, 28, 26),
-            head=head("STT", "Đơn vị", "Điểm tự chấm", "Điểm sau rà soát", "Chênh lệch"),
+            head=head("STT", "Đơn vị", f"Điểm {first}", "Điểm sau rà soát", "Chênh lệch"),
             rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
         ),
         Heading("2. Các tiêu chí có điểm thay đổi sau rà soát"),
@@ -41,7 +45,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
         parts.append(
             PrintedTable(
                 widths=(30, None, 17, 17, 56),
-                head=head("Đơn vị", "Tiêu chí", "Tự chấm", "Rà soát", "Lý do"),
+                head=head("Đơn vị", "Tiêu chí", first.capitalize(), "Rà soát", "Lý do"),
                 rows=moved,
             )
         )
@@ -54,8 +58,8 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
             Heading("3. Ý kiến của các đơn vị"),
             letter.closing(
                 f"Đơn vị có ý kiến khác về điểm của mình thì gửi ý kiến và tài liệu cho "
-                f"{known.titles[Role.HEAD]} trước cuộc họp thống nhất kết quả chấm điểm",
-                ("Các đơn vị thành viên", known.standing_body),
+                f"{known.reviewer} trước {until}",
+                ("Các đơn vị thành viên", *copies),
             ),
         ),
     )
@@ -72,14 +76,15 @@ def unchanged(scores: ClusterScores, *layers: str) -> str:
     if not same:
         return ""
     if len(same) == len(scores.cards):
-        return "Không có tiêu chí nào thay đổi so với điểm tự chấm."
-    return f"Không thay đổi so với điểm tự chấm: {', '.join(same)}."
+        return f"Không có tiêu chí nào thay đổi so với điểm {scores.places.first_points}."
+    return f"Không thay đổi so với điểm {scores.places.first_points}: {', '.join(same)}."
 
 
 def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
     if row.unit not in scores.cards:
-        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
+        why_not = without_score(row, scores.places)
+        return PrintedRow((*begin, Cell(why_not, "center", italic=True, across=3)))
     difference = row.review - row.own if row.review is not None and row.own is not None else None
     shown = f"+{viet(difference)}" if difference and difference > 0 else viet(difference)
     return PrintedRow(

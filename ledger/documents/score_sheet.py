@@ -1,6 +1,6 @@
 """Score sheets: the unit's own (phiếu tự chấm điểm), and the one with every layer of figures."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from decimal import Decimal
 
 from ledger.actors import Role
@@ -15,16 +15,26 @@ from ledger.documents.parts import (
     Signatures,
     head,
 )
-from ledger.documents.scores import ClusterNames, most, papers, reached, reasons, sums, whole
+from ledger.documents.scores import (
+    ClusterNames,
+    changes,
+    most,
+    papers,
+    reached,
+    reasons,
+    sums,
+    whole,
+)
 from ledger.questions.directory import short_name
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scorecard import LAYER_FIELDS
+from ledger.rulebook.steps import layers_under
 from ledger.values import viet
 
 LAYERS: Mapping[str, str] = {
     "SELF": "Tự chấm", "REVIEW": "{} chấm", "AGREED": "Thống nhất", "COUNCIL": "Hội đồng",
 }  # fmt: skip
-"""What the columns of the layers are called; `{}` is «Cụm» or «Khối»."""
+"""What the columns of the layers are called; `{}` is «Cụm», «Khối» or «Thường trực»."""
 
 
 def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
@@ -51,7 +61,8 @@ def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> Pr
 
 def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet with every figure, who changed it, and why (B.II.3)."""
-    layers = reached([card])
+    names = layer_headings([card], known)
+    layers = tuple(names)
     rows = []
     for line in card.lines:
         if line.heading:
@@ -60,13 +71,12 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
         figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
         cells = (*_begin(line), *in_bold_where_changed(figures))
         rows.append(PrintedRow(cells, under=reasons(line, known)))
-    names = [LAYERS[layer].format(known.kind) for layer in layers]
     top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
     table = PrintedTable(
         widths=(12, None, 15, *[16] * len(layers)),
         head=(
             PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
-            PrintedRow(tuple(Cell(name, "center", bold=True) for name in names)),
+            PrintedRow(tuple(Cell(name, "center", bold=True) for name in names.values())),
         ),
         rows=(*rows, *_totals(card, layers)),
         size=11,
@@ -74,9 +84,18 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
     notes = ("Số in đậm khác với cột đứng trước.",)
     leads = Signature((known.titles[Role.HEAD],), "(Ký, họ tên, đóng dấu)")
     council = Signature((known.standing_body,), "(Ký, họ tên, đóng dấu)")
-    return _sheet(
-        "Phiếu chấm điểm thi đua", card, known, letter, table, notes, signs=(leads, council)
-    )
+    signs = (leads, council) if known.rules.scoring.review else (council,)
+    return _sheet("Phiếu chấm điểm thi đua", card, known, letter, table, notes, signs=signs)
+
+
+def layer_headings(cards: Collection[Explanation], known: ClusterNames) -> dict[str, str]:
+    """Return the headings of the layers that the regulation has and some cards have reached."""
+    scoring = known.rules.scoring
+    reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
+    exist = layers_under(scoring, reviewed=reviewed)
+    who = known.kind if scoring.review else "Thường trực"
+    layers = [layer for layer in reached(cards) if layer in exist]
+    return {layer: LAYERS[layer].format(who) for layer in layers}
 
 
 def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:

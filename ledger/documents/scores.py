@@ -17,6 +17,7 @@ from ledger.questions.scorecard import LAYER_FIELDS, LineView
 from ledger.questions.standings import Standing, Standings, standings
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import first_points
 from ledger.values import DocumentRef, viet, viet_day
 
 LATER_LAYERS = tuple(LAYER_FIELDS)[1:]
@@ -36,6 +37,16 @@ class ClusterNames:
     titles: Mapping[Role, str]
     """What the head and the deputy of the cluster are called."""
     rules: Regulation
+
+    @property
+    def reviewer(self) -> str:
+        """Return who reviews the scores: the head, or the standing body where there is none."""
+        return self.titles[Role.HEAD] if self.rules.scoring.review else self.standing_body
+
+    @property
+    def first_points(self) -> str:
+        """Return what the points are called with which a card begins."""
+        return first_points(self.rules.scoring)
 
     @property
     def kind(self) -> str:

@@ -7,8 +7,8 @@ from typing import NamedTuple
 from ledger.aggregates.scorecard.stages import CardStage
 from ledger.documents.office import Letterhead
 from ledger.documents.parts import Cell, Notes, PrintedPaper, PrintedRow, PrintedTable, Signatures
-from ledger.documents.score_sheet import LAYERS, in_bold_where_changed
-from ledger.documents.scores import ClusterScores, most, reached, sums
+from ledger.documents.score_sheet import in_bold_where_changed, layer_headings
+from ledger.documents.scores import ClusterNames, ClusterScores, most, sums
 from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.questions.standings import Standing
 from ledger.values import viet, viet_day
@@ -37,14 +37,15 @@ class CriteriaHeading(NamedTuple):
 def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the summary of a cluster (A.II.3, C.2)."""
     groups = _groups(scores)
-    layers = _fitting(groups, reached(scores.cards.values()))
+    names = layer_headings(scores.cards.values(), scores.places)
+    layers = _fitting(groups, tuple(names))
+    short = _SHORT if scores.places.rules.scoring.review else _SHORT | {"REVIEW": "TT"}
     figures = [group.width for group in groups for _ in layers] + [_TOTAL] * len(layers)
     over = [
         Cell(f"{group.code}\n{group.most}", "center", bold=True, across=len(layers))
         for group in groups
     ]
-    shown = [LAYERS[layer].format(scores.places.kind) for layer in layers]
-    said = "; ".join(f"{_SHORT[layer]}: {name}" for layer, name in zip(layers, shown, strict=True))
+    said = "; ".join(f"{short[layer]}: {names[layer]}" for layer in layers)
     return letter.paper(
         layout="wide",
         title=f"Bảng tổng hợp kết quả chấm điểm thi đua năm {scores.season}",
@@ -69,7 +70,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
                     ),
                     PrintedRow(
                         tuple(
-                            Cell(_SHORT[layer], "center", bold=True)
+                            Cell(short[layer], "center", bold=True)
                             for _ in range(len(groups) + 1)
                             for layer in layers
                         )
@@ -98,8 +99,10 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     )
 
 
-def without_score(row: Standing) -> str:
+def without_score(row: Standing, known: ClusterNames | None = None) -> str:
     """Return why a unit has no figures."""
+    if known and not known.rules.scoring.self:
+        return "chưa chấm điểm"
     if row.stage == CardStage.MISSING:
         return "không gửi điểm tự chấm"
     return "chưa gửi điểm tự chấm"
@@ -122,7 +125,8 @@ def _row(
     columns = (len(groups) + 1) * len(layers) + 1
     card = scores.cards.get(row.unit)
     if card is None:
-        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=columns)))
+        why = without_score(row, scores.places)
+        return PrintedRow((*begin, Cell(why, "center", italic=True, across=columns)))
     cells = [
         cell
         for group in groups

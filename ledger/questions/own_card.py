@@ -19,9 +19,11 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, cut_view, event_view, unknown_season
 from ledger.questions.calendar import clusters_of
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.history import history
 from ledger.refusals import Unknown
+from ledger.rulebook.steps import stages_under
 from ledger.values import Points
 
 _LATEST = 12
@@ -94,7 +96,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
         season=season,
         unit=unit,
         cluster=cluster,
-        stage_name=card.stage.viet,
+        stage_name=stages_under(rules_at_hand(ledger, season))[card.stage],
         sent=bool(card.leaves),
         explains=card.stage in OPEN_FOR_HEAD,
         own=card.sum(Layer.SELF)[0],

@@ -34,6 +34,7 @@ from ledger.questions.cluster_review import cluster_review
 from ledger.questions.dispute_list import disputes
 from ledger.questions.present_roles import at_work
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import first_points
 from ledger.values import viet
 
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
@@ -96,7 +97,8 @@ def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
     changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
     if changed:
-        says = f"Xem điểm khác điểm tự chấm ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
+        first = first_points(rules_at_hand(ledger, season).scoring)
+        says = f"Xem điểm khác điểm {first} ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
         yield Turn(says=says, units=(by.body,), own_card=True)
 
 

@@ -20,6 +20,21 @@ def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 
+def layer_names(scoring: Scoring) -> dict[str, str]:
+    """Return the names of all four layers of figures, by code."""
+    return {
+        "SELF": "Tự chấm" if scoring.self else "Điểm ban đầu",
+        "REVIEW": "Cụm, khối chấm" if scoring.review else "Thường trực chấm",
+        "AGREED": "Thống nhất",
+        "COUNCIL": "Hội đồng",
+    }
+
+
+def first_points(scoring: Scoring) -> str:
+    """Return what the points are called with which a card begins, as it follows «điểm»."""
+    return "tự chấm" if scoring.self else "ban đầu"
+
+
 def layers_under(scoring: Scoring, *, reviewed: bool = True) -> dict[str, str]:
     """Return the names of the layers of figures that exist, by code.
 
@@ -28,14 +43,13 @@ def layers_under(scoring: Scoring, *, reviewed: bool = True) -> dict[str, str]:
     >>> list(layers_under(Scoring(review=False, agreed=False), reviewed=False).values())
     ['Tự chấm', 'Hội đồng']
     """
-    reviewer = "Cụm, khối chấm" if scoring.review else "Thường trực chấm"
-    layers = {
-        "SELF": scoring.self and "Tự chấm",
-        "REVIEW": (scoring.review or reviewed or not scoring.self) and reviewer,
-        "AGREED": scoring.agreed and "Thống nhất",
-        "COUNCIL": "Hội đồng",
+    exists = {
+        "SELF": scoring.self,
+        "REVIEW": scoring.review or reviewed or not scoring.self,
+        "AGREED": scoring.agreed,
+        "COUNCIL": True,
     }
-    return {code: name for code, name in layers.items() if isinstance(name, str)}
+    return {code: name for code, name in layer_names(scoring).items() if exists[code]}
 
 
 def stages_under(rules: Regulation) -> dict[str, str]:

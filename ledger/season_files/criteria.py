@@ -65,13 +65,14 @@ def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
     """Check that rows name the scorer if required, and that each rule is possible."""
     before = len(check.faults)
     table = check.files.criteria
+    units = () if check.regulation.is_shipped else check.files.units.rows_by("unit")
     for row in rows:
         readable = row.reads("type", "scored_by")
         if readable and row["type"] is not None and row["scored_by"] is None:
             check.fault(At(table, row, "scored_by"), "chưa ghi người chấm", _scorers(check))
         if readable and row["type"] is None and row["scored_by"] is not None:
             check.fault(At(table, row, "scored_by"), "không ghi cho mục không có loại")
-        if row["scored_by"] not in {None, *SCORERS, *check.known.bodies}:
+        if row["scored_by"] not in {None, *SCORERS, *check.known.bodies, *units}:
             says = "không phải là cơ quan có trong sổ cái"
             check.fault(At(table, row, "scored_by"), says, _scorers(check))
         for says in _rule_problems(row):

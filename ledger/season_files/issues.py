@@ -67,7 +67,7 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
         stream_of(check, group),
         lambda s: s.issue(draft, regulation=check.regulation),
         on=on,
-        behalf=head,
+        behalf=head or None,
     )
     return 1 if issued else None
 
@@ -105,11 +105,13 @@ def _issued_on(check: Check, cluster: str) -> tuple[date | None, FileRow | None]
 def _head(check: Check, cluster: str, since: date | None = None) -> tuple[date, str | None]:
     """Return the date on which a table counts as issued, and the Head on that date.
 
-    `since`: the earliest possible date.
+    `since`: the earliest possible date. The Head is empty where the regulation has none.
     """
     given_day = None if since else _issued_on(check, cluster)[0]
     starts_on, ends_on = check.days
     first = max(starts_on, since) if since else starts_on
+    if not check.regulation.scoring.review:
+        return given_day or first, ""
     state = check.plan.state(Cluster, f"cluster/{cluster}")
     begins = {first, *(t.from_day for t in state.leadership.terms if t.from_day > first)}
     for on in [given_day] if given_day else sorted(day for day in begins if day <= ends_on):
@@ -209,7 +211,7 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
         held.stream,
         lambda s: s.issue(draft, regulation=check.regulation, reason=check.correcting),
         on=on,
-        behalf=head,
+        behalf=head or None,
     )
     return held.latest + 1 if planned else None
 
@@ -266,7 +268,7 @@ def _joined(
         held.stream,
         lambda s: s.issue(draft, regulation=check.regulation, reason=reason),
         on=on,
-        behalf=head,
+        behalf=head or None,
     ):
         return None
     _spare_again(check, held, at, on, head)
@@ -304,4 +306,4 @@ def _spare_again(check: Check, held: CriteriaSet, at: At, on: date, head: str) -
     for recorded in standing(check.plan.histories[held.stream]):
         was = recorded.facts
         if isinstance(was, CriterionMarkedNotApplicable) and was.version == held.latest:
-            check.put(at, CriteriaSet, held.stream, marked(was), on=on, behalf=head)
+            check.put(at, CriteriaSet, held.stream, marked(was), on=on, behalf=head or None)

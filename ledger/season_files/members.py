@@ -88,7 +88,7 @@ def _establish(check: Check, row: FileRow) -> None:
             document=DocumentRef(printed=row["decision"] or STAND_IN),
         ),
         on=from_day,
-        behalf=check.known.city,
+        behalf=_founder(check),
     )
 
 
@@ -177,7 +177,7 @@ def _establish_earlier(check: Check, row: FileRow) -> None:
             document=DocumentRef(printed=row["decision"] or STAND_IN),
         ),
         on=from_day,
-        behalf=check.known.city,
+        behalf=_founder(check),
     )
 
 
@@ -354,7 +354,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
             elsewhere=elsewhere,
         ),
         on=days.first,
-        behalf=check.known.city,
+        behalf=_founder(check),
     )
 
 
@@ -450,3 +450,8 @@ def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
     season = f"{viet_day(starts_on)}–{viet_day(ends_on)}"
     check.fault(At(table, row, column), f"nằm ngoài năm thi đua ({season})")
     return False
+
+
+def _founder(check: Check) -> str | None:
+    """Return for whom clusters are recorded: the City, or nobody under an office's own rules."""
+    return check.known.city if check.regulation.is_shipped else None

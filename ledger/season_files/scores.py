@@ -211,6 +211,9 @@ def _submit(
     check: Check, unit: str, rows: Sequence[FileRow], on: date, criteria: CriteriaSet
 ) -> None:
     table, stream = check.files.self_scores, f"scorecard/{check.season}/{unit}"
+    if not check.regulation.scoring.self:
+        check.fault(At(table, rows[0], "unit"), "quy định không có bước đơn vị tự chấm điểm")
+        return
     leaves = criteria.leaves(unit)
     lines = [_scored(row, leaves[row["code"]]) for row in rows]
     compares = any(leaf.compares for leaf in leaves.values())
