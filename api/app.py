@@ -18,6 +18,7 @@ from api import (
     monitoring,
     organisation,
     papers,
+    regulations,
     reprimands,
     search,
     units,
@@ -84,7 +85,7 @@ def create_app(
         complaints.router, events.router, feeds.router, files.router, open_questions.router,
         years.router, organisation.router, calendars.feed_router, log.router, log.proofs,
         evidence.router, monitoring.router, lists.router, search.router, workbooks.router,
-        papers.router,
+        papers.router, regulations.router,
     ):  # fmt: skip
         app.router.routes += router.routes  # `include_router` would search them one by one
     if pages and (joining := getattr(import_module("api.pages"), "join", None)):

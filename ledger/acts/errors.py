@@ -15,6 +15,7 @@ from ledger.acts.shared_cases import case_meant, falls_with, missed, record_on, 
 from ledger.aggregates.award import AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
@@ -27,6 +28,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Chronicle, EnteredInError, standing, viet_stream
 from ledger.journal.journal import Act, Receipt
 from ledger.refusals import NotAllowed, Refused
@@ -119,6 +121,8 @@ def _declare(desk: Desk, meant: AnyRecorded, reason: str | None) -> Receipt:
     if kind == "cluster":
         relied = _in_one_cluster(desk, stream, declared)
         return record_of_clusters(desk, codes, [declared], relies_on=relied)
+    if kind == "regulation":
+        return desk.record([declared], relies_on=_not_adopted(desk, codes[0], declared))
     if kind == "role":
         return desk.record([declared], relies_on=keep_administrator(desk, declared, "position"))
     if kind not in CAUSES:
@@ -186,6 +190,20 @@ def _in_one_cluster(desk: Desk, stream: str, declared: Act[Chronicle]) -> dict[s
                     field="position",
                 )
     return {s: len(h) for s, h in histories.items()}
+
+
+def _not_adopted(desk: Desk, code: str, declared: Act[Chronicle]) -> dict[str, int]:
+    """Return the versions of all seasons. Refused: one would be left under a void regulation."""
+    stream, seasons = declared.stream, desk.states_below(Season, "season/")
+    history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declared]))
+    adopting = [season.name for season in desk.ledger.regulations.adopting(code)]
+    if adopting and not IssuedRegulation.folded(stream, history).issued:
+        raise Refused(
+            f"{', '.join(adopting)} đã áp dụng quy định này; hãy ban hành bản thay thế, hoặc tuyên "
+            "bố việc áp dụng ghi nhầm trước",
+            field="position",
+        )
+    return {season.stream: season.version for season in seasons}
 
 
 def _agreed_at(desk: Desk, meant: AnyRecorded) -> dict[str, int]:

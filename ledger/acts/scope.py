@@ -102,13 +102,13 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
     """
     kind, *codes = recorded.stream.split("/")
     names = dict(zip(_CODES[kind], codes, strict=False))
-    if kind == "body" and (council := _council_meant(ledger, recorded)):
+    if kind in {"body", "regulation"} and (council := _council_meant(ledger, recorded)):
         names["council"] = council
     return replace(resolve(ledger, names, on, strict=False), recorded=recorded)
 
 
 def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
-    """Return the council that an event on a body names, also for declarations of error on it."""
+    """Return the council that an event names, also for declarations of error on that event."""
     while isinstance(recorded.facts, EnteredInError):
         recorded = ledger.journal.at(recorded.facts.position)
     return getattr(recorded.facts, "council", None)

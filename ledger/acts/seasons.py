@@ -1,18 +1,28 @@
 """Acts on a season (năm thi đua): opened, put under a regulation, closed."""
 
+from collections.abc import Callable
+from dataclasses import replace
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import new
 from ledger.acts.needed import Reason
 from ledger.acts.rights import STANDING_BODY
-from ledger.aggregates.season import EndsOn, KindOfSeason, RegulationCode, Season, StartsOn
+from ledger.aggregates.season import (
+    EndsOn,
+    KindOfSeason,
+    RegulationAdopted,
+    RegulationCode,
+    Season,
+    SeasonOpened,
+    StartsOn,
+)
 from ledger.fields import NEW_CODE, Called
 from ledger.journal.journal import Receipt
+from ledger.journal.regulations import Adoptable
 from ledger.refusals import Refused, Unknown
-from ledger.rulebook.validity import ending
 from ledger.terms import CouncilCode, Document, FromDay, Name, SeasonCode
-from ledger.values import Code
+from ledger.values import Code, viet_day
 
 SEASON = "season/{season}"
 
@@ -38,15 +48,38 @@ def open_season(
     starts_on: StartsOn,
     ends_on: EndsOn,
     council: CouncilCode,
+    regulation: RegulationCode | None = None,
 ) -> Receipt:
-    """Open a season under a council; its code is unique among all councils."""
-    return desk.decide(
-        Season,
-        SEASON.format(season=code),
-        new(
-            lambda s: s.open(name, kind=kind, starts_on=starts_on, ends_on=ends_on, council=council)
-        ),
+    """Open a season under a council; its code is unique among all councils.
+
+    With a regulation, the season adopts it in the same act, from the first day that both have.
+    """
+    stream = SEASON.format(season=code)
+    opening: Callable[[Season], SeasonOpened] = new(
+        lambda s: s.open(name, kind=kind, starts_on=starts_on, ends_on=ends_on, council=council)
     )
+    if regulation is None:
+        return desk.decide(Season, stream, opening)
+    chosen = _to_adopt(desk, regulation, council)
+
+    def open_and_adopt(season: Season) -> list[SeasonOpened | RegulationAdopted]:
+        opened, first = opening(season), max(starts_on, chosen.rules.valid_from)
+        if first > ends_on:
+            says = f"quy định {regulation} chỉ dùng từ ngày {viet_day(first)}, sau năm thi đua này"
+            raise Refused(says, field="regulation")
+        season = replace(season, name=name, starts_on=starts_on, ends_on=ends_on)
+        return [opened, chosen.adopted_by(season, first)]
+
+    desk = replace(desk, mandate=replace(desk.mandate, regulation=regulation, rules=chosen.rules))
+    return desk.decide(Season, stream, open_and_adopt, relies_on=chosen.relies_on)
+
+
+def _to_adopt(desk: Desk, regulation: str, council: str | None) -> Adoptable:
+    """Return a regulation for a council's season. Refused: it cannot be adopted."""
+    try:
+        return desk.ledger.regulations.to_adopt(regulation, council)
+    except Unknown as unknown:
+        raise Refused(unknown.says, field="regulation") from None
 
 
 @act(
@@ -67,22 +100,12 @@ def adopt(
     document: Document | None = None,
 ) -> Receipt:
     """Adopt the regulation that applies to the season from a date on."""
-    try:
-        rules = desk.ledger.regulations.by_id(regulation)
-    except Unknown as unknown:
-        raise Refused(unknown.says, field="regulation") from None
+    chosen = _to_adopt(desk, regulation, desk.scope.council)
     return desk.decide(
         Season,
         SEASON.format(season=season),
-        lambda s: s.adopt(
-            rules.id,
-            digest=rules.digest,
-            from_day=from_day,
-            document=document,
-            valid_from=rules.valid_from,
-            ended=ending(rules),
-            title=None if rules.is_shipped else rules.title,
-        ),
+        lambda s: chosen.adopted_by(s, from_day, document),
+        relies_on=chosen.relies_on,
     )
 
 

@@ -12,7 +12,7 @@ from typing import Annotated, Self
 from pydantic import Field
 
 from ledger.events import AnyRecorded, Event, State
-from ledger.fields import Called
+from ledger.fields import FOR_PROGRAMS, Called
 from ledger.refusals import Faults
 from ledger.rulebook.regulation import SHIPPED, Regulation
 from ledger.terms import CouncilCode, Document
@@ -28,10 +28,13 @@ def regulation_stream(id: str) -> str:  # noqa: A002 — the word that fits
 
 
 class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành quy định"):
-    """A regulation was issued. `text` is its file, and `digest` the SHA-256 of that in UTF-8."""
+    """A regulation was issued. `text` is its file, and `digest` the SHA-256 of that in UTF-8.
+
+    Without a `council`, the seasons of any council can adopt it.
+    """
 
     title: Annotated[str, Called("Tên quy định")]
-    text: Annotated[str, Called("Tệp quy định")]
+    text: Annotated[str, Called("Tệp quy định"), FOR_PROGRAMS]
     digest: Annotated[str, Field(pattern="^[0-9a-f]{64}$"), Called("Mã kiểm SHA-256")]
     replaces: Annotated[Code | None, Called("Thay thế quy định")] = None
     council: CouncilCode | None = None
@@ -39,7 +42,8 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Ban hành «{self.title}», theo {self.document.printed}"
+        instead = f", thay thế quy định {self.replaces}" if self.replaces else ""
+        return f"Ban hành «{self.title}»{instead}, theo {self.document.printed}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,6 +51,11 @@ class IssuedRegulation(State, kind="regulation", called="quy định {0}"):
     """What was issued under an id; None if nothing was, or if that was declared an error."""
 
     issued: RegulationIssued | None = None
+
+    @property
+    def council(self) -> str | None:
+        """Return the only council whose seasons can adopt it; None: those of any council can."""
+        return self.issued.council if self.issued else None
 
     def issue(
         self, rules: Regulation, text: str, *, council: str | None, document: DocumentRef | None

@@ -28,6 +28,7 @@ from ledger.cli import (
     papers,
     proving,
     reading,
+    regulations,
     verifying,
     witness_and_signer,
     workbooks,
@@ -70,6 +71,7 @@ workbooks.register(app)
 documents.register(app)
 proving.register(app)
 writing.register(app)
+regulations.register(app)
 accounts.register(app)
 administration.register(app)
 backups.register(app)

@@ -1,6 +1,8 @@
 """The regulations that a ledger knows: those shipped with the program, and those issued in it."""
 
 from datetime import date
+from importlib.resources import files
+from typing import NamedTuple
 
 from ledger.aggregates.issued_regulation import (
     REGULATIONS,
@@ -8,10 +10,34 @@ from ledger.aggregates.issued_regulation import (
     RegulationIssued,
     regulation_stream,
 )
-from ledger.aggregates.season import Season
+from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.journal import Journal
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
+from ledger.rulebook.validity import Ended, ending
+from ledger.values import DocumentRef
+
+
+class Adoptable(NamedTuple):
+    """A regulation, when it ends, and the version of its stream, on which an adoption relies."""
+
+    rules: Regulation
+    ended: Ended | None
+    relies_on: dict[str, int]
+
+    def adopted_by(
+        self, season: Season, from_day: date, document: DocumentRef | None = None
+    ) -> RegulationAdopted:
+        """Return a season's decision to adopt it."""
+        return season.adopt(
+            self.rules.id,
+            digest=self.rules.digest,
+            from_day=from_day,
+            document=document,
+            valid_from=self.rules.valid_from,
+            ended=self.ended,
+            title=None if self.rules.is_shipped else self.rules.title,
+        )
 
 
 class Regulations:
@@ -27,13 +53,52 @@ class Regulations:
         if id is None or id in SHIPPED:
             return regulation(id or DEFAULT)
         if id not in self._read:
-            stream = regulation_stream(id)
-            history = self._journal.histories([stream])[stream]
-            if not history or not isinstance(issued := history[0].facts, RegulationIssued):
-                ids = ", ".join(rules.id for rules in self.offered())
-                raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {ids}")
-            self._read[id] = from_text(issued.text)
+            self._read[id] = from_text(self.text(id))
         return self._read[id]
+
+    def text(self, id: str) -> str:  # noqa: A002 — the word that fits
+        """Return the file whose SHA-256 is a regulation's digest. Unknown: none has this id."""
+        if id in SHIPPED:
+            return files("ledger.rulebook").joinpath(f"{SHIPPED[id]}.toml").read_bytes().decode()
+        stream = regulation_stream(id)
+        history = self._journal.histories([stream])[stream]
+        if not history or not isinstance(issued := history[0].facts, RegulationIssued):
+            ids = ", ".join(rules.id for rules in self.offered())
+            raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {ids}")
+        return issued.text
+
+    def to_adopt(self, id: str, council: str | None) -> Adoptable:  # noqa: A002 — likewise
+        """Return a regulation for a council's season.
+
+        Unknown: none has this id, it was declared an error, or it is another council's.
+        """
+        rules = self.by_id(id)
+        if rules.is_shipped:
+            return Adoptable(rules, ending(rules), {})
+        state = next((state for state in self.issued() if state.code(1) == id), None)
+        if state is None:
+            raise Unknown(f"việc ban hành quy định {id} đã được tuyên bố ghi nhầm")
+        if state.council not in {None, council}:
+            raise Unknown(
+                f"quy định {id} là của Hội đồng {state.council}; muốn dùng thì chép ra và ban hành "
+                "với mã khác"
+            )
+        ended = ending(rules, self.successor(rules, council))
+        return Adoptable(rules, ended, {state.stream: state.version})
+
+    def successor(self, rules: Regulation, council: str | None) -> Regulation | None:
+        """Return the regulation that replaces an issued one for a council, if there is one."""
+        for state in () if rules.is_shipped else reversed(self.issued()):
+            replaces = state.issued and state.issued.replaces
+            if replaces == rules.id and state.council in {None, council}:
+                return self.by_id(state.code(1))
+        return None
+
+    def adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits
+        """Return the seasons that have adopted a regulation."""
+        histories = self._journal.below("season/")
+        seasons = (Season.folded(stream, past) for stream, past in histories.items())
+        return [s for s in seasons if any(adopted.regulation == id for adopted in s.regulations)]
 
     def offered(self) -> list[Regulation]:
         """Return those that a season can adopt: the shipped ones, then the issued ones in order."""

@@ -20,7 +20,6 @@ from ledger.projections.directory import all_names, names
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.binding import Names
-from ledger.rulebook.regulation import regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import Value, viet_day
 
@@ -94,7 +93,9 @@ def directory(ledger: Ledger) -> Directory:
             SeasonListed.model_validate(
                 {
                     **dict(zip(fields, row, strict=True)),
-                    "regulation_status": status_on(regulation(row[6]), row[4]) if row[6] else None,
+                    "regulation_status": _status(ledger, row[6], row[5], row[4])
+                    if row[6]
+                    else None,
                     "clusters": of.get(row[0], ()),
                 }
             )
@@ -340,6 +341,11 @@ def people(ledger: Ledger) -> tuple[PersonListed, ...]:
         )
         for stream in streams
     )
+
+
+def _status(ledger: Ledger, regulation: str, council: str, last_day: date) -> str:
+    rules = ledger.regulations.by_id(regulation)
+    return status_on(rules, last_day, ledger.regulations.successor(rules, council))
 
 
 def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:

@@ -13,7 +13,7 @@ from importlib.resources import files
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import SHIPPED, Regulation, regulation
-from ledger.values import Text, Value, viet_day
+from ledger.values import Text, Value, fold_marks, viet_day
 
 
 class Ended(Value):
@@ -69,12 +69,17 @@ def _endings() -> Mapping[str, Ended]:
     return {ended.regulation: ended for ended in _Endings(**tomllib.loads(raw)).ended}
 
 
-def ending(rules: Regulation) -> Ended | None:
+def ending(rules: Regulation, successor: Regulation | None = None) -> Ended | None:
     """Return when a regulation ends; None if it names no last day and none is known.
+
+    An issued regulation ends at the latest when the `successor` that replaces it begins.
 
     >>> str(ending(regulation("ha-dong-2024")).last_day)
     '2025-06-30'
     """
+    if successor is not None:
+        last = min(successor.valid_from - timedelta(days=1), rules.valid_to or date.max)
+        return Ended(regulation=rules.id, last_day=last, instead=successor.id)
     known = _endings().get(rules.id)
     if rules.valid_to is None or (known and known.last_day <= rules.valid_to):
         return known
@@ -83,21 +88,23 @@ def ending(rules: Regulation) -> Ended | None:
     return Ended(regulation=rules.id, last_day=rules.valid_to, instead=next(follows, None))
 
 
-def out_of_date(rules: Regulation, day: date) -> OutOfDate | None:
+def out_of_date(
+    rules: Regulation, day: date, successor: Regulation | None = None
+) -> OutOfDate | None:
     """Return since when a regulation is out of force on a day; None: it is in force.
 
     >>> out_of_date(regulation(), date(2025, 6, 30))
     >>> out_of_date(regulation(), date(2025, 7, 1)).instead
     'sau-2025-07'
     """
-    ended = ending(rules)
+    ended = ending(rules, successor)
     if ended is None or day <= ended.last_day:
         return None
     since = ended.last_day + timedelta(days=1)
     return OutOfDate(rules.id, since, ended.because, ended.instead)
 
 
-def status_on(rules: Regulation, day: date | None) -> str:
+def status_on(rules: Regulation, day: date | None, successor: Regulation | None = None) -> str:
     """Return the status of a regulation, which also says if it is not in force on a day.
 
     >>> status_on(regulation(), date(2025, 1, 1))
@@ -105,8 +112,27 @@ def status_on(rules: Regulation, day: date | None) -> str:
     >>> status_on(regulation(), date(2026, 1, 1)).startswith("theo văn bản; không còn áp dụng từ")
     True
     """
-    late = out_of_date(rules, day) if day else None
+    late = out_of_date(rules, day, successor) if day else None
     if late is None:
         return rules.status
     now = f"; {replacement(late.instead)}" if late.instead else ""
     return f"{rules.status}; không còn áp dụng từ ngày {viet_day(late.since)}{now}"
+
+
+def newer_law(rules: Regulation) -> list[str]:
+    """Return a sentence for each law that is newer than one which a regulation rests on.
+
+    >>> newer_law(regulation("sau-2025-07"))[0][:51]
+    'Sau văn bản 06/2022/QH15 đã có Luật số 06/2026/QH16'
+    """
+    source = rules.paper or rules.construction
+    bases = fold_marks(" ".join(source.legal_bases if source else ()))
+    raw = files(__package__).joinpath("newer_law.toml").read_text(encoding="utf-8")
+    return [
+        f"Sau văn bản {', '.join(older)} đã có {law['name']}, áp dụng từ ngày "
+        f"{viet_day(law['since'])}: hãy đối chiếu lại căn cứ."
+        for law in tomllib.loads(raw)["laws"]
+        if (older := [number for number in law["older"] if fold_marks(number) in bases])
+        and fold_marks(law["number"]) not in bases
+        and (rules.valid_to is None or law["since"] <= rules.valid_to)
+    ]

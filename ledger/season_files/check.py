@@ -15,8 +15,9 @@ from ledger.actors import CITY
 from ledger.acts.policy import TABLE
 from ledger.events import AnyRecorded, Event, State, standing
 from ledger.journal.journal import Decided
+from ledger.journal.regulations import Adoptable
 from ledger.projections.directory import Membership
-from ledger.refusals import Refused, Unknown
+from ledger.refusals import Refused
 from ledger.rulebook.notation import is_rule, notation
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.season_files.files import SEASON, SeasonFiles
@@ -54,6 +55,9 @@ class KnownElsewhere:
     city: str = CITY
     councils: tuple[str, ...] = ()
     bodies: frozenset[str] = frozenset()
+    adoptable: Adoptable | None = None
+    """The regulation that the files name; if it cannot be adopted, `not_adoptable` says why."""
+    not_adoptable: str = ""
 
 
 @dataclass(slots=True)
@@ -100,10 +104,7 @@ class Check:
     @property
     def adopted(self) -> Regulation | None:
         """Return the season's regulation; None if the files name no existing one."""
-        try:
-            return regulation(self.files.season["regulation"] or "")
-        except Unknown:
-            return None
+        return self.known.adoptable.rules if self.known.adoptable else None
 
     @property
     def regulation(self) -> Regulation:

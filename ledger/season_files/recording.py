@@ -7,6 +7,7 @@ has grown records only what is new.
 
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 from pathlib import Path, PurePath
@@ -25,6 +26,7 @@ from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
+from ledger.refusals import Unknown
 from ledger.season_files.check import CODED, Check, KnownElsewhere
 from ledger.season_files.computing import cards_about, cards_compared
 from ledger.season_files.criteria import check_criteria
@@ -152,6 +154,7 @@ def season_load(
     acts, relies_on, remarks, totals = _planned(ledger, found.read(answers), day, correcting)
     if not acts:
         return Loaded(season, (), remarks=remarks)
+    mandate = replace(mandate, rules=ledger.regulations.by_id(mandate.regulation))
     receipt = ledger.journal.record(acts, under=mandate, content=content, relies_on=relies_on)
     return Loaded(season, receipt.events, receipt.again, remarks, totals)
 
@@ -168,6 +171,7 @@ def _planned(
     if faults := (*files.faults, *check.faults):
         raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
     relies_on = {**cards_compared(check), **_relied_on(check.plan)}
+    relies_on |= check.known.adoptable.relies_on if check.known.adoptable else {}
     return check.plan.acts(), relies_on, (*files.remarks, *check.remarks), _totals(check)
 
 
@@ -194,7 +198,14 @@ def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
         streams += [f"season/{season}", *cards_about(ledger, files, units)]
         streams += ledger.journal.streams(f"criteria/{season}/")
     histories = ledger.journal.histories(streams, whole=True)
-    check = Check(files, Plan(histories), _known(ledger, units), on, correcting)
+    known = _known(ledger, units)
+    if named := files.season["regulation"]:
+        try:
+            adoptable = ledger.regulations.to_adopt(named, files.season["council"])
+            known = replace(known, adoptable=adoptable)
+        except Unknown as unknown:
+            known = replace(known, not_adoptable=unknown.says)
+    check = Check(files, Plan(histories), known, on, correcting)
     check_season(check)
     check_clusters(check)
     check_leaders(check, check_units(check))

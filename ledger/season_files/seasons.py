@@ -5,9 +5,7 @@ Checks that need an invalid entry are skipped, and the user is told which.
 
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonKind, SeasonOpened
-from ledger.refusals import Refused, Unknown
-from ledger.rulebook.regulation import regulation
-from ledger.rulebook.validity import ending
+from ledger.refusals import Refused
 from ledger.season_files.check import STAND_IN, Check, by_act, by_declaring, with_clause
 from ledger.season_files.files import SEASON
 
@@ -52,15 +50,9 @@ def _council(check: Check) -> bool:
 
 
 def _regulation(check: Check) -> bool:
-    given = check.files.season["regulation"]
-    if given is None:
-        return False
-    try:
-        regulation(given)
-    except Unknown as unknown:
-        check.season_fault("regulation", f"không dùng được: {unknown.says}")
-        return False
-    return True
+    if why := check.known.not_adoptable:
+        check.season_fault("regulation", f"không dùng được: {why}")
+    return check.adopted is not None
 
 
 def _days_of_papers(check: Check) -> None:
@@ -108,17 +100,15 @@ def _open(check: Check, held: Season) -> None:
             on=starts_on,
             behalf=council,
         )
-        rules = check.adopted
+        chosen = check.known.adoptable
         # A season whose opening was declared an error may have its regulation already.
         adopted = {(one.regulation, one.digest) for one in held.regulations}
-        if rules and (rules.id, rules.digest) not in adopted:
-            from_day = max(starts_on, rules.valid_from)
+        if chosen and (chosen.rules.id, chosen.rules.digest) not in adopted:
+            from_day = max(starts_on, chosen.rules.valid_from)
             plan.put(
                 Season,
                 stream,
-                lambda season: season.adopt(
-                    rules.id, digest=rules.digest, from_day=from_day, ended=ending(rules)
-                ),
+                lambda season: chosen.adopted_by(season, from_day),
                 on=starts_on,
                 behalf=council,
             )

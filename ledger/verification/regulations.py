@@ -8,7 +8,7 @@ from operator import itemgetter
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger.aggregates.issued_regulation import REGULATIONS, IssuedRegulation
+from ledger.aggregates.issued_regulation import REGULATIONS, RegulationIssued
 from ledger.aggregates.season import Adopted, Season
 from ledger.journal.mapper import decode
 from ledger.rulebook.regulation import SHIPPED, regulation
@@ -34,7 +34,7 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
             continue
         if not stream.startswith(REGULATIONS):
             seasons.append(Season.folded(stream, history))
-        elif issued := IssuedRegulation.folded(stream, history).issued:
+        elif isinstance(issued := history[0].facts, RegulationIssued):
             digest = sha256(issued.text.encode()).hexdigest()
             digests[stream.removeprefix(REGULATIONS)] = digest
             if digest != issued.digest:

@@ -1,0 +1,166 @@
+"""Commands on an office's own regulation: copy one, check the file, issue it, and read it."""
+
+from collections.abc import Sequence
+from datetime import datetime
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from ledger.cli.opening import (
+    As,
+    Json,
+    actor,
+    complain,
+    content_of,
+    day,
+    expect_writable,
+    opened,
+    recording,
+    say,
+    say_json,
+)
+from ledger.cli.writing import record_act
+from ledger.questions.regulations import (
+    CaseInWords,
+    RegulationListed,
+    SubjectInWords,
+    file_checked,
+    regulation_list,
+    regulation_view,
+)
+from ledger.refusals import Unknown
+from ledger.regulation_files.check import check
+from ledger.regulation_files.copies import copy_of, examples
+from ledger.regulation_files.flaws import RegulationFault
+from ledger.rulebook.regulation import SHIPPED, from_text, regulation
+from ledger.values import code, viet_day
+
+commands = typer.Typer(help="Quy định của cơ quan: chép, kiểm tra, ban hành.", no_args_is_help=True)
+_Id = Annotated[str, typer.Argument(metavar="MÃ", help="Mã quy định.")]
+_File = Annotated[Path, typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp quy định.")]
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.add_typer(commands, name="regulation")
+
+
+@commands.command("copy", epilog=f"Các mã có sẵn: {', '.join([*examples(), *SHIPPED])}.")
+def copy_command(
+    source: _Id,
+    file: Annotated[Path, typer.Argument(metavar="TỆP", help="Tệp mới.")],
+    new_id: Annotated[str | None, typer.Option("--id", help="Mã của bản chép.")] = None,
+) -> None:
+    """Chép một ví dụ, một quy định kèm chương trình hoặc đã ban hành ra tệp mới để sửa."""
+    expect_writable(file, made=False)
+    if file.exists():
+        raise typer.BadParameter(f"đã có tệp «{file}»; hãy chọn tên khác")
+    text = examples().get(source)
+    if text is None and source not in SHIPPED:
+        with opened() as ledger:
+            try:
+                text = ledger.regulations.text(source)
+            except Unknown as unknown:
+                raise Unknown(f"{unknown.says}, {', '.join(examples())}") from None
+    own = code(new_id or f"{source[:55]}-ban-chep")
+    rules = from_text(text) if text else regulation(source)
+    file.write_bytes(copy_of(rules, text, own).encode())
+    say(f"đã ghi {file}, mã {own}. Sửa xong thì kiểm tra: thidua regulation check {file}")
+
+
+@commands.command("check")
+def check_command(file: _File, json: Json = False) -> None:
+    """Kiểm tra tệp quy định: mọi lỗi, bản tóm tắt, các ca mẫu; không cần sổ cái."""
+    checked = file_checked(content_of(file))
+    if json:
+        say_json(checked)
+    else:
+        _say_rules(checked.summary, checked.cases)
+        for note in checked.notes:
+            say(f"Lưu ý: {note}")
+        _say_faults([RegulationFault(**dict(fault)) for fault in checked.faults])
+        if checked.sound:
+            say("Tệp không có lỗi. Hãy đối chiếu bản tóm tắt với văn bản trước khi ban hành.")
+    if not checked.sound:
+        raise typer.Exit(1)
+
+
+@commands.command("issue")
+def issue_command(
+    file: _File,
+    who: As,
+    document: Annotated[
+        str, typer.Option("--document", help="Văn bản ban hành, ghi như trên bản giấy.")
+    ],
+    council: Annotated[str | None, typer.Option("--council", help="Mã Hội đồng dùng nó.")] = None,
+    on: Annotated[
+        datetime | None,
+        typer.Option("--on", formats=["%Y-%m-%d"], help="Ngày ban hành; bỏ trống là hôm nay."),
+    ] = None,
+) -> None:
+    """Ban hành quy định trong tệp, để các năm thi đua áp dụng được; không sửa lại được nữa."""
+    by, checked = actor(who), check(content_of(file))
+    if not checked.sound:
+        _say_faults(checked.faults)
+        raise typer.Exit(1)
+    with recording() as ledger:
+        record_act(
+            ledger, "regulation.issue", {}, by,
+            text=checked.text, document={"printed": document}, council=council, on=day(on),
+        )  # fmt: skip
+
+
+@commands.command("list")
+def list_command(json: Json = False) -> None:
+    """Các quy định mà năm thi đua áp dụng được: kèm chương trình và đã ban hành."""
+    with opened() as ledger:
+        answer = regulation_list(ledger)
+    if json:
+        say_json(answer)
+    else:
+        for listed in answer.regulations:
+            _say_listed(listed)
+
+
+@commands.command("show")
+def show_command(regulation_id: _Id, json: Json = False) -> None:
+    """Một quy định trong sổ cái: ai ban hành, bản tóm tắt, các ca mẫu."""
+    with opened() as ledger:
+        answer = regulation_view(ledger, regulation_id)
+    if json:
+        say_json(answer)
+    else:
+        _say_listed(answer.regulation)
+        _say_rules(answer.summary, answer.cases)
+
+
+def _say_listed(listed: RegulationListed) -> None:
+    say(f"{listed.id}: {listed.title} ({listed.status})")
+    if event := listed.issued:
+        say(f"    {event.says}; {event.by.person} ghi, ngày {viet_day(event.on)}")
+    if listed.seasons:
+        say(f"    năm thi đua đã áp dụng: {', '.join(listed.seasons)}")
+
+
+def _say_rules(subjects: Sequence[SubjectInWords], cases: Sequence[CaseInWords]) -> None:
+    for subject in (subject for subject in subjects if subject.lines):
+        say(subject.title)
+        for line in subject.lines:
+            say(f"    {line.says}{f' ({line.cited})' if line.cited else ''}")
+    if silent := [subject for subject in subjects if subject.silent]:
+        say("Quy định không nói về")
+        for subject in silent:
+            say(f"    {subject.title}. {subject.silent}")
+    if cases:
+        say(f"Ca mẫu: {sum(case.passed for case in cases)}/{len(cases)} ra đúng")
+        for case in cases:
+            say(f"    {'đúng' if case.passed else 'SAI '}  {case.says}")
+            say(f"          ghi là: {case.expected} | sổ tính: {case.found}")
+
+
+def _say_faults(faults: Sequence[RegulationFault]) -> None:
+    if faults:
+        complain(f"Tệp có {len(faults)} chỗ chưa đúng:")
+    for fault in faults:
+        typer.echo(str(fault), err=True)

@@ -1,0 +1,148 @@
+"""Check a regulation's file: every fault at once, then notes, then its worked cases."""
+
+from hashlib import sha256
+from typing import Any, NamedTuple, get_origin
+
+from pydantic import ValidationError
+
+from ledger.regulation_files.coherence import check_coherence
+from ledger.regulation_files.flaws import (
+    FaultList,
+    RegulationFault,
+    TooManyFaultsError,
+    printable,
+)
+from ledger.regulation_files.shapes import add_refused, keys_of, sound_part
+from ledger.regulation_files.statements import ReadFile, read
+from ledger.regulation_files.worked_cases import CaseOutcome, work_case
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.validity import newer_law
+from ledger.rulebook.working_days import years
+from ledger.tables.damage import damage_typed
+from ledger.tables.sheets import UnreadableFile
+from ledger.tables.text_files import decode
+
+LARGEST = 1_000_000
+"""The largest file, in bytes."""
+_MOST_ROWS = {"clauses": 2_000, "cases": 500}
+_MOST_OTHER_ROWS = 50
+_SAVE = "hãy lưu lại với bảng mã UTF-8 (trong Notepad: «Lưu thành», chọn Encoding là UTF-8)"
+_LISTS = frozenset(
+    key for key, field in keys_of(Regulation).items() if get_origin(field.annotation) is tuple
+) - {"ties"}
+
+
+class CheckedRegulation(NamedTuple):
+    """What the check found. `rules` is None if a fault lies outside the worked cases.
+
+    `text` is the file as far as it could be decoded. `notes` refuse nothing. A case that does not
+    come out is among `cases` and among `faults`.
+    """
+
+    text: str
+    rules: Regulation | None
+    faults: tuple[RegulationFault, ...]
+    notes: tuple[str, ...] = ()
+    cases: tuple[CaseOutcome, ...] = ()
+
+    @property
+    def sound(self) -> bool:
+        """Whether it can be issued."""
+        return self.rules is not None and not self.faults
+
+
+def check(raw: bytes | str) -> CheckedRegulation:
+    """Return everything that is wrong with a file, in the order of its lines.
+
+    >>> print(check(b'id = "a b"').faults[-1])
+    dòng 1 («id = "a b"»): mã «a b» không dùng được; chỉ dùng chữ không dấu, số và dấu gạch, tối đa 64 ký tự
+    """  # noqa: E501 — one line of output
+    raw = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
+    faults, file = FaultList(), ReadFile({}, {})
+    rules, outcomes, last = None, [], []
+    text = _decoded(raw, faults)
+    try:
+        if text.strip():
+            file = read(text.removeprefix("\ufeff"), _LISTS, faults)
+            _cut_to_limits(file.tables, faults)
+            tables = sound_part(Regulation, file.tables, (), faults)
+            check_coherence(tables, faults)
+            if not faults.faults and (says := damage_typed(text)):
+                faults.add(f"ghi chú trong tệp {says}")
+            if all(fault.path[:1] == ("cases",) for fault in faults.faults):
+                rules = _built(file.tables, sha256(raw).hexdigest(), faults)
+            for n, table in enumerate(tables.get("cases", ())):
+                if table is not None and (outcome := work_case(table, n, rules, faults)):
+                    outcomes.append(outcome)
+    except TooManyFaultsError:
+        last = [RegulationFault("việc kiểm tra dừng ở đây; hãy sửa các chỗ trên rồi kiểm tra lại")]
+    lines = ["", *text.removeprefix("\ufeff").split("\n")] if faults.faults else []
+    placed = [
+        fault._replace(line=fault.line or file.line_of(fault.path)) for fault in faults.faults
+    ]
+    shown = [
+        fault._replace(stands=printable("".join(lines[fault.line : fault.line + 1]).strip(), 100))
+        for fault in sorted(placed, key=lambda fault: fault.line)
+    ]
+    notes = _notes(rules) if rules else ()
+    return CheckedRegulation(text, rules, (*shown, *last), notes, tuple(outcomes))
+
+
+def _decoded(raw: bytes, faults: FaultList) -> str:
+    """Return the text. Only UTF-8 is issued, but another encoding is read for its other faults."""
+    if len(raw) > LARGEST:
+        faults.add("tệp lớn hơn 1 MB; hãy bớt lời văn của các điều khoản")
+        return ""
+    if raw.startswith((b"PK\x03\x04", b"%PDF", b"\xd0\xcf\x11\xe0")):
+        faults.add("đây là tệp Word, Excel hoặc PDF; cần tệp quy định dạng chữ (.toml)")
+        return ""
+    try:
+        text, old_page = decode(raw)
+    except UnreadableFile as unreadable:
+        mend = unreadable.accepts if "phông" in unreadable.says else _SAVE
+        faults.add(f"dòng {unreadable.line}: {unreadable.says}; {mend}")
+        return ""
+    if not text.strip():
+        faults.add("tệp trống; hãy bắt đầu từ một quy định mẫu")
+    elif old_page or b"\x00" in raw:
+        faults.add(f"tệp dùng bảng mã {'Windows-1258' if old_page else 'UTF-16'}; {_SAVE}")
+    else:
+        return raw.decode()  # with its BOM, which the digest covers
+    return text
+
+
+def _cut_to_limits(tables: dict[str, Any], faults: FaultList) -> None:
+    for name in _LISTS:
+        rows, most = tables.get(name), _MOST_ROWS.get(name, _MOST_OTHER_ROWS)
+        if isinstance(rows, list) and len(rows) > most:
+            faults.add(f"bảng «{name}» có {len(rows)} mục; chấp nhận tối đa {most}", name)
+            tables[name] = []
+
+
+def _built(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation | None:
+    """Return the regulation as a ledger will read it; its own types have the last word."""
+    if faults.faults:
+        tables = {**tables, "cases": ()}
+    try:
+        return Regulation(**tables, digest=digest)
+    except ValidationError as invalid:
+        add_refused(invalid, (), faults)
+        return None
+
+
+def _notes(rules: Regulation) -> tuple[str, ...]:
+    """Return what the writer should know, although the file can be issued."""
+    notes = [*newer_law(rules)]
+    if any(lead.working_days for lead in rules.leads):
+        last = max(years())
+        if rules.valid_to is None or rules.valid_to.year > last:
+            notes.append(
+                f"Ngày làm việc sau năm {last} chưa có lịch nghỉ chính thức trong chương trình: "
+                "hạn tính theo ngày làm việc của các năm đó chỉ là dự tính."
+            )
+    if not rules.cases:
+        notes.append("Chưa có ca mẫu nào. Vài ca tính tay từ văn bản giúp phát hiện chỗ ghi nhầm.")
+    notes.append(
+        "Quy định đã ban hành không sửa, không xóa được: điều khoản và ca mẫu không nêu tên người."
+    )
+    return tuple(notes)

@@ -1,0 +1,340 @@
+"""Compare the tables of a file with each other: codes that are named, order, days that exist.
+
+The tables have lost their faulty values, so any key may be missing.
+"""
+
+import re
+from calendar import monthrange
+from collections.abc import Collection, Iterator, Mapping
+from decimal import Decimal
+from typing import Any
+
+from ledger.refusals import Path
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.rulebook.formulas import KINDS
+from ledger.rulebook.quota import share_of
+from ledger.rulebook.regulation import PARTY_LEVELS, SHIPPED, Share
+from ledger.topics import topics
+from ledger.values import MOST_POINTS, is_code, viet, viet_day
+
+Table = Mapping[str, Any]
+
+_CODE = "chỉ dùng chữ không dấu, số và dấu gạch, tối đa 64 ký tự"
+_SHARE = re.compile(r"[0-9]{1,3}(/[1-9][0-9]{0,2}|(\.[0-9]{1,2})?%?)")
+_MANY = 10_000
+_LEAP_YEAR = 2028
+_HUNDRED = 100
+_LONGEST_LEAD = 180
+_ONCE_BY = {
+    "clauses": ("id",),
+    "party_levels": ("code",),
+    "shortcomings": ("code",),
+    "conditions": ("code",),
+    "deferrals": ("status",),
+    "matters": ("code",),
+    "discipline_forms": ("code", "who"),
+    "tariffs": ("on", "from_days", "form", "who"),
+    "deadlines": ("code", "applies_to"),
+    "leads": ("code",),
+    "windows": ("code",),
+}
+"""The keys by which the rows of a table must differ."""
+_ABOVE_ZERO = frozenset(
+    {"present", "of", "per_year", "term_years", "steps", "places", "count", "years", "total"}
+)
+
+
+def check_coherence(tables: Table, faults: FaultList) -> None:
+    """Add every fault that lies between values."""
+    _identity(tables, faults)
+    _topics(tables, faults)
+    clauses = {
+        row["id"]: row.get("cited", "") for _, row in _rows(tables, "clauses") if "id" in row
+    }
+    levels = _levels(tables, faults)
+    for path, row in _rows(tables, *(name for name in tables if name not in {"cases", "names"})):
+        _figures(path, row, faults)
+        _named(tables, "clauses", clauses, (*path, "clause"), row.get("clause"), faults)
+        _named(tables, "levels", levels, (*path, "ceiling"), row.get("ceiling"), faults)
+    for name, keys in _ONCE_BY.items():
+        _once(tables, name, keys, faults)
+    _scale(tables, faults)
+    _thresholds(tables, "awards", faults)
+    _thresholds(tables, "grades", faults)
+    _conditions_of_levels(tables, levels, faults)
+    _ties(tables, faults)
+    _grounds(tables, faults)
+    _tariffs(tables, faults)
+    _days(tables, faults)
+    _periods(tables, faults)
+
+
+def _rows(tables: Table, *names: str) -> Iterator[tuple[Path, Table]]:
+    """Yield the tables of these names, lists row by row, each with its place."""
+    for name in names:
+        value = tables.get(name)
+        if isinstance(value, dict):
+            yield (name,), value
+        elif isinstance(value, list):
+            yield from (((name, n), row) for n, row in enumerate(value) if isinstance(row, dict))
+
+
+def _named(
+    tables: Table,
+    what: str,
+    known: Collection[str],
+    path: Path,
+    code: str | None,
+    faults: FaultList,
+) -> None:
+    """Find a clause, award or grade that is named and not there, unless its own row is faulty."""
+    if code is None or code in known:
+        return
+    homes, key = (("clauses",), "id") if what == "clauses" else (("awards", "grades"), "code")
+    if any(faults.covers(home) for home in homes):
+        return
+    if any(key not in row for _, row in _rows(tables, *homes)):
+        return
+    called = "điều khoản" if what == "clauses" else "hình thức khen thưởng hay bậc xếp loại"
+    faults.add(f"quy định không có {called} {quoted(code)}; {choices(code, known)}", *path)
+
+
+def _identity(tables: Table, faults: FaultList) -> None:
+    for key in ("id", "replaces"):
+        if key in tables and not is_code(tables[key]):
+            faults.add(f"mã {quoted(tables[key])} không dùng được; {_CODE}", key)
+    if tables.get("id") in SHIPPED:
+        faults.add(f"«{tables['id']}» là mã của quy định kèm chương trình; hãy đặt mã khác", "id")
+    if "replaces" in tables and tables["replaces"] == tables.get("id"):
+        faults.add("bản sửa phải mang mã mới, khác mã của quy định mà nó thay thế", "replaces")
+    first, last = tables.get("valid_from"), tables.get("valid_to")
+    if first and last and last < first:
+        faults.add(f"ngày cuối {viet_day(last)} ở trước ngày đầu {viet_day(first)}", "valid_to")
+    if "paper" not in tables:
+        says = "chưa ghi văn bản ban hành: cần bảng «paper» có issuer, symbol, year, subject"
+        faults.add(says, "paper")
+
+
+def _topics(tables: Table, faults: FaultList) -> None:
+    parts = dict.fromkeys(name.partition(".")[0] for name in topics())
+    taken: dict[str, str] = {}
+    for path, clause in _rows(tables, "clauses"):
+        if clause.get("by_hand") and not clause.get("text", "").strip():
+            says = "điều khoản do người phụ trách xác nhận thì phải có lời văn để người đó đọc"
+            faults.add(says, *path, "text")
+        for n, topic in enumerate(clause.get("about", ())):
+            if topic in taken:
+                subject = topics()[topic].says if "." in topic else topic
+                says = f"{taken[topic]} đã nói về «{subject}»; mỗi nội dung chỉ gắn với một chỗ"
+                faults.add(says, *path, "about", n)
+            elif topic in parts or topic in topics():
+                taken[topic] = f"điều khoản {quoted(clause.get('cited') or clause.get('id'))}"
+            elif topic is not None:
+                part = (nearest(topic, [*parts, *topics()]) or topic).partition(".")[0]
+                near = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
+                accepted = choices(topic, {part: "cả nhóm", **near} if near else [*parts])
+                faults.add(f"không có nội dung {quoted(topic)}; {accepted}", *path, "about", n)
+
+
+def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
+    """Return the names of awards and grades by their codes, which they must not share."""
+    names: dict[str, str] = {}
+    for path, row in _rows(tables, "awards", "grades"):
+        if (code := row.get("code")) is None:
+            continue
+        if not is_code(code) or code == "CLUSTER":
+            faults.add(f"mã {quoted(code)} không dùng được; {_CODE}, như CO-TP", *path, "code")
+        elif code in names:
+            says = f"mã «{code}» đã là của {quoted(names[code])}; hãy đặt mã khác"
+            faults.add(says, *path, "code")
+        names.setdefault(code, row.get("name", ""))
+    for path, row in _rows(tables, "conditions"):
+        if not is_code(code := row.get("code", "A")):
+            faults.add(f"mã {quoted(code)} không dùng được; {_CODE}", *path, "code")
+    return names
+
+
+def _figures(path: Path, row: Table, faults: FaultList) -> None:
+    """Find figures that cannot be meant, whichever table has them."""
+    for key, value in row.items():
+        if isinstance(value, int | Decimal) and key in _ABOVE_ZERO and value <= 0:
+            faults.add(f"ghi {value}; cần một số lớn hơn 0", *path, key)
+        elif key.endswith("_percent") and key != "threshold_percent" and not 0 < value <= _HUNDRED:
+            faults.add(f"ghi {value}; phần trăm là số từ 1 đến 100", *path, key)
+    if "of" in row and row.get("present", 0) > row["of"]:
+        says = f"số phải dự là {row['present']}/{row['of']}, hơn cả số thành viên; ví dụ đúng: 2/3"
+        faults.add(says, *path, "present")
+
+
+def _once(tables: Table, name: str, keys: tuple[str, ...], faults: FaultList) -> None:
+    first: dict[tuple[object, ...], int] = {}
+    for n, (path, row) in enumerate(_rows(tables, name), 1):
+        if keys[0] not in row or any(faults.covers(*path, key) for key in keys):
+            continue
+        same = tuple(row.get(key, "LEADERS" if key == "who" else None) for key in keys)
+        if first.setdefault(same, n) != n:
+            says = f"{quoted(row[keys[0]])} đã có ở mục thứ {first[same]} của bảng này; chỉ giữ một"
+            faults.add(says, *path, keys[0])
+
+
+def _scale(tables: Table, faults: FaultList) -> None:
+    scale = tables.get("scale", {})
+    total, highest = scale.get("total"), scale.get("highest")
+    if isinstance(total, Decimal) and highest is not None and highest < total:
+        says = f"tổng điểm cao nhất {viet(highest)} thấp hơn thang điểm {viet(total)}"
+        faults.add(says, "scale", "highest")
+    for key in ("total", "highest", "bonus_highest", "surplus_highest", "penalty_highest"):
+        if isinstance(scale.get(key), Decimal) and not 0 <= scale[key] <= MOST_POINTS:
+            says = (
+                f"ghi {viet(scale[key])}; chấp nhận từ 0 đến {viet(MOST_POINTS)}, không có dấu trừ"
+            )
+            faults.add(says, "scale", key)
+    for key in ("leaf_types", "outside"):
+        for n, kind in enumerate(scale.get(key, ())):
+            if kind is not None and kind not in KINDS:
+                says = f"không có loại tiêu chí {quoted(kind)}; {choices(kind, KINDS)}"
+                faults.add(says, "scale", key, n)
+
+
+def _thresholds(tables: Table, name: str, faults: FaultList) -> None:
+    """Find thresholds that nobody can reach, or that do not fall from row to row."""
+    scale = tables.get("scale", {})
+    total = scale["total"] if isinstance(scale.get("total"), Decimal) else None
+    highest = None if faults.covers("scale", "highest") else scale.get("highest", total)
+    above: dict[str, tuple[Decimal, str, Table]] = {}
+    for path, row in _rows(tables, name):
+        key = "threshold" if "threshold" in row else "threshold_percent"
+        if key not in row:
+            continue
+        if "threshold" in row and "threshold_percent" in row:
+            faults.add("ghi mốc bằng điểm hoặc bằng phần trăm, không ghi cả hai", *path, key)
+        value, unit = row[key], "điểm" if key == "threshold" else "%"
+        shown = f"{viet(value)} {unit}"
+        if unit == "%" and total:
+            value, unit = value * total / _HUNDRED, "điểm"
+        most = highest if unit == "điểm" else None if "highest" in scale else Decimal(_HUNDRED)
+        if value < 0 or (most and value > most):
+            limit = f" đến {viet(most)} {unit}" if most else ""
+            faults.add(f"mốc {shown} nằm ngoài thang điểm; chấp nhận từ 0{limit}", *path, key)
+        elif not row.get("beside"):
+            before, told, higher = above.get(unit, (None, "", {}))
+            apart = name == "awards" or higher.get("no_zero") or "at_most" in higher
+            if before is not None and (value > before or (value == before and not apart)):
+                says = (
+                    f"mốc {shown} của {quoted(row.get('name', ''))} không thấp hơn mốc {told} của "
+                    f"{quoted(higher.get('name', ''))} đứng trên; ghi từ cao xuống thấp"
+                )
+                faults.add(says, *path, key)
+            above[unit] = value, shown, row
+
+
+def _conditions_of_levels(tables: Table, levels: Mapping[str, str], faults: FaultList) -> None:
+    """Find what awards and grades ask for and the regulation does not have."""
+    for path, row in _rows(tables, "awards", "grades"):
+        others = {code: name for code, name in levels.items() if code != row.get("code")}
+        for n, code in enumerate(row.get("needs", ())):
+            _named(tables, "levels", others, (*path, "needs", n), code, faults)
+        share = row.get("at_most", {})
+        wholes = {"CLUSTER": "cả cụm, khối", **others}
+        _named(tables, "levels", wholes, (*path, "at_most", "of"), share.get("of"), faults)
+        written = share.get("share", "1").replace(" ", "")
+        if not _SHARE.fullmatch(written) or not 0 < share_of(Share(share=written), _MANY) <= _MANY:
+            says = f"ghi {quoted(share['share'])}; cần một tỷ lệ không quá 1, như 1/3 hoặc 20%"
+            faults.add(says, *path, "at_most", "share")
+        if "party_least" in row and not tables.get("party_levels"):
+            says = "đòi xếp loại tổ chức đảng, nhưng quy định chưa ghi các mức xếp loại đảng"
+            faults.add(says, *path, "party_least")
+    awards = [row for _, row in _rows(tables, "awards")]
+    if awards and awards[0].get("lowered_only"):
+        says = "hình thức cao nhất không thể là hình thức chỉ có khi bị hạ mức"
+        faults.add(says, "awards", 0, "lowered_only")
+    for path, row in [*_rows(tables, "grades")][:-1]:
+        limits = ("threshold", "threshold_percent", "at_most", "no_zero")
+        if not any(key in row for key in limits) and not faults.touches(*path):
+            says = "chưa ghi mốc điểm, nên mọi đơn vị đều đạt bậc này; chỉ bậc cuối không cần mốc"
+            faults.add(says, *path, "threshold")
+
+
+def _ties(tables: Table, faults: FaultList) -> None:
+    ties = [tie for tie in tables.get("ties", ()) if tie]
+    if len(ties) != len({*ties}):
+        faults.add("mỗi cách phân định khi bằng điểm chỉ ghi một lần", "ties")
+    if "WOMEN" in ties and not 0 < tables.get("women_percent", 0) <= _HUNDRED:
+        at = "women_percent" if "women_percent" in tables else "ties"
+        if not faults.covers("women_percent"):
+            says = "ưu tiên tập thể nhiều nữ thì phải ghi tỷ lệ nữ (women_percent), từ 1 đến 100"
+            faults.add(says, at)
+
+
+def _grounds(tables: Table, faults: FaultList) -> None:
+    """Find party levels out of order, and grounds without an effect or with two."""
+    party = [row.get("code") for _, row in _rows(tables, "party_levels")]
+    if party and None not in party and party != [*PARTY_LEVELS]:
+        listed = ", ".join(f"{code} ({name})" for code, name in PARTY_LEVELS.items())
+        faults.add(f"ghi đủ bốn mức xếp loại đảng, từ cao xuống thấp: {listed}", "party_levels")
+    awards = {row.get("code") for _, row in _rows(tables, "awards")} - {None}
+    for path, row in _rows(
+        tables, "party_levels", "discipline_forms", "shortcomings", "conditions"
+    ):
+        if row.get("excludes") and row.get("ceiling") in awards:
+            says = "đã không xét khen thưởng thì không còn hình thức cao nhất nào; chỉ giữ một"
+            faults.add(says, *path, "ceiling")
+        if row.get("excludes") or "ceiling" in row or "steps" in row or faults.touches(*path):
+            continue
+        if path[0] == "conditions":
+            says = (
+                "chưa ghi hệ quả: không xét (excludes), mức cao nhất (ceiling) hay hạ mức (steps)"
+            )
+            faults.add(says, *path)
+        elif path[0] == "shortcomings" and "downgrade" not in tables:
+            says = (
+                "chưa ghi hệ quả: hạ mấy mức (bảng downgrade), không xét (excludes) "
+                "hay mức cao nhất (ceiling)"
+            )
+            faults.add(says, *path)
+
+
+def _tariffs(tables: Table, faults: FaultList) -> None:
+    for path, row in _rows(tables, "tariffs"):
+        if "points" in row and not -MOST_POINTS <= row["points"] < 0:
+            says = f'ghi {viet(row["points"])}; điểm trừ viết là số âm, như "-10.00"'
+            faults.add(says, *path, "points")
+        for key, on, what in (
+            ("from_days", "LATE_REPORT", "số ngày chậm chỉ dùng cho báo cáo chậm"),
+            ("form", "DISCIPLINE", "hình thức kỷ luật chỉ dùng cho điểm trừ do kỷ luật"),
+        ):
+            if key in row and row.get("on", on) != on:
+                faults.add(what, *path, key)
+
+
+def _days(tables: Table, faults: FaultList) -> None:
+    for path, row in _rows(tables, "deadlines"):
+        first, special = row.get("from", {}), row.get("special", {})
+        for place, day in ((path, row), ((*path, "from"), first), ((*path, "special"), special)):
+            last = monthrange(_LEAP_YEAR, day.get("month", 1))[1]
+            if day.get("day", 1) > last:
+                says = (
+                    f"không có ngày {day['day']}/{day['month']:02d}; chấp nhận từ 1 đến {last}, "
+                    f"và ngày cuối tháng {day['month']} thì ghi {last}"
+                )
+                faults.add(says, *place, "day")
+        for key, earlier, later, says in (
+            ("from", first, row, "ngày đầu ở sau ngày cuối của thời hạn"),
+            ("special", row, special, "ngày cho trường hợp đặc biệt ở trước ngày của thời hạn"),
+        ):
+            same_month = earlier.get("month", 0) == later.get("month")
+            if same_month and earlier.get("day", 0) > later.get("day", 31):
+                faults.add(says, *path, key)
+
+
+def _periods(tables: Table, faults: FaultList) -> None:
+    for path, row in _rows(tables, "leads"):
+        if row.get("clear_days") and row.get("working_days"):
+            says = "tính theo ngày làm việc hoặc theo ngày trọn, không dùng cả hai"
+            faults.add(says, *path, "clear_days")
+        if row.get("days", 0) > _LONGEST_LEAD:
+            faults.add(f"ghi {row['days']} ngày; chấp nhận từ 0 đến {_LONGEST_LEAD}", *path, "days")
+    for path, row in _rows(tables, "windows"):
+        if row.get("first_day", 0) > row.get("last_day", 31):
+            says = f"ngày đầu {row['first_day']} ở sau ngày cuối {row['last_day']}"
+            faults.add(says, *path, "first_day")

@@ -1,0 +1,68 @@
+"""A start for an office's own file: a copy of an example, a shipped or an issued regulation."""
+
+import re
+import tomllib
+from collections.abc import Mapping
+from functools import cache
+from importlib.resources import files
+from typing import Any
+
+from ledger.regulation_files.shapes import SHIPPED_ONLY
+from ledger.regulation_files.writing import to_toml, written
+from ledger.rulebook.regulation import Regulation
+from ledger.topics import topics
+
+
+@cache
+def examples() -> Mapping[str, str]:
+    """Return the texts of the invented regulations that come with the program, by their ids."""
+    found = sorted(files("ledger.rulebook").joinpath("examples").iterdir(), key=lambda f: f.name)
+    texts = (file.read_text("utf-8") for file in reversed(found))
+    return {tomllib.loads(text)["id"]: text for text in texts}
+
+
+def copy_of(rules: Regulation, text: str | None, new_id: str) -> str:
+    """Return an office's file with the same rules under a new id.
+
+    The `text` of an example or an issued regulation keeps its comments, and loses `replaces`. A
+    shipped regulation has none to give: it is written anew, with what its companion files say.
+    """
+    if text is None or rules.is_shipped:
+        return to_toml(
+            _as_an_office_writes(rules) | {"id": new_id},
+            f"Bản chép từ quy định {rules.id}. Hãy sửa tên, văn bản, các cơ quan, số liệu, lời văn"
+            "\ntheo văn bản của cơ quan mình, rồi kiểm tra bằng «thidua regulation check».",
+        )
+    tables = tomllib.loads(text.removeprefix("\ufeff")) | {"id": new_id}
+    tables.pop("replaces", None)
+    copy = re.sub(r"(?m)^id *= *[^\s#]+", lambda _: f"id = {written(new_id)}", text, count=1)
+    copy = re.sub(r"(?m)^replaces *=.*\n", "", copy, count=1)
+    return copy if tomllib.loads(copy.removeprefix("\ufeff")) == tables else to_toml(tables)
+
+
+def _as_an_office_writes(rules: Regulation) -> dict[str, Any]:
+    """Return the tables of a shipped regulation, with topics and citations on its clauses."""
+    tables: dict[str, Any] = _without_ours(rules.model_dump(by_alias=True, exclude_defaults=True))
+    tables.pop("checked_on", None)
+    if built := rules.construction:
+        tables["paper"] = {
+            "example": True,
+            "issuer": built.author,
+            "symbol": "QĐ-UBND",
+            "year": rules.valid_from.year,
+            "subject": rules.title,
+            "legal_bases": built.legal_bases,
+        }
+    tables["paper"].pop("signer", None)  # a person's name, which could never be erased
+    tables["paper"].pop("not_found", None)
+    for clause in tables["clauses"]:
+        clause["cited"] = rules.cited(clause["id"])
+        about = [name for name, topic in topics().items() if topic.clause == clause["id"]]
+        clause["about"] = about or None
+    return {"id": rules.id, "paper": None} | tables
+
+
+def _without_ours(value: Any) -> Any:  # noqa: ANN401 — as TOML has it
+    if isinstance(value, dict):
+        return {key: _without_ours(one) for key, one in value.items() if key not in SHIPPED_ONLY}
+    return [_without_ours(one) for one in value] if isinstance(value, tuple) else value

@@ -1,0 +1,96 @@
+"""What is wrong in a regulation's file, and where."""
+
+from collections.abc import Collection, Mapping
+from difflib import get_close_matches
+from itertools import islice
+from typing import NamedTuple
+
+from ledger.refusals import Path
+
+MOST = 200
+"""The check ends at this many faults, which bounds its time on a file that is no regulation."""
+_LISTED = 24
+_COMPARED = 300
+_QUOTED = 60
+
+
+class RegulationFault(NamedTuple):
+    """One fault: what is wrong and what is accepted, its table, row and key, and its line.
+
+    `stands` is that line of the file. A fault of the whole file has no path, and line 0.
+    """
+
+    says: str
+    path: Path = ()
+    line: int = 0
+    stands: str = ""
+
+    def __str__(self) -> str:
+        """Return the fault with its line, for somebody who mends the file."""
+        return f"dòng {self.line} («{self.stands}»): {self.says}" if self.line else self.says
+
+
+class TooManyFaultsError(Exception):
+    """The check ends early."""
+
+
+class FaultList:
+    """Collects the faults of one file; the first one at a place hides those that follow from it."""
+
+    def __init__(self) -> None:
+        self.faults: list[RegulationFault] = []
+        self._places: set[Path] = set()
+
+    def add(self, says: str, *path: str | int, line: int = 0) -> None:
+        """Add a fault. TooManyFaultsError: that was the last one."""
+        if not line and self.covers(*path):
+            return
+        if path:
+            self._places.add(path)
+        self.faults.append(RegulationFault(says, path, line))
+        if len(self.faults) >= MOST:
+            raise TooManyFaultsError
+
+    def covers(self, *path: str | int) -> bool:
+        """Tell whether there is a fault at this place, or at one that contains it."""
+        return any(path[:n] in self._places for n in range(1, len(path) + 1))
+
+    def touches(self, *path: str | int) -> bool:
+        """Tell whether there is a fault at this place, or inside it."""
+        return any(place[: len(path)] == path for place in self._places)
+
+
+def quoted(value: object) -> str:
+    """Return the beginning of a value in quotation marks, without characters that do not print."""
+    return f"«{printable(str(value), _QUOTED)}»"
+
+
+def printable(text: str, most: int) -> str:
+    """Return the beginning of a text, safe for a terminal."""
+    shown = "".join(c if c.isprintable() else " " for c in text[:most])
+    return f"{shown}…" if len(text) > most else shown
+
+
+def nearest(given: object, known: Collection[str]) -> str | None:
+    """Return the known name that a misspelt one is most like; None if none is near."""
+    by_lower = {name.lower(): name for name in islice(known, _COMPARED)}
+    near = get_close_matches(str(given)[:_QUOTED].lower(), by_lower, 1, 0.7)
+    return by_lower[near[0]] if near else None
+
+
+def choices(given: object, known: Collection[str]) -> str:
+    """Return what was probably meant, and what is accepted; a mapping gives the codes' names.
+
+    >>> choices("CO-T", {"CO-TP": "Cờ", "BK": "Bằng khen"})
+    'có phải là «CO-TP»? Chấp nhận: CO-TP (Cờ), BK (Bằng khen)'
+    """
+    if not known:
+        return "quy định chưa ghi mục nào như thế"
+    names = known if isinstance(known, Mapping) else {}
+    listed = ", ".join(
+        f"{code} ({printable(names[code], _QUOTED)})" if names.get(code) else code
+        for code in islice(known, _LISTED)
+    )
+    listed += ", …" if len(known) > _LISTED else ""
+    meant = nearest(given, known)
+    return f"có phải là «{meant}»? Chấp nhận: {listed}" if meant else f"chấp nhận: {listed}"

@@ -1,0 +1,189 @@
+"""Compare each value of a file with the type of its field, and say in Vietnamese what would fit.
+
+Pydantic accepts more than a file may hold ("true" in quotation marks, an inexact 94.99), and stops
+at the first fault of a union. So the models' annotations are followed here.
+"""
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import cache
+from types import NoneType, UnionType
+from typing import Annotated, Any, Literal, Union, get_args, get_origin
+
+from pydantic import BaseModel, ValidationError
+from pydantic.fields import FieldInfo
+
+from ledger.code_names import names_of
+from ledger.refusals import Invalid, Path
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.regulation_files.writing import written
+from ledger.tables.damage import damage_typed
+from ledger.values import TEXT_LENGTH, line, text, with_point
+
+SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
+"""Keys that only the files of the program have."""
+_PARAGRAPHS = frozenset({"text", "purpose", "subject"})
+_MAY_BE_EMPTY = frozenset({"text", "label", "author", "signer", "purpose", "award", "grade"})
+_NUMBER = re.compile(r"-?[0-9]{1,6}(\.[0-9]{1,2})?")
+_LARGEST = 9999
+_YEARS = range(2000, 2101)
+_KINDS: Mapping[Any, str] = {
+    bool: "true (có) hoặc false (không), không có dấu nháy",
+    int: "một số nguyên, không có dấu nháy",
+    Decimal: 'một số có tối đa hai chữ số thập phân, như "92.50"',
+    date: "một ngày viết là năm-tháng-ngày, không có dấu nháy, như 2026-01-31",
+    str: "chữ trong dấu nháy",
+    tuple: "một danh sách trong ngoặc vuông",
+}
+
+
+@cache
+def keys_of(model: type[BaseModel]) -> Mapping[str, FieldInfo]:
+    """Return the fields that an office's file may have, by their keys there."""
+    fields = {field.alias or name: field for name, field in model.model_fields.items()}
+    return {key: field for key, field in fields.items() if key not in SHIPPED_ONLY}
+
+
+def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultList) -> Any:  # noqa: ANN401 — as TOML has it
+    """Return a table without its faulty values, which are added to the faults."""
+    if not isinstance(table, dict):
+        faults.add(f"ghi {_shown(table)}; cần một bảng có {', '.join(keys_of(model))}", *path)
+        return {}
+    fields, sound, misspelt = keys_of(model), {}, set()
+    for key, value in table.items():
+        if field := fields.get(key):
+            sound[key] = _sound(field.annotation, field.metadata, value, (*path, key), faults)
+        elif key in SHIPPED_ONLY:
+            says = f"«{key}» chỉ có trong quy định kèm chương trình; hãy xóa đi"
+            faults.add(says, *path, key)
+        else:
+            misspelt.add(nearest(key, fields))
+            faults.add(f"ở đây không có mục {quoted(key)}; {choices(key, [*fields])}", *path, key)
+    for key, field in fields.items():
+        if key not in table and key not in misspelt and field.is_required():
+            faults.add(f"chưa ghi «{key}»: cần {_wanted(field.annotation)}", *path, key)
+    return {key: value for key, value in sound.items() if value is not None}
+
+
+def add_refused(invalid: ValidationError, path: Path, faults: FaultList) -> None:
+    """Add what a model refused of a table that looked sound: its own types have the last word."""
+    for error in invalid.errors():
+        says = error["msg"] if error["type"] == "invalid" else "giá trị này không dùng được"
+        faults.add(says, *path, *error["loc"])
+
+
+@cache
+def _bare(hint: Any) -> tuple[Any, tuple[Any, ...], tuple[object, ...]]:  # noqa: ANN401 — any annotation
+    """Return a type without None, the codes that may stand in its place, and its marks."""
+    if get_origin(hint) is Annotated:
+        inner, *marks = get_args(hint)
+        kind, codes, more = _bare(inner)
+        limits = [limit for m in marks if isinstance(m, FieldInfo) for limit in m.metadata]
+        return kind, codes, (*more, *limits)
+    if get_origin(hint) in {Union, UnionType}:
+        first, *others = (_bare(one) for one in get_args(hint) if one is not NoneType)
+        return first[0], (*first[1], *(code for one in others for code in one[1])), first[2]
+    if get_origin(hint) is Literal:
+        return Literal, get_args(hint), ()
+    return hint, (), ()
+
+
+def _sound(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: FaultList) -> Any:  # noqa: ANN401 — likewise
+    """Return a value as far as it is sound; None if it is not."""
+    kind, codes, own_marks = _bare(hint)
+    origin = get_origin(kind)
+    if kind is Any or (isinstance(value, str) and value in codes):
+        return value
+    if origin is None and isinstance(kind, type) and issubclass(kind, BaseModel):
+        return sound_part(kind, value, path, faults)
+    if origin is tuple and isinstance(value, list):
+        item = get_args(kind)[0]
+        return [_sound(item, (), one, (*path, n), faults) for n, one in enumerate(value)]
+    if origin is Mapping and isinstance(value, dict):
+        of_key, of_value = get_args(kind)
+        return {
+            key: _sound(of_value, (), one, (*path, key), faults)
+            for key, one in value.items()
+            if _sound(of_key, (), key, (*path, key), faults) is not None
+        }
+    if kind is Literal:
+        says: str | None = f"không có {_shown(value)}; {choices(value, _named(hint, codes))}"
+    elif type(value) is kind or (kind is Decimal and type(value) in {str, int, float}):
+        says = _value_fault(kind, (*marks, *own_marks), value, path[-1])
+        says = says and says + "".join(f', hoặc "{code}"' for code in codes)
+    else:
+        says = f"ghi {_shown(value)}; cần {_wanted(hint)}"
+    if says is None:
+        return Decimal(value) if kind is Decimal else value
+    faults.add(says, *path)
+    return None
+
+
+def _value_fault(kind: type, marks: Sequence[object], value: Any, key: str | int) -> str | None:  # noqa: ANN401 — likewise
+    """Return what is wrong with a single value of the right type."""
+    if kind is Decimal:
+        return _number_fault(value)
+    if kind is str:
+        pattern = _limit(marks, "pattern", None)
+        if pattern and not re.fullmatch(pattern, value):
+            digits = re.fullmatch(pattern, "97.25") and not re.fullmatch(pattern, "A")
+            form = "số như 97.25" if digits else "mã ngắn, không có dấu cách, như 7.2 hoặc II.5"
+            return f"{quoted(value)} không dùng được; cần một {form}"
+        return _text_fault(value, key)
+    if kind is int:
+        least, most = _limit(marks, "ge", 0), _limit(marks, "le", _LARGEST)
+        if not least <= value <= most:
+            return f"ghi {_shown(value)}; chấp nhận từ {least} đến {most}"
+    if kind is date and value.year not in _YEARS:
+        return f"ghi năm {value.year}; chấp nhận từ năm {_YEARS[0]} đến năm {_YEARS[-1]}"
+    return None
+
+
+def _number_fault(value: object) -> str | None:
+    if isinstance(value, float):
+        return f'số lẻ phải đặt trong dấu nháy để khỏi bị làm tròn: "{value}"'
+    if _NUMBER.fullmatch(str(value)):
+        return None
+    if _NUMBER.fullmatch(pointed := with_point(str(value))):
+        return f'{quoted(value)} có dấu phẩy; viết với dấu chấm thập phân: "{pointed}"'
+    if re.fullmatch(r"[0-9]{1,3}\.[0-9]{3}", str(value)):
+        return f'{quoted(value)}: dấu chấm là dấu thập phân; một nghìn thì viết "1000.00"'
+    return f"ghi {quoted(value)}; cần {_KINDS[Decimal]}"
+
+
+def _text_fault(value: str, key: str | int) -> str | None:
+    if not value.strip():
+        return None if key in _MAY_BE_EMPTY else "để trống; hãy ghi vào, hoặc bỏ hẳn mục này"
+    try:
+        if key not in _PARAGRAPHS and not isinstance(key, int):
+            line(value)
+        for start in range(0, len(value), TEXT_LENGTH - 1):
+            text(f"{value[start : start + TEXT_LENGTH - 1]}.")
+    except Invalid as invalid:
+        return invalid.says
+    return damage_typed(value[:TEXT_LENGTH])
+
+
+def _limit(marks: Sequence[object], name: str, default: Any) -> Any:  # noqa: ANN401 — a bound or a pattern
+    return next((limit for m in marks if (limit := getattr(m, name, None)) is not None), default)
+
+
+def _named(hint: Any, codes: Sequence[str]) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
+    return {code: names_of(hint).get(code, "") for code in codes}
+
+
+def _wanted(hint: Any) -> str:  # noqa: ANN401 — any annotation
+    """Return in words what a field accepts."""
+    kind, codes, _ = _bare(hint)
+    if kind is Literal:
+        return f"một trong {', '.join(codes)}"
+    if isinstance(kind, type) and get_origin(kind) is None and issubclass(kind, BaseModel):
+        needed = [key for key, field in keys_of(kind).items() if field.is_required()]
+        return f"một bảng có {', '.join(needed or keys_of(kind))}"
+    return _KINDS.get(get_origin(kind) or kind, "một bảng")
+
+
+def _shown(value: object) -> str:
+    return quoted(value if isinstance(value, str) else written(value))

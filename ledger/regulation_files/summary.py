@@ -1,0 +1,411 @@
+"""The summary of a regulation in an official's words, to be held against the letter.
+
+Every regulation gives the same sections in the same order, so two can be laid side by side.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.rulebook.formulas import KINDS
+from ledger.rulebook.regulation import (
+    DISCIPLINES,
+    PARTY_LEVELS,
+    AwardRule,
+    Condition,
+    DayOfYear,
+    Deadline,
+    DisciplineRung,
+    GradeRule,
+    NamedBody,
+    PartyRung,
+    Regulation,
+    Share,
+    ShortcomingName,
+)
+from ledger.topics import clause_about, topics
+from ledger.values import viet, viet_day
+
+_Lines = Iterator[tuple[str, str | None]]
+"""Sentences, each with the id of its clause."""
+
+WHOSE = {
+    "CHIEFS": "người đứng đầu hoặc cấp phó",
+    "LEADERS": "người giữ chức vụ lãnh đạo, quản lý",
+    "ANYONE": "bất kỳ người nào của đơn vị",
+}
+_BODIES: dict[NamedBody, str] = {
+    "DISTRICT": "Cơ quan tổ chức thi đua",
+    "COUNCIL": "Hội đồng",
+    "STANDING_BODY": "Thường trực Hội đồng",
+    "CITY": "Cơ quan cấp trên",
+    "PARTY": "Cấp ủy xếp loại tổ chức đảng",
+    "OFFICE": "Văn phòng",
+    "FINANCE": "Cơ quan tài chính",
+}
+_STEPS = {
+    "NOMINATED": "cụm, khối bình chọn",
+    "PROPOSED": "Hội đồng đề nghị",
+    "STANDARDS": "xác nhận đủ tiêu chuẩn",
+    "BALLOT": "Hội đồng bỏ phiếu",
+    "PUBLISHED": "công khai",
+}
+_SEASONS = {None: "", "CALENDAR": " (năm công tác)", "SCHOOL": " (năm học)"}
+_FEBRUARY_ENDS = (2, 29)
+
+
+class SummaryLine(NamedTuple):
+    """One rule in a sentence, with the id of its clause and what people call that."""
+
+    says: str
+    clause: str | None = None
+    cited: str | None = None
+
+
+class SummarySection(NamedTuple):
+    """One subject. `silent` says what follows where the regulation has no rule on it."""
+
+    key: str
+    title: str
+    lines: tuple[SummaryLine, ...]
+    silent: str | None = None
+
+
+def summary(rules: Regulation) -> tuple[SummarySection, ...]:
+    """Return what the ledger makes of a regulation.
+
+    >>> from ledger.rulebook.regulation import regulation
+    >>> {section.key: section for section in summary(regulation())}["quorum"].lines[0].says
+    'Cuộc họp của cụm, khối hợp lệ khi có ít nhất 2/3 số đơn vị thành viên dự'
+    """
+    sections = []
+    for key, title, sentences, follows in _SECTIONS:
+        lines = tuple(
+            SummaryLine(says[0].upper() + says[1:], clause, rules.cited(clause) if clause else None)
+            for says, clause in sentences(rules)
+        )
+        sections.append(SummarySection(key, title, lines, None if lines else follows))
+    return tuple(sections)
+
+
+def level_name(rules: Regulation, code: str) -> str:
+    """Return the name of an award or a grade, as a sentence has it."""
+    grades = {grade.code: f"loại {grade.name}" for grade in rules.grades}
+    return grades.get(code) or next((a.name for a in rules.awards if a.code == code), code)
+
+
+def _listed(parts: Iterable[object], between: str = "; ") -> str:
+    return between.join(str(part) for part in parts if part)
+
+
+def _percent(number: Decimal | int) -> str:
+    return f"{Decimal(number).normalize():f} %".replace(".", ",")
+
+
+def _paper(rules: Regulation) -> _Lines:
+    if paper := rules.paper:
+        if paper.example:
+            yield rules.status, None
+        number = (
+            f"số {paper.number}/{paper.symbol}" if paper.number else f"{paper.symbol} chưa có số"
+        )
+        day = f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}"
+        yield f"Văn bản {number} {day} của {paper.issuer}: {paper.subject}", None
+        for what, given in (
+            ("Soạn", paper.author),
+            ("Ký", paper.signer),
+            ("Mục đích", paper.purpose),
+        ):
+            if given:
+                yield f"{what}: {given}", None
+    else:
+        yield rules.status, None
+    last = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
+    yield f"Áp dụng từ ngày {viet_day(rules.valid_from)}{last}", None
+    if rules.replaces:
+        yield f"Thay thế quy định {rules.replaces}", None
+    if rules.checked_on:
+        yield f"Đã đối chiếu với nguồn ngày {viet_day(rules.checked_on)}", None
+    if source := rules.paper or rules.construction:
+        for basis in source.legal_bases:
+            yield basis if basis.startswith("Căn cứ") else f"Căn cứ {basis}", None
+        yield from ((f"Còn thiếu: {lacking}", None) for lacking in source.not_found)
+
+
+def _names(rules: Regulation) -> _Lines:
+    yield from ((f"{_BODIES[body]}: {name}", None) for body, name in rules.names.items())
+
+
+def _scale(rules: Regulation) -> _Lines:
+    scale = rules.scale
+    fixed = isinstance(scale.total, Decimal)
+    total = f"{viet(scale.total)} điểm" if isinstance(scale.total, Decimal) else ""
+    yield f"Thang điểm: {total or 'tổng điểm của từng bộ tiêu chí'}", scale.clause
+    yield f"Điểm thưởng nằm {'trong' if scale.bonus_inside else 'ngoài'} thang điểm", scale.clause
+    for what, limit in (
+        ("Điểm thưởng do vượt chỉ tiêu", scale.surplus_highest),
+        ("Điểm thưởng", scale.bonus_highest),
+        ("Điểm trừ", scale.penalty_highest),
+    ):
+        if limit is not None:
+            yield f"{what} cộng lại không quá {viet(limit)} điểm", scale.clause
+    top = f"{viet(scale.highest)} điểm" if scale.highest else total if fixed else "thang điểm"
+    yield f"Sau khi cộng thưởng và trừ điểm, tổng không dưới 0 và không quá {top}", scale.clause
+    when = "sau" if scale.ranked else "trước"
+    yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", scale.clause
+    if {*scale.leaf_types} != {*KINDS}:
+        kinds = _listed((KINDS[kind] for kind in scale.leaf_types), ", ")
+        yield f"Chỉ dùng các loại tiêu chí: {kinds}", scale.clause
+    if scale.outside != ("penalty",):
+        kinds = _listed((KINDS[kind] for kind in scale.outside), ", ")
+        yield f"Loại tiêu chí không tính vào thang điểm: {kinds or 'không có'}", scale.clause
+
+
+def _scoring(rules: Regulation) -> _Lines:
+    for has, step, topic in (
+        (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
+        (rules.scoring.review, "cụm trưởng, khối trưởng rà soát điểm", "score.review"),
+        (rules.scoring.agreed, "cụm, khối họp thống nhất điểm", "score.agree"),
+        (True, "Hội đồng quyết định điểm", "score.council"),
+    ):
+        yield (step, rules.cite(clause_about(topic))) if has else (f"Không có bước {step}", None)
+    if not rules.scoring.review:
+        yield f"Việc của cụm trưởng, khối trưởng do {rules.name_of('STANDING_BODY')} làm", None
+
+
+def _threshold(level: AwardRule | GradeRule) -> str | None:
+    if level.threshold:
+        return f"từ {viet(level.threshold)} điểm"
+    if level.threshold_percent:
+        return f"từ {_percent(level.threshold_percent)} thang điểm"
+    return None
+
+
+def _share(rules: Regulation, share: Share | None) -> str | None:
+    if share is None:
+        return None
+    whole = "của cụm, khối" if share.of == "CLUSTER" else f"đạt {level_name(rules, share.of)}"
+    return _listed(
+        [
+            f"không quá {share.share} số đơn vị {whole}",
+            share.with_higher and "tính cả các mức cao hơn",
+            share.least and f"ít nhất được {share.least}",
+        ],
+        ", ",
+    )
+
+
+def _awards(rules: Regulation) -> _Lines:
+    for award in rules.awards:
+        party = award.party_least and PARTY_LEVELS[award.party_least].lower()
+        ballot, of_cluster = award.ballot_percent, award.cluster_ballot_percent
+        law = f" ({award.ballot_law})" if award.ballot_law else ""
+        body = award.granted_by
+        grantor = "Thủ tướng Chính phủ" if body == "PRIME_MINISTER" else rules.name_of(body)
+        parts = [
+            award.lowered_only and "chỉ có khi bị hạ mức",
+            award.beside and "được tặng cùng hình thức khác, không bị hạ mức",
+            award.by_place and "xét theo thứ tự điểm từ cao xuống",
+            _threshold(award) or (not award.lowered_only and "không đòi mốc điểm"),
+            award.places and f"mỗi cụm, khối {award.places} đơn vị",
+            _share(rules, award.at_most),
+            *(f"phải đạt {level_name(rules, code)}" for code in award.needs),
+            party and f"tổ chức đảng từ mức {party}",
+            of_cluster and f"cụm, khối bỏ phiếu từ {_percent(of_cluster)}",
+            ballot and f"Hội đồng bỏ phiếu từ {_percent(ballot)} tổng số thành viên{law}",
+            f"do {grantor} quyết định",
+            award.publication_law and f"công khai theo {award.publication_law}",
+            award.before and f"trước đó: {_listed((_STEPS[s] for s in award.before), ', ')}",
+        ]
+        short = f" (gọi tắt: {award.short})" if award.short not in {None, award.name} else ""
+        yield f"{award.name}{short}: {_listed(parts)}", award.clause
+
+
+def _grades(rules: Regulation) -> _Lines:
+    for grade in rules.grades:
+        parts = [
+            _threshold(grade) or "các đơn vị còn lại",
+            grade.no_zero and "không có tiêu chí nào bị 0 điểm",
+            _share(rules, grade.at_most),
+        ]
+        yield f"{grade.name}: {_listed(parts)}", grade.clause
+
+
+def _ties(rules: Regulation) -> _Lines:
+    ways = {
+        "WOMEN": f"ưu tiên tập thể có từ {rules.women_percent} % là nữ",
+        "BALLOT": "ưu tiên đơn vị được nhiều phiếu hơn ở cụm, khối",
+        "COUNCIL": "Hội đồng quyết định",
+    }
+    if rules.ties and "ties" in rules.model_fields_set:
+        yield _listed((ways[tie] for tie in rules.ties), "; sau đó "), None
+    yield from ((f"Căn cứ: {source}", None) for source in rules.tie_sources.values())
+
+
+def _effect(
+    rules: Regulation, row: PartyRung | DisciplineRung | ShortcomingName | Condition
+) -> str:
+    return _listed(
+        [
+            row.excludes and "không xét khen thưởng",
+            row.ceiling and f"cao nhất là {level_name(rules, row.ceiling)}",
+            isinstance(row, Condition) and row.steps and f"hạ {row.steps} mức",
+        ]
+    )
+
+
+def _party(rules: Regulation) -> _Lines:
+    for level in rules.party_levels:
+        yield f"{level.name}: {_effect(rules, level) or 'không hạn chế gì thêm'}", level.clause
+    if rules.party_committee_rates:
+        yield "Chỉ xếp loại của cấp ủy có thẩm quyền mới đáp ứng điều kiện khen thưởng", None
+
+
+def _discipline(rules: Regulation) -> _Lines:
+    for row in rules.discipline_forms:
+        effect = _effect(rules, row) or "không tự làm đổi kết quả"
+        yield f"{WHOSE[row.who]} bị {row.name}: {effect}", row.clause
+    if rules.discipline_forms and {row.code for row in rules.discipline_forms} != {*DISCIPLINES}:
+        yield "Hình thức kỷ luật không ghi ở đây thì theo hình thức nhẹ hơn gần nhất có ghi", None
+
+
+def _prosecution(rules: Regulation) -> _Lines:
+    if rule := rules.prosecution:
+        effect = "không xét khen thưởng"
+        if rule.ceiling:
+            effect = f"cao nhất là {level_name(rules, rule.ceiling)}"
+        yield f"Có người bị {_listed(rule.stages.values(), ', ')}: {effect}", rule.clause
+        for outcome, name in rule.outcomes.items():
+            yield (
+                f"Khi {name}: {'không còn' if outcome in rule.lifted_by else 'vẫn'} tính",
+                rule.clause,
+            )
+
+
+def _lowering(rules: Regulation) -> _Lines:
+    for kind in rules.shortcomings:
+        yield f"Có {kind.name}: {_effect(rules, kind) or 'hạ mức khen thưởng'}", kind.clause
+    if rule := rules.downgrade:
+        yield f"Hạ {rule.steps} mức, một lần, dù có mấy vụ việc", rule.clause
+
+
+def _deferrals(rules: Regulation) -> _Lines:
+    for row in rules.deferrals:
+        signs = " (chỉ khi đã ghi nhận dấu hiệu vi phạm)" if row.with_signs_only else ""
+        yield f"Chưa xét đơn vị {row.name}{signs}", row.clause
+    yield from ((f"Chưa xét đơn vị {matter.name}", matter.clause) for matter in rules.matters)
+
+
+def _conditions(rules: Regulation) -> _Lines:
+    for row in rules.conditions:
+        extent = _listed([row.count and f"{row.count} lần", row.years and f"{row.years} năm"], ", ")
+        who = "sổ tự biết khi đơn vị không tự chấm" if row.fact else "người phụ trách xác nhận"
+        name = f"{row.name} ({extent})" if extent else row.name
+        yield f"{name}: {_effect(rules, row)}; {who}", row.clause
+
+
+def _tariffs(rules: Regulation) -> _Lines:
+    for row in rules.tariffs:
+        form = f" từ {DISCIPLINES[row.form]} trở lên" if row.form else ""
+        ground = {
+            "REPRIMAND": "mỗi văn bản phê bình, nhắc nhở",
+            "DISCIPLINE": f"{WHOSE[row.who]} bị kỷ luật{form}",
+            "LATE_REPORT": f"báo cáo chậm từ {row.from_days or 1} ngày",
+        }[row.on]
+        yield f"{ground}: trừ {viet(abs(row.points))} điểm", row.clause
+    if rules.tariffs:
+        yield "Sổ chỉ đề xuất mức trừ; người có thẩm quyền ghi điểm", None
+
+
+def _meetings(rules: Regulation) -> _Lines:
+    if rule := rules.sessions:
+        yield f"Mỗi năm cụm, khối họp {rule.per_year} lần", rule.clause
+
+
+def _quorum(rules: Regulation) -> _Lines:
+    if rule := rules.quorum:
+        share = f"{rule.present}/{rule.of} số đơn vị thành viên"
+        yield f"Cuộc họp của cụm, khối hợp lệ khi có ít nhất {share} dự", rule.clause
+
+
+def _council(rules: Regulation) -> _Lines:
+    if rule := rules.council:
+        share = f"{rule.present}/{rule.of} số thành viên"
+        yield f"Cuộc họp của Hội đồng hợp lệ khi có ít nhất {share} dự", rule.clause
+
+
+def _leadership(rules: Regulation) -> _Lines:
+    if rule := rules.leadership:
+        yield f"Nhiệm kỳ {rule.term_years} năm", rule.clause
+
+
+def _day(day: Deadline | DayOfYear) -> str:
+    if (day.month, day.day) == _FEBRUARY_ENDS:
+        return "ngày cuối tháng 02"
+    return f"ngày {day.day:02d}/{day.month:02d}"
+
+
+def _deadlines(rules: Regulation) -> _Lines:
+    for row in rules.deadlines:
+        after = " sau khi năm thi đua kết thúc" if row.after_season else ""
+        parts = [
+            row.opens and f"từ {_day(row.opens)}",
+            f"{'chậm nhất' if row.inclusive else 'trước'} {_day(row)}{after}",
+            row.special and f"trường hợp đặc biệt đến {_day(row.special)}",
+        ]
+        yield f"{row.name}{_SEASONS[row.applies_to]}: {_listed(parts, ', ')}", row.clause
+    if rules.deadlines and rules.year.days == "AS_PRINTED":
+        yield "Ngày, tháng là theo lịch, kể cả trong năm học", None
+    elif rules.deadlines:
+        yield "Trong năm học, tháng 01 ở trên là tháng đầu của năm học", None
+
+
+def _leads(rules: Regulation) -> _Lines:
+    for row in rules.leads:
+        days = "ngày làm việc" if row.working_days else "ngày trọn" if row.clear_days else "ngày"
+        yield f"{row.name}: chậm nhất {row.days} {days} trước hội nghị tổng kết", row.clause
+
+
+def _windows(rules: Regulation) -> _Lines:
+    for row in rules.windows:
+        yield f"{row.name}: từ ngày {row.first_day:02d} đến ngày {row.last_day:02d}", row.clause
+
+
+def _by_hand(rules: Regulation) -> _Lines:
+    yield from ((clause.text, clause.id) for clause in rules.clauses if clause.by_hand)
+
+
+def _uncited(rules: Regulation) -> _Lines:
+    if silent := [t.says for name, t in topics().items() if not rules.cite(clause_about(name))]:
+        follows = (
+            "Sổ vẫn ghi được các việc này, nhưng không đòi ai làm và không viện dẫn điều khoản"
+        )
+        yield f"{_listed(says.replace(';', ',') for says in silent)}. {follows}", None
+
+
+_SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ...] = (
+    ("paper", "Văn bản", _paper, None),
+    ("names", "Các cơ quan", _names, "Trang và văn bản dùng tên gọi chung."),
+    ("scale", "Thang điểm", _scale, None),
+    ("scoring", "Các bước chấm điểm", _scoring, None),
+    ("awards", "Khen thưởng", _awards, "Sổ không xét khen thưởng."),
+    ("grades", "Xếp loại", _grades, "Sổ không xếp loại đơn vị."),
+    ("ties", "Khi bằng điểm", _ties, "Hội đồng quyết định."),
+    ("party_levels", "Xếp loại tổ chức đảng", _party, "Không cần chờ, không làm đổi kết quả."),
+    ("discipline_forms", "Kỷ luật", _discipline, "Kỷ luật không tự làm đổi kết quả."),
+    ("prosecution", "Khởi tố, truy tố", _prosecution, "Không tự làm đổi kết quả."),
+    ("shortcomings", "Hạ mức khen thưởng", _lowering, "Hạn chế, khuyết điểm không làm hạ mức."),
+    ("deferrals", "Chưa xét khen thưởng", _deferrals, "Thanh tra, kiểm tra không làm hoãn xét."),
+    ("conditions", "Điều kiện khác", _conditions, "Sổ không hỏi thêm điều kiện nào."),
+    ("tariffs", "Mức trừ điểm", _tariffs, "Sổ không đề xuất; người chấm tự ghi điểm trừ."),
+    ("sessions", "Số hội nghị", _meetings, "Sổ không đòi số hội nghị trong năm."),
+    ("quorum", "Số đơn vị phải dự họp", _quorum, "Cuộc họp không cần đủ một số đơn vị nào."),
+    ("council", "Số thành viên Hội đồng phải dự họp", _council, "Sổ không xét số người dự."),
+    ("leadership", "Nhiệm kỳ cụm trưởng, khối trưởng", _leadership, "Không có hạn nhiệm kỳ."),
+    ("deadlines", "Thời hạn trong năm", _deadlines, "Không việc nào bị tính là chậm."),
+    ("leads", "Thời hạn trước hội nghị tổng kết", _leads, "Không có hạn thông báo, họp trước."),
+    ("windows", "Thời hạn hằng tháng", _windows, "Không có hạn chuyển văn bản phê bình."),
+    ("by_hand", "Điều khoản do người phụ trách xác nhận", _by_hand, None),
+    ("uncited", "Việc không có điều khoản nào nói tới", _uncited, None),
+)
+"""Key, title, sentences, and what follows from silence; None: an empty section says nothing."""

@@ -1,0 +1,486 @@
+"""Worked cases (ca mẫu): facts and the right answer, worked by hand from the letter.
+
+Each kind of case calls the pure rule that a season uses. Only what a case expects is compared.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from datetime import date
+from decimal import Decimal
+from typing import Annotated, Any, Literal, NamedTuple
+
+from pydantic import Field, ValidationError
+
+from ledger.assessments import AssessmentRequest
+from ledger.refusals import LedgerError, Path
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.regulation_files.shapes import add_refused, sound_part
+from ledger.regulation_files.summary import level_name
+from ledger.rulebook.ballots import votes_needed
+from ledger.rulebook.case import Facts
+from ledger.rulebook.deadlines import (
+    Due,
+    Timing,
+    due_before,
+    due_in_season,
+    reprimand_window,
+    timeliness,
+)
+from ledger.rulebook.eligibility import HEADLINES, Headline, assess, grade_of, to_confirm
+from ledger.rulebook.formulas import Counted, Measure, Measured, Quantitative
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.placing import Entrant, fill_places
+from ledger.rulebook.quorum import quorum
+from ledger.rulebook.regulation import DisciplineForm, Duty, Lead, Regulation
+from ledger.rulebook.scale import NOTHING, Scale
+from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
+from ledger.values import Points, Value, viet, viet_day
+
+_Found = dict[str, Any]
+_Faults = Iterator[tuple[str, Path]]
+_Count = Annotated[int, Field(ge=1)]
+_UNDECIDED = "undecided"
+_MOST_UNITS = 100
+_TIMINGS = {
+    "IN_TIME": "đúng hạn",
+    "ON_BOUNDARY_DAY": "vào đúng ngày giới hạn",
+    "TOO_EARLY": "sớm hơn ngày đầu",
+    "SPECIAL": "chỉ còn hạn của trường hợp đặc biệt",
+    "LATE": "chậm",
+}
+_FIGURES = {"total": "tổng", "base": "điểm tiêu chí", "bonus": "thưởng", "penalty": "trừ"}
+_YES_NO = {"quorate": ("đủ số dự họp", "không đủ số dự họp"), "passed": ("đủ phiếu", "thiếu phiếu")}
+
+
+class CaseOutcome(NamedTuple):
+    """A case with its expected and its found answer in words, and the grounds that were found."""
+
+    says: str
+    expected: str
+    found: str
+    passed: bool
+    grounds: tuple[str, ...] = ()
+
+    @property
+    def failure(self) -> str:
+        """Return what to tell the writer of a case that does not come out."""
+        grounds = f" ({'; '.join(self.grounds)})" if self.grounds else ""
+        return (
+            f"ca mẫu {quoted(self.says)} ghi là: {self.expected}; theo quy định thì: "
+            f"{self.found}{grounds}. Hãy sửa ca mẫu hoặc quy định cho đúng văn bản"
+        )
+
+
+class WorkedCase(Value):
+    """What every kind of case has and does."""
+
+    says: str
+    expect: Any
+
+    def expected(self) -> _Found:
+        """Return the parts of the answer that the case states."""
+        return dict(self.expect.model_dump(exclude_unset=True))
+
+    def faults(self, rules: Regulation) -> _Faults:
+        """Yield what keeps the case from being run under a regulation, with its place."""
+        del rules
+        yield from ()
+
+    def run(self, rules: Regulation) -> _Found:
+        """Return the whole answer of the rules; `grounds` are sentences that explain it."""
+        raise NotImplementedError
+
+
+def _unknown(code: str | None, rows: Collection[Any], what: str, *path: str | int) -> _Faults:
+    known = {row.code: row.name for row in rows}
+    if code and code not in known:
+        yield f"quy định không có {what} {quoted(code)}; {choices(code, known)}", path
+
+
+def _faults_of_facts(facts: AssessmentRequest, rules: Regulation, *path: str | int) -> _Faults:
+    yield from _unknown(facts.requested, rules.awards, "hình thức khen thưởng", *path, "requested")
+    yield from _unknown(facts.grade, rules.grades, "bậc xếp loại", *path, "grade")
+    for code in facts.conditions:
+        yield from _unknown(code, to_confirm(rules), "điều kiện", *path, "conditions")
+    yield from _scale_lacking(facts.scale, rules, *path)
+
+
+def _scale_lacking(scale: Decimal | None, rules: Regulation, *path: str | int) -> _Faults:
+    if scale is None and rules.scale.total == "CRITERIA":
+        yield 'thang điểm là tổng của bộ tiêu chí, nên phải ghi thêm như scale = "120.00"', path
+    elif scale is not None and scale <= 0:
+        yield "thang điểm phải lớn hơn 0", (*path, "scale")
+
+
+class _OfFacts(Value):
+    headline: Headline | None = None
+    award: str | None = None
+    grade: str | None = None
+
+
+class _FactsCase(WorkedCase):
+    """What one unit can get."""
+
+    facts: AssessmentRequest
+    expect: _OfFacts
+
+    def faults(self, rules: Regulation) -> _Faults:
+        yield from _faults_of_facts(self.facts, rules, "facts")
+        yield from _unknown(self.expect.award, rules.awards, "hình thức", "expect", "award")
+        yield from _unknown(self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade")
+        if self.expected().keys() - {"grade"} and not self.facts.requested:
+            yield "chưa ghi đơn vị được đề nghị hình thức nào (requested)", ("facts",)
+
+    def run(self, rules: Regulation) -> _Found:
+        facts = self.facts.facts()
+        graded = grade_of(facts, rules)
+        found: _Found = {"grade": graded.grade or ""}
+        findings = [*graded.findings]
+        if self.facts.requested:
+            verdict = assess(facts, rules)
+            found |= {"headline": verdict.headline, "award": verdict.award or ""}
+            findings += verdict.findings
+        return found | {"grounds": [finding.says for finding in findings]}
+
+
+class _Figures(Value):
+    base: Points = NOTHING
+    bonus: Points = NOTHING
+    penalty: Points = NOTHING
+    reach: Points | None = None
+    scale: Points | None = None
+
+
+class _Criterion(Value):
+    """A measured criterion (`target`, `result`), or a counted bonus or deduction (`each`)."""
+
+    max: Points
+    target: Measure | None = None
+    result: Measure | None = None
+    lower_is_better: bool = False
+    surplus_percent: Annotated[int, Field(ge=1, le=100)] | None = None
+    each: Points | None = None
+    count: int = 1
+
+    def parts(self) -> dict[str, Decimal]:
+        """Return its points, as the parts of a total to which they go."""
+        if self.each is not None:
+            kind: Literal["bonus", "penalty"] = "penalty" if self.each < 0 else "bonus"
+            counted = Leaf(kind, self.max, "", rule=Counted(kind=kind, each=self.each))
+            return {kind: counted.settled("", None, Measured("", str(self.count)))[0]}
+        rule = Quantitative(
+            kind="quantitative",
+            formula="LINEAR_CAPPED",
+            target=self.target,
+            lower_is_better=self.lower_is_better or None,
+            surplus_percent=self.surplus_percent,
+        )
+        leaf = Leaf(rule.kind, self.max, "", rule=rule)
+        points, _ = leaf.settled("", None, Measured("", self.result))
+        return {"base": min(points, self.max), "surplus": max(points - self.max, NOTHING)}
+
+
+class _OfFigures(Value):
+    total: Points | None = None
+    base: Points | None = None
+    bonus: Points | None = None
+    penalty: Points | None = None
+    grade: str | None = None
+
+
+class _FiguresCase(WorkedCase):
+    """What sums and single criteria come to."""
+
+    figures: _Figures = _Figures()
+    criteria: tuple[_Criterion, ...] = ()
+    expect: _OfFigures
+
+    def faults(self, rules: Regulation) -> _Faults:
+        yield from _unknown(self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade")
+        yield from _scale_lacking(self.figures.scale, rules, "figures")
+        if self.figures.penalty > 0:
+            yield 'điểm trừ viết là số âm, như "-1.25"', ("figures", "penalty")
+        if self.figures.reach is not None and self.figures.reach <= 0:
+            yield "số điểm các tiêu chí áp dụng phải lớn hơn 0", ("figures", "reach")
+        for n, row in enumerate(self.criteria):
+            if row.each is None and not (row.result and Decimal(row.target or 0) > 0):
+                says = (
+                    "cần chỉ tiêu (target) lớn hơn 0 và kết quả (result), hoặc điểm mỗi lần (each)"
+                )
+                yield says, ("criteria", n)
+
+    def run(self, rules: Regulation) -> _Found:
+        sums = self.figures.model_dump(include={"base", "bonus", "penalty"}) | {"surplus": NOTHING}
+        for criterion in self.criteria:
+            for part, points in criterion.parts().items():
+                sums[part] += points
+        scale = Scale.under(rules.scale, self.figures.scale)
+        tally = scale.tally(**sums, reach=self.figures.reach, bonus_inside=rules.scale.bonus_inside)
+        graded = grade_of(Facts("", tally.total, scale=scale.total), rules)
+        grounds = [limit.says for limit in tally.limits]
+        return tally._asdict() | {"grade": graded.grade or "", "grounds": grounds}
+
+
+class _Season(Value):
+    starts_on: date
+    ends_on: date
+    kind: Literal["CALENDAR", "SCHOOL"] | None = None
+    """If left out, a season that runs into the next calendar year is a school year."""
+
+
+class _OfDue(Value):
+    first: date | None = None
+    last: date | None = None
+    timing: Timing | None = None
+    days: int | None = None
+
+
+class _DueCase(WorkedCase):
+    """When something is due, and whether it was done in time."""
+
+    due: Duty | Lead | Literal["REPRIMANDS"]
+    season: _Season | None = None
+    conference: date | None = None
+    done_on: date | None = None
+    expect: _OfDue
+
+    def faults(self, rules: Regulation) -> _Faults:
+        rows = (*rules.deadlines, *rules.leads, *rules.windows)
+        yield from _unknown(self.due, rows, "thời hạn", "due")
+        leads = any(lead.code == self.due for lead in rules.leads)
+        if leads and not self.conference:
+            yield "chưa ghi ngày hội nghị tổng kết (conference)", ("due",)
+        if any(deadline.code == self.due for deadline in rules.deadlines) and not self.season:
+            yield "chưa ghi năm thi đua: season = { starts_on = …, ends_on = … }", ("due",)
+        if self.season and self.season.ends_on < self.season.starts_on:
+            yield "ngày cuối năm thi đua ở trước ngày đầu", ("season",)
+        if not self.done_on and (
+            self.due == "REPRIMANDS" or {"timing", "days"} & {*self.expected()}
+        ):
+            yield "chưa ghi ngày làm việc đó (done_on)", ("expect",)
+
+    def run(self, rules: Regulation) -> _Found:
+        when = self._when(rules)
+        if when is None:
+            return {"grounds": ["thời hạn này không rơi vào năm thi đua của ca mẫu"]}
+        found = {"first": when.opens, "last": when.last}
+        return found | (timeliness(self.done_on, when)._asdict() if self.done_on else {})
+
+    def _when(self, rules: Regulation) -> Due | None:
+        match self.due, self.season:
+            case ("NOTICE" | "PREPARATORY") as lead, _ if self.conference:
+                return due_before(lead, conference=self.conference, regulation=rules)
+            case "REPRIMANDS", _ if self.done_on:
+                return reprimand_window(self.done_on, rules)
+            case _, _Season(starts_on=first, ends_on=last, kind=kind):
+                duty = next(d.code for d in rules.deadlines if d.code == self.due)
+                school = kind == "SCHOOL" if kind else first.year < last.year
+                return due_in_season(duty, first, last, school=school, regulation=rules)
+        return None
+
+
+class _Meeting(Value):
+    members: _Count
+    present: int
+    council: bool = False
+
+
+class _OfMeeting(Value):
+    quorate: bool
+
+
+class _MeetingCase(WorkedCase):
+    """Whether enough members came."""
+
+    meeting: _Meeting
+    expect: _OfMeeting
+
+    def faults(self, rules: Regulation) -> _Faults:
+        del rules
+        if self.meeting.present > self.meeting.members:
+            yield "số dự họp nhiều hơn số thành viên", ("meeting", "present")
+
+    def run(self, rules: Regulation) -> _Found:
+        count = quorum(**self.meeting.model_dump(), regulation=rules)
+        return {"quorate": count.met, "grounds": [f"cần {count.needed} thành viên dự"]}
+
+
+class _Ballot(Value):
+    award: str
+    members: _Count
+    votes: int
+    cluster: bool = False
+
+
+class _OfBallot(Value):
+    passed: bool
+
+
+class _BallotCase(WorkedCase):
+    """Whether an award got enough votes."""
+
+    ballot: _Ballot
+    expect: _OfBallot
+
+    def faults(self, rules: Regulation) -> _Faults:
+        yield from _unknown(self.ballot.award, rules.awards, "hình thức", "ballot", "award")
+
+    def run(self, rules: Regulation) -> _Found:
+        ballot = self.ballot
+        needed = votes_needed(ballot.award, ballot.members, rules, of_cluster=ballot.cluster)
+        return {"passed": ballot.votes >= needed, "grounds": [f"cần {needed} phiếu"]}
+
+
+class _Charge(Value):
+    on: Literal["REPRIMAND", "DISCIPLINE", "LATE_REPORT"]
+    days: int = 1
+    form: DisciplineForm = "REPRIMAND"
+    leader: bool = False
+    chief: bool = False
+
+
+class _OfTariff(Value):
+    penalty: Points
+
+
+class _TariffCase(WorkedCase):
+    """What a reprimand, a discipline or a late report costs."""
+
+    tariff: _Charge
+    expect: _OfTariff
+
+    def run(self, rules: Regulation) -> _Found:
+        charge = self.tariff
+        row = {
+            "REPRIMAND": for_reprimand(rules),
+            "DISCIPLINE": for_discipline(
+                rules, charge.form, leader=charge.leader, chief=charge.chief
+            ),
+            "LATE_REPORT": for_late_report(rules, charge.days),
+        }[charge.on]
+        return {"penalty": row.points if row else NOTHING}
+
+
+class _Unit(AssessmentRequest):
+    code: str
+    women: int | None = None
+    people: _Count | None = None
+
+
+class _UnitsCase(WorkedCase):
+    """Which of several units get each award or grade; `places` are those of the annual guidance."""
+
+    units: tuple[_Unit, ...]
+    places: Mapping[str, int] = {}
+    expect: Mapping[str, tuple[str, ...]]
+
+    def expected(self) -> _Found:
+        return {code: sorted(units) for code, units in self.expect.items()}
+
+    def faults(self, rules: Regulation) -> _Faults:
+        codes = Counter(unit.code for unit in self.units)
+        if len(self.units) > _MOST_UNITS:
+            yield f"có {len(self.units)} đơn vị; chấp nhận tối đa {_MOST_UNITS}", ("units",)
+        for n, unit in enumerate(self.units):
+            yield from _faults_of_facts(unit, rules, "units", n)
+            if codes[unit.code] > 1:
+                yield f"đơn vị {quoted(unit.code)} ghi hai lần", ("units",)
+        for code in self.places:
+            yield from _unknown(code, rules.awards, "hình thức", "places", code)
+        for code, units in self.expect.items():
+            if code != _UNDECIDED:
+                levels = (*rules.awards, *rules.grades)
+                yield from _unknown(code, levels, "hình thức hay bậc xếp loại", "expect", code)
+            for named in (named for named in units if named not in codes):
+                says = f"ca mẫu không có đơn vị {quoted(named)}; {choices(named, [*codes])}"
+                yield says, ("expect", code)
+
+    def run(self, rules: Regulation) -> _Found:
+        entrants = [Entrant(u.code, u.facts(), u.women, u.people) for u in self.units]
+        placing = fill_places(entrants, rules, quotas=self.places)
+        found: dict[str, list[str]] = {level.code: [] for level in (*rules.awards, *rules.grades)}
+        for unit, graded in placing.grades.items():
+            found.get(graded.grade or "", []).append(unit)
+        found |= {code: [*places.inside] for code, places in placing.awards.items()}
+        found[_UNDECIDED] = [*{unit for places in placing.awards.values() for unit in places.contending}]
+        return {code: sorted(units) for code, units in found.items()}
+
+
+_KINDS: Mapping[str, type[WorkedCase]] = {
+    "facts": _FactsCase,
+    "figures": _FiguresCase,
+    "criteria": _FiguresCase,
+    "units": _UnitsCase,
+    "due": _DueCase,
+    "meeting": _MeetingCase,
+    "ballot": _BallotCase,
+    "tariff": _TariffCase,
+}
+"""The kinds of cases, by the key that tells them apart."""
+
+
+def work_case(
+    table: Mapping[str, Any], n: int, rules: Regulation | None, faults: FaultList
+) -> CaseOutcome | None:
+    """Read the case at an index of `[[cases]]`, and run it; None if it or the rules are faulty."""
+    here = ("cases", n)
+    keys = [key for key in table if key in _KINDS] or [nearest(key, _KINDS) for key in table]
+    kind = next((_KINDS[key] for key in keys if key), None)
+    if kind is None:
+        if not faults.touches(*here):
+            faults.add(f"ca mẫu chưa có dữ kiện; cần một trong: {', '.join(_KINDS)}", *here)
+        return None
+    sound_part(kind, table, here, faults)
+    if table.get("expect") == {}:
+        faults.add("chưa ghi kết quả đúng của ca mẫu", *here, "expect")
+    if rules is None or faults.touches(*here):
+        return None
+    try:
+        case = kind.model_validate(table)
+        for says, path in case.faults(rules):
+            faults.add(says, *here, *path)
+        if faults.touches(*here):
+            return None
+        found = case.run(rules)
+    except ValidationError as invalid:
+        add_refused(invalid, here, faults)
+        return None
+    except LedgerError as refused:
+        faults.add(f"ca mẫu không tính được: {refused.says}", *here)
+        return None
+    expected = case.expected()
+    answer = {key: found.get(key) for key in expected}
+    grounds = tuple(dict.fromkeys(found.get("grounds", ())))
+    outcome = CaseOutcome(
+        case.says, _in_words(expected, rules), _in_words(answer, rules), answer == expected, grounds
+    )
+    if not outcome.passed:
+        faults.add(outcome.failure, *here, "expect")
+    return outcome
+
+
+def _in_words(answer: _Found, rules: Regulation) -> str:
+    return "; ".join(_part_in_words(key, value, rules) for key, value in answer.items())
+
+
+def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN401 — a part of an answer
+    match value:
+        case list():
+            what = "bằng điểm, chưa phân định" if key == _UNDECIDED else level_name(rules, key)
+            says = f"{what}: {', '.join(value) or 'không đơn vị nào'}"
+        case bool():
+            says = _YES_NO[key][not value]
+        case int():
+            says = f"{value} ngày"
+        case Decimal():
+            says = f"{_FIGURES[key]} {viet(value)}"
+        case date():
+            says = f"{'từ' if key == 'first' else 'hạn cuối'} ngày {viet_day(value)}"
+        case None:
+            says = "không có ngày nào"
+        case "":
+            says = "không được hình thức nào" if key == "award" else "chưa xếp loại được"
+        case _:
+            names = {"headline": HEADLINES, "timing": _TIMINGS}
+            says = names[key][value] if key in names else level_name(rules, value)
+    return says
