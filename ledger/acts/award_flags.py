@@ -186,10 +186,10 @@ def _flags(
     was, now = (case_of(season, unit, histories, on) for histories in (before, after))
     rules = desk.ledger.regulations.by_id(now.regulation)
     flags = []
-    for level in award.decisions:
+    for level in (level for level in award.decisions if level in rules.rank):
         verdict = relied(now, level, award, rules)
         if award.granted(level) and _moved(relied(was, level, award, rules), verdict):
-            flags.append(_flag(award.stream, level, cause, verdict, because))
+            flags.append(_flag(award.stream, level, cause, verdict, because, rules))
     return flags
 
 
@@ -197,12 +197,14 @@ def _moved(was: Relied, now: Relied) -> bool:
     return (was.headline, was.award, was.points) != (now.headline, now.award, now.points)
 
 
-def _flag(stream: str, level: Level, cause: ReviewCause, verdict: Relied, nth: int) -> Act[Award]:
+def _flag(
+    stream: str, level: Level, cause: ReviewCause, verdict: Relied, nth: int, rules: Regulation
+) -> Act[Award]:
     """Return the flag caused by the nth event of the act, whose position is known once recorded."""
 
     def decision(award: Award) -> Callable[[int], Event]:
         return lambda first: award.flag_review(
-            level, because_of=first + nth, cause=cause, now=verdict
+            level, because_of=first + nth, cause=cause, now=verdict, rules=rules
         )
 
     return Act(Award, stream, decision)
