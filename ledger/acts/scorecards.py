@@ -153,20 +153,22 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
     """Record that the unit sent no self-score, once the last day for it is over."""
     year = desk.state(ClusterYear, f"year/{season}/{desk.scope.cluster}")
     due, of = year.self_score_due, desk.scope.season_state
-    last = None
+    last, set_by = None, "quy chế của cụm, khối"
     if of and of.starts_on and of.ends_on:
         days, school = (of.starts_on, of.ends_on), of.kind == "SCHOOL"
         if by_rules := due_in_season(
             "SELF_SCORE", *days, school=school, regulation=desk.scope.rules
         ):
-            last = by_rules.last
+            last, set_by = by_rules.last, "quy định"
         elif due:
             last = yearly_day(due[0], *days)
     return on_card(
         desk,
         season,
         unit,
-        lambda card: card.miss(reason=reason, on=desk.mandate.on, due=last, no_head=_no_head(desk)),
+        lambda card: card.miss(
+            reason=reason, on=desk.mandate.on, due=last, set_by=set_by, no_head=_no_head(desk)
+        ),
         relies_on={year.stream: year.version},
     )
 

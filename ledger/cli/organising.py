@@ -5,6 +5,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened, say, say_json
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.leadership import ClusterLeadership, DelegationPeriod, Term, leadership
 from ledger.questions.lineage import Lineage, LineageStep, lineage
 from ledger.rulebook.binding import viet_days
@@ -69,16 +70,17 @@ def leadership_command(
     """Ai làm cụm trưởng, cụm phó khi nào; luân phiên, những ngày khuyết, ủy quyền."""
     with opened() as ledger:
         answer = leadership(ledger, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        rotates = rules_at_hand(ledger).asks_for("cluster.rotation")
     if json:
         say_json(answer)
     else:
-        _say_leadership(answer)
+        _say_leadership(answer, rotates=rotates)
 
 
-def _say_leadership(answer: ClusterLeadership) -> None:
+def _say_leadership(answer: ClusterLeadership, *, rotates: bool) -> None:
     say(f"{answer.name} ({answer.cluster}), đến sự kiện số {answer.as_of.position}")
     for term in answer.terms:
-        _say_term(term)
+        _say_term(term, rotates=rotates)
     for gap in answer.vacancies:
         days = viet_days(gap.from_day, gap.to_day)
         say(f"Khuyết {VIET_LEADS[gap.role]} của năm thi đua {gap.season} {days}")
@@ -86,9 +88,9 @@ def _say_leadership(answer: ClusterLeadership) -> None:
         _say_acting(acting)
 
 
-def _say_term(term: Term) -> None:
+def _say_term(term: Term, *, rotates: bool) -> None:
     season = f", năm thi đua {term.season}" if term.season else ""
-    again = "; lần thứ hai liên tiếp, không luân phiên" if term.again else ""
+    again = "; lần thứ hai liên tiếp, không luân phiên" if term.again and rotates else ""
     meeting = f"; giới thiệu tại cuộc họp {term.meeting}" if term.meeting else ""
     say(
         f"{VIET_LEADS[term.role]}: {term.name} ({term.unit}){season}, "

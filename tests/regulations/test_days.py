@@ -135,11 +135,11 @@ def test_a_block_that_does_just_what_the_ward_asks_has_no_finding_and_nothing_le
     came = [{"unit": unit, "came": ["OTHER"]} for unit in UNITS[:5]]
     ward.put(
         "cluster.hold-preparatory", HEAD, date(2026, 12, 12), meeting="TB", attendance=came,
-        cards=[{"unit": unit} for unit in UNITS], minutes=PAPER, **C1,
+        cards=[{"unit": unit} for unit in UNITS], chair=HEAD_UNIT, minutes=PAPER, **C1,
     )  # fmt: skip
     ward.put(
         "cluster.hold-conference", HEAD, date(2026, 12, 14), meeting="TK", attendance=came,
-        minutes=PAPER, **C1,
+        chair=HEAD_UNIT, minutes=PAPER, **C1,
     )  # fmt: skip
     ward.put("cluster.verify-scores", STANDING, date(2026, 12, 15), **C1)
 

@@ -68,7 +68,7 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     )  # fmt: skip
     ward.put(
         "conduct.record-discipline", STANDING, code="KL1", form="DISMISSAL", leader=True,
-        person="p-1", document={"printed": "QĐ 7/QĐ-KL"}, **ward.of(A),
+        person="p-1", document={"printed": "QĐ 7/QĐ-KL"}, on_behalf_of="UBQ", **ward.of(A),
     )  # fmt: skip
     ward.reviewing(A)
     acts, on_card = f"/desk/{HEAD_UNIT}:HEAD/acts", f"season={SEASON}&unit={A}&criterion=P.1"

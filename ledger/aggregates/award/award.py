@@ -156,7 +156,6 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
         document: DocumentRef | None = None,
         conflict: Conflicted = None,
         rules: Regulation | None = None,
-        quorum_of: tuple[int, int] | None = None,
     ) -> AwardNominated:
         """Nominate the unit at a meeting with a quorum, in place of any earlier nomination.
 

@@ -75,6 +75,7 @@ class Review(Computing):
         on: date | None = None,
         due: date | None = None,
         no_head: bool = False,
+        set_by: str = "quy chế của cụm, khối",
     ) -> SelfScoreMissing:
         """Record that the unit sent no self-score: on a day after the last one for it, if known."""
         if self.stage is not CardStage.EMPTY:
@@ -85,7 +86,7 @@ class Review(Computing):
         if on and due:
             faults.check(
                 on > due,
-                f"ngày {viet_day(on)} chưa hết hạn gửi điểm tự chấm: quy chế của cụm, khối cho gửi "
+                f"ngày {viet_day(on)} chưa hết hạn gửi điểm tự chấm: {set_by} cho gửi "
                 f"đến hết ngày {viet_day(due)}",
                 field="on",
             )

@@ -118,7 +118,7 @@ def _disciplines(of: Dossier, cards: dict[str, Scorecard]) -> Iterator[tuple[str
         conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
         for one in conduct.disciplines.values():
             unit = one.counts_for or conduct.unit
-            chief = getattr(events[one.positions[0]].facts, "post", None) == "CHIEF"
+            chief = one.post == "CHIEF"
             tariff = for_discipline(of.rules, one.form, leader=one.leader, chief=chief)
             if tariff is None or one.withdrawn or unit not in cards:
                 continue
