@@ -95,7 +95,7 @@ def _facts(scores: ClusterScores, held: MeetingView | None, letter: Letterhead) 
         present += f"; đại diện {scores.places.standing_body}"
     absent = _named(scores, [u for u in held.members if u not in held.present]) if held else BLANK
     enough = "đủ" if held and held.quorate else "không đủ"
-    quorum = f", {enough} số đơn vị phải có mặt theo quy định" if scores.rules.quorum else ""
+    quorum = f", {enough} số đơn vị phải có mặt theo quy định" if scores.places.rules.quorum else ""
     count = (
         f"Có {len(held.present)} trên {len(held.members)} đơn vị thành viên dự họp{quorum}."
         if held
