@@ -14,9 +14,11 @@ from typing import Any
 
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
+from ledger.aggregates.issued_regulation import regulation_stream
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.evidence.assembling import Materials, StoredRow, assembled
+from ledger.evidence.awards import rules_name
 from ledger.evidence.selection import positions_referred_to
 from ledger.evidence.stamps import STAMP
 from ledger.journal.journal import Cut
@@ -213,10 +215,14 @@ def _stamp(log: LogView, size: int) -> dict[str, bytes]:
 
 
 def _rules(rows: Sequence[SealedEvent]) -> dict[str, bytes]:
-    """Return the regulations that the season adopted, as the unchanged files of this package."""
-    named = {json.loads(row.state)["facts"].get("regulation") for row in rows}
+    """Return the regulations that the season adopted: as they were issued, or as shipped."""
+    facts = [(row.stream, json.loads(row.state)["facts"]) for row in rows]
+    named = {of.get("regulation") for _, of in facts}
     shipped = files("ledger.rulebook")
-    return {
-        f"rules/{name}.toml": (shipped / f"{SHIPPED[name]}.toml").read_bytes()
-        for name in sorted(SHIPPED.keys() & named)
+    texts = {
+        name: (shipped / f"{SHIPPED[name]}.toml").read_bytes() for name in SHIPPED.keys() & named
     }
+    for name in filter(None, named):
+        issues = (of for stream, of in facts if stream == regulation_stream(name) and "text" in of)
+        texts |= {name: of["text"].encode() for of in issues}
+    return {rules_name(name): texts[name] for name in sorted(texts)}

@@ -3,7 +3,7 @@
 A score has four layers: the unit's own score, the review, the preparatory meeting, the council.
 Each layer starts with the figures of the one below it and changes some. The review starts with the
 unit's figures only on lines that the unit itself scores (B.II). A total is the exact sum of its
-lines, rescaled to 1000 if some criteria do not apply to the unit (R-10), and limited to 0 to 1000.
+lines within the limits of the card's scale, rescaled if some criteria do not apply (R-10).
 Events declared entered in error do not count. This does not share code with the ledger on purpose,
 so that two independent programs must agree.
 """
@@ -44,6 +44,10 @@ _OPEN = ("SUBMITTED", "REVIEW", "REVIEWED")
 
 _POINTS = re.compile(r"-?[0-9]{1,6}\.[0-9]{2}")
 _NO_CARD = "chưa có điểm"
+_SHIPPED_SCALE = {"total": "1000.00"}
+"""The scale of a card whose self-score names none."""
+_ZERO = Decimal("0.00")
+_APART = ("bonus", "penalty")
 
 
 def points(given: str) -> Decimal:
@@ -73,6 +77,7 @@ class ReplayedCard:
         self.set_in: dict[str, dict[str, Decimal]] = {}
         self.computed: set[str] = set()
         self.rescaling: dict[str, Any] | None = None
+        self.scale: dict[str, Any] = _SHIPPED_SCALE
 
     def figures(self, layer: str) -> dict[str, Decimal]:
         """Return the known points of each line in a layer."""
@@ -90,8 +95,44 @@ class ReplayedCard:
         known = self.figures(layer)
         if not self.lines or not self.lines.keys() <= known.keys():
             return None
-        counted = {code: known[code] for code in self.lines}
-        return _summed(counted, self.rescaling)
+        return self._summed({code: known[code] for code in self.lines})
+
+    def has_zero(self, layer: str) -> bool:
+        """Tell whether a criterion other than bonus or deduction has 0 in a layer."""
+        known = self.figures(layer)
+        ordinary = (code for code, line in self.lines.items() if line.get("type") not in _APART)
+        return any(known.get(code) == 0 for code in ordinary)
+
+    def _summed(self, figures: dict[str, Decimal]) -> Decimal:
+        """Return a total: parts within their limits, rescaled, rounded down once, and cut once.
+
+        What a line has above its maximum exceeds its plan, and is bonus.
+        """
+        scale, surplus = self.scale, _ZERO
+        for code, line in self.lines.items():
+            if line.get("rule", {}).get("surplus_percent"):
+                over = max(figures[code] - points(line["max"]), _ZERO)
+                figures[code] -= over
+                surplus += over
+        for group in scale.get("caps", ()):
+            if below := [code for code in group["criteria"] if code in figures]:
+                together = sum((figures[code] for code in below), _ZERO)
+                figures |= dict.fromkeys(below, _ZERO) | {below[0]: _within(together, group["cap"])}
+        bonus, penalty = (
+            sum((p for code, p in figures.items() if self.lines[code].get("type") == kind), _ZERO)
+            for kind in _APART
+        )
+        base = sum(figures.values(), _ZERO) - bonus - penalty
+        added = bonus + _within(surplus, scale.get("surplus_highest"))
+        added = _within(added, scale.get("bonus_highest"))
+        total = base + added + _within(penalty, scale.get("penalty_highest"))
+        if self.rescaling is not None:
+            outside = {self.lines[code].get("type") for code in self.rescaling.get("outside", ())}
+            inside = base if "bonus" in outside else base + min(bonus, added)
+            ratio = Fraction(points(scale["total"])) / Fraction(points(self.rescaling["reach"]))
+            exact = Fraction(inside) * ratio + Fraction(total - inside)
+            total = Decimal(floor(exact * 100)).scaleb(-2)
+        return min(max(total, _ZERO), points(scale.get("highest", scale["total"])))
 
     def take(self, event: Shown) -> None:
         """Apply the next event."""
@@ -122,6 +163,7 @@ class ReplayedCard:
         self.set_in = {}
         self.computed = {code for code, line in self.lines.items() if line.get("computed")}
         self.rescaling = facts.get("rescaling")
+        self.scale = facts.get("scale", _SHIPPED_SCALE)
 
     def _set(self, layer: str, criterion: str, given: str) -> None:
         self.set_in.setdefault(layer, {})[criterion] = points(given)
@@ -158,15 +200,11 @@ class ReplayedCard:
         return {"layers": layers, "stage": self.stage}
 
 
-def _summed(figures: dict[str, Decimal], rescaling: dict[str, Any] | None) -> Decimal:
-    """Return a total: exact, rescaled if needed and then rounded down once, within 0 to 1000."""
-    total = sum(figures.values(), Decimal("0.00"))
-    if rescaling is not None:
-        outside = rescaling.get("outside", ())
-        apart = sum((p for code, p in figures.items() if code in outside), Decimal("0.00"))
-        within = Fraction(total - apart) * 1000 / Fraction(points(rescaling["reach"]))
-        total = Decimal(floor((within + Fraction(apart)) * 100)).scaleb(-2)
-    return min(max(total, Decimal("0.00")), Decimal("1000.00"))
+def _within(summed: Decimal, limit: str | None) -> Decimal:
+    """Return a sum of points or of deductions, no further from zero than a limit."""
+    return (
+        summed if limit is None or abs(summed) <= points(limit) else points(limit).copy_sign(summed)
+    )
 
 
 def card_of(history: Sequence[Shown]) -> ReplayedCard:

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from ledger.evidence.awards import case_of, rules_in_force, verdicts
+from ledger.evidence.awards import ISSUED, case_of, is_issued, not_proven, rules_in_force, verdicts
 from ledger.evidence.card import card_of, figures_recorded
 from ledger.evidence.decisions import decision, undecided
 from ledger.evidence.events import Shown
@@ -45,9 +45,14 @@ def recomputed(
     result: dict[str, Any] = {"about": about, "score": card.as_result()}
     adopted = [event for event in events if event.stream == f"season/{season}"]
     rules = rules_in_force(parts, adopted, findings)
+    if rules is None and any(event.topic == ISSUED for event in events):
+        findings.add(TAMPERED, "rules/", "thiếu văn bản của quy định mà năm thi đua áp dụng")
     if rules is not None:
         regulation, text = rules
-        awards = verdicts(case_of(events, about, card), text)
+        issued = is_issued(regulation, parts, events, findings)
+        awards = verdicts(case_of(events, about, card), text, issued=issued)
+        for says in not_proven(text):
+            findings.remark("giới hạn", says)
         result["eligibility"] = {"regulation": regulation, "verdicts": awards}
     if (dispute := about.get("dispute")) is not None:
         said = decision(events, f"dispute/{season}/{dispute}")

@@ -2,21 +2,24 @@
 
 These are complete streams: the scorecard, its criteria, results submitted by other offices,
 everything that affects eligibility, the disagreements and reprimands that changed the score, the
-season, and the event from which on entries exist. Single events of other streams are added if these
-refer to them.
+season, the issue of its office's own regulations, and the event from which on entries exist. Single
+events of other streams are added if these refer to them.
 """
 
 import json
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ledger.aggregates.issued_regulation import regulation_stream
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, SelfScoreSubmitted
+from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.journal.signed_events import SealedEvent
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import DRAFTS, FACT, streams_about
 from ledger.projections.projection import in_memory
+from ledger.rulebook.regulation import SHIPPED
 
 _REFERENCES = ("because_of", "relies_on", "causation", "withdrawal")
 """Fields, of facts or envelope, that contain positions of other events."""
@@ -31,6 +34,7 @@ def streams_shown(
     wanted = [
         *_about(ledger, season, unit, cut),
         *_named_by(history),
+        *_regulations(ledger, season, cut),
         f"evidence/{season}/{unit}",
         f"unit/{unit}",
         *([f"dispute/{season}/{dispute}"] if dispute else []),
@@ -48,6 +52,16 @@ def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
             of_unit == unit for _, of_unit, _ in in_memory(DRAFTS[kind], stream, history)[FACT.name]
         ):
             yield stream
+
+
+def _regulations(ledger: Ledger, season: str, cut: Cut) -> Iterator[str]:
+    """Yield the streams of the issued regulations that a season adopted."""
+    stream = f"season/{season}"
+    for adopted in Season.folded(
+        stream, ledger.journal.histories([stream], cut)[stream]
+    ).regulations:
+        if adopted.regulation not in SHIPPED:
+            yield regulation_stream(adopted.regulation)
 
 
 def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
