@@ -366,7 +366,9 @@ class _Drawing:
             given |= {"seldom": not given["required"], "hint": _BEHALF}
             if behalf is None:
                 return FormField(kind="hidden", value=value, **given)
-        if plain(field.annotation) is bool and (field.is_required() or field.default is True):
+        # An empty box could not tell «no» from «not said».
+        asked = field.is_required() or field.default is True or name == "bonus_inside"
+        if plain(field.annotation) is bool and asked:
             value = value or ("1" if field.default is True else "")
             return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
         return None

@@ -27,6 +27,7 @@ from ledger.questions.self_scoring import self_scoring
 from ledger.refusals import Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import Summing
 from ledger.values import Code, with_point
 from ledger.workbooks.self_score_form import TypedLine, self_score_form
 
@@ -103,6 +104,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         if row.counted and row.evidence and not row.evidence.filled and row.leaf
     ]
     scored = [row for row in rows if row.leaf]
+    summing = choices.summing_of(unit) or Summing()
     return render(
         request,
         "desk/self_score.html",
@@ -118,7 +120,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         lacking=lacking,
         blank=[row.criterion.code for row in scored if row.points and not row.points.value.strip()],
         most=_ADVICE,
-        total=sum((row.counted for row in scored if row.counted is not None), Decimal(0)),
+        tally=summing.tally({r.criterion.code: r.counted for r in scored if r.counted is not None}),
+        scale=summing.scale,
         done=sum(row.counted is not None for row in scored),
         of=len(scored),
         twice=shared.typed_twice(ledger, form) if form.id else [],

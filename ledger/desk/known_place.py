@@ -35,6 +35,7 @@ from ledger.questions.present_roles import at_work, seasons_of
 from ledger.questions.season_names import season_names
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.scale import Summing
 
 _Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
@@ -524,6 +525,10 @@ class KnownPlace:
             for row in one.sets[one.latest].criteria
             if row.type is None or row.code in leaves
         ]
+
+    def summing_of(self, unit: str) -> Summing | None:
+        """Return how the lines of a unit become its total; None if it has no criteria."""
+        return next((one.summing(unit) for one in self._sets if one.covers(unit)), None)
 
     def criteria_version(self, unit: str) -> int | None:
         """Return which issue of its criteria set a unit is scored by now."""

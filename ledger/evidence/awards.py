@@ -107,8 +107,8 @@ class ReplayedCase:
     scale: Decimal | None = None
     zero: bool = False
     no_self_score: bool = False
-    confirmed: dict[str, bool | None] = field(default_factory=dict)
-    """Whether each condition that somebody must confirm applies; None: nobody has said."""
+    confirmed: dict[str, bool] = field(default_factory=dict)
+    """Whether a condition applies, of those that the person in charge has answered."""
     grade: str | None = None
 
     def take(self, event: Shown, unit: str) -> None:
@@ -116,6 +116,8 @@ class ReplayedCase:
         _, _, topic = event.topic.partition(".")
         facts = event.facts
         code = facts.get("ground") if topic.startswith("deferral-") else facts.get("code")
+        if topic == "conditions-confirmed.v1":
+            self.confirmed |= {one["condition"]: one["applies"] for one in facts["answers"]}
         if topic in _BEGIN:
             getattr(self, _BEGIN[topic])[code] = {"counts": True, **facts}
         moved, change = _CHANGES.get(topic, ((), None))
@@ -160,7 +162,7 @@ def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) 
     case = ReplayedCase(points=card.total(current) if card.reached else None)
     if card.lines:
         case.scale, case.zero = points(card.scale["total"]), card.has_zero(current)
-    case.no_self_score = card.stage == "MISSING"
+    case.no_self_score = card.stage != "EMPTY" and not card.reached
     for event in counting([e for e in events if e.stream == f"grade/{season}/{unit}"]):
         case.grade = event.facts["grade"] if event.topic == GRADED else case.grade
     for kind in ("conduct", "matter"):
@@ -383,7 +385,7 @@ class _Judge:
 
     def _discipline(self, of: Ground) -> Iterator[_Bar]:
         """Yield, for each kind of person, the row of this form or of the next lighter one."""
-        chief = of.get("chief")
+        chief = of["post"] == "CHIEF" if "post" in of else None
         is_one = {"ANYONE": True, "LEADERS": of["leader"], "CHIEFS": of["leader"] and chief}
         for who, applies in is_one.items():
             rows = {

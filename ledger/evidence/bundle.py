@@ -28,10 +28,11 @@ from ledger.log.view import LogView, TrustedCheckpoint
 from ledger.merkle.note import Note
 from ledger.merkle.reading import NoteError, base64_of
 from ledger.merkle.tiles import WIDTH, unpack_entries
-from ledger.questions.eligibility import VerdictView, eligibility
+from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
 from ledger.questions.proof import published_log
 from ledger.questions.scorecard import ScorecardView, scorecard
 from ledger.refusals import Refused, Unknown
+from ledger.rulebook.eligibility import CaseVerdict
 from ledger.rulebook.regulation import SHIPPED
 
 _LAYERS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
@@ -163,15 +164,21 @@ def result_of(ledger: Ledger, about: dict[str, str], position: int) -> dict[str,
     """Return score and verdicts as the ledger had them at a position. Unknown: no scorecard."""
     card = scorecard(ledger, about["season"], about["unit"], as_of=position)
     result = {"about": about, "score": score_result(card)}
-    case = eligibility(ledger, about["season"], about["unit"], as_of=position)
-    if case.regulation_since is not None:
-        result["eligibility"] = {
-            "regulation": case.regulation,
-            "verdicts": {v.requested: _verdict(v) for v in case.verdicts},
-        }
+    result |= _eligibility(ledger, about["season"], about["unit"], Cut(position))
     if "dispute" in about:
         result |= _decision(ledger, f"dispute/{about['season']}/{about['dispute']}", position)
     return result
+
+
+def _eligibility(ledger: Ledger, season: str, unit: str, cut: Cut) -> dict[str, Any]:
+    """Return the verdicts that a unit's own facts give; empty before a regulation is adopted."""
+    histories = ledger.journal.histories(streams_about(ledger.journal, season, unit, cut), cut)
+    known = known_in_memory(histories, season, unit)
+    if known is None or (of := case(known)).since is None:
+        return {}
+    found = verdicts(of, ledger.regulations.by_id(of.regulation))
+    said = {requested: _verdict(verdict) for requested, verdict in found}
+    return {"eligibility": {"regulation": of.regulation, "verdicts": said}}
 
 
 def _decision(ledger: Ledger, stream: str, position: int) -> dict[str, Any]:
@@ -186,7 +193,7 @@ def _decision(ledger: Ledger, stream: str, position: int) -> dict[str, Any]:
     return {"decision": decision}
 
 
-def _verdict(verdict: VerdictView) -> dict[str, str]:
+def _verdict(verdict: CaseVerdict) -> dict[str, str]:
     words = {"headline": verdict.headline, "award": verdict.award, "merit": verdict.merit}
     return {name: word for name, word in words.items() if word is not None}
 
@@ -223,6 +230,7 @@ def _rules(rows: Sequence[SealedEvent]) -> dict[str, bytes]:
         name: (shipped / f"{SHIPPED[name]}.toml").read_bytes() for name in SHIPPED.keys() & named
     }
     for name in filter(None, named):
-        issues = (of for stream, of in facts if stream == regulation_stream(name) and "text" in of)
-        texts |= {name: of["text"].encode() for of in issues}
+        for stream, of in facts:
+            if stream == regulation_stream(name) and "text" in of:
+                texts[name] = of["text"].encode()
     return {rules_name(name): texts[name] for name in sorted(texts)}

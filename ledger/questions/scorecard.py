@@ -22,7 +22,6 @@ from ledger.ledger import AsOf, Ledger
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view
-from ledger.questions.in_force import rules_on
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import NOTHING, SHIPPED_SCALE, Rescaling, Scale, Summing, Tally
@@ -217,7 +216,7 @@ def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
     stream = f"season/{of.season}"
     history = ledger.journal.histories([stream], Cut(of.as_of.position))[stream]
     season = Season.folded(stream, history)
-    rules = rules_on(season, season.within(of.valid_on or date.max))
+    rules = ledger.regulations.of(season, season.within(of.valid_on or date.max))
     return of.model_copy(update={"scale": scale_cut(rules, of.card_scale)})
 
 

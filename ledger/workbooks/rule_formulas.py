@@ -13,6 +13,9 @@ from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import Summing
 from ledger.workbooks.book import cells_in
 
+_NEAR_ZERO = "0.000000001"
+"""Less than any result that can be typed, so that a result of 0 gives the highest points."""
+
 
 def points_formula(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
     """Return the formula for the result in a cell, blank as long as the cell is.
@@ -28,7 +31,7 @@ def _exact(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
     match rule:
         case Quantitative(formula="LINEAR_CAPPED") if target := rule.target_of(unit):
             if rule.lower_is_better:
-                return f"IF({cell}=0,{high},MIN({leaf.max}*{target}/{cell},{high}))"
+                return f"MIN({leaf.max}*{target}/MAX({cell},{_NEAR_ZERO}),{high})"
             return f"MIN({leaf.max}*{cell}/{target},{high})"
         case Graded(bands=bands):
             steps, before = [], Decimal(0)

@@ -144,7 +144,11 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
 def _read(table: OfficeTable, choices: Choices, unit: str) -> dict[str, ReadCard]:
     """Return the self-scores in a file by unit; a form that names no unit is that of `unit`."""
     issued = Issued(
-        choices.names_of_units, choices.criteria_of, choices.season, choices.criteria_version
+        choices.names_of_units,
+        choices.criteria_of,
+        choices.season,
+        choices.criteria_version,
+        summing=choices.summing_of,
     )
     answers = table.answers._replace(previewed=True)
     found = find_self_scores(table.sheets, issued, answers)
