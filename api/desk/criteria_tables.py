@@ -70,8 +70,6 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     body = ACTIONS[ACT].body
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
     rules = rules_at_hand(ledger, season, ledger.today())
-    if not filled.value("bonus_inside"):
-        filled.typed["bonus_inside"] = ["1" if rules.scale.bonus_inside else "0"]
     rows = list(_rows(filled))
     wrong = [*_wrong(rows, filled)]
     opened = request.query_params.get("criterion") or next(

@@ -161,10 +161,20 @@ def _as_sent(
 
 
 def _of_table(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
-    """Yield what a criteria set says besides its rows, as the last table has it."""
-    if "bonus_inside" in fields and (source := choices.criteria_source):
-        for part in ("units", "bonus_inside", "not_applicable"):
+    """Yield what a criteria set says besides its rows, as the last table has it.
+
+    An office's own regulation, not last year's table, says where the bonus is.
+    """
+    if "bonus_inside" not in fields:
+        return
+    rules, source = choices.rules, choices.criteria_source
+    inside = rules.scale.bonus_inside
+    if source:
+        for part in ("units", "not_applicable"):
             yield from typed_from(getattr(source.issued, part), part)
+        if source.season == choices.season or rules.is_shipped:
+            inside = source.issued.bonus_inside
+    yield from typed_from(inside, "bonus_inside")
 
 
 def _criteria(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:

@@ -244,7 +244,7 @@ def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN4
         for n, part in enumerate(value):
             yield from _fields(f"{begins}.{n}", part)
     elif value not in (None, ""):
-        yield begins, str(value)
+        yield begins, "1" if value is True else str(value)
 
 
 def _differences(
