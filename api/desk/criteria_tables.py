@@ -48,7 +48,7 @@ class TableRow:
     parent: str
     kind: str
     most: Decimal | None
-    cap: Decimal | None
+    cap: Decimal | None = None
     depth: int
     rule: tuple[tuple[str, str], ...]
     """What was typed about how its points are computed."""

@@ -53,6 +53,12 @@ class ClusterNames:
         """Return «Cụm» or «Khối»."""
         return self.titles[Role.HEAD].partition(" ")[0]
 
+    @property
+    def scale(self) -> str:
+        """Return the regulation's points in all; nothing where each criteria set has its own."""
+        total = self.rules.scale.total
+        return "" if total == "CRITERIA" else whole(total)
+
     def within(self, text: str) -> str:
         """Return a sentence with the names of units and bodies in place of their codes."""
         return self.names.within(text)
@@ -75,7 +81,7 @@ class ClusterScores:
     def scale(self) -> str:
         """Return the points in all of the cards; where they differ, each figure once."""
         totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
-        return "; ".join(map(whole, sorted(totals)))
+        return "; ".join(map(whole, sorted(totals))) or self.places.scale
 
     def unit(self, code: str) -> str:
         """Return the name of a unit."""
