@@ -47,7 +47,7 @@ _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     ("Thanh tra, kỷ luật, vụ việc", ("conduct", "matter")),
     ("Xếp loại tổ chức đảng", ("party-rating", "party-organisation")),
     ("Cụm, khối; cụm trưởng, cụm phó", ("cluster",)),
-    ("Năm thi đua", ("season",)),
+    ("Năm thi đua, quy định", ("season", "regulation")),
     ("Văn bản được thay thế, đính chính, thu hồi", ("paper",)),
     ("Hội đồng, cơ quan, đơn vị", ("council", "body", "unit")),
     ("Người, vai trò, tài khoản", ("role", "person", "account", "erasure")),
