@@ -32,7 +32,6 @@ from ledger.values import SCALE, Code, viet
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
-AWARDS = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT")
 _STEPS = 20
 """Bars of the standings begin at a round figure below the lowest total: one of so many steps."""
 
@@ -101,7 +100,10 @@ def standings_page(
     path = f"/seasons/{season}/clusters/{cluster}/standings"
     units = [row.unit for row in answer.rows]
     at = answer.as_of.position
-    verdicts = eligibilities_at(ledger, season, units, at, **cut._asdict())
+    rules = ledger.regulations.by_id(answer.regulation)
+    awards = [award.code for award in rules.awards if not (award.lowered_only or award.by_place)]
+    verdicts = eligibilities_at(ledger, season, units, at, **cut._asdict()) if awards else []
+    percents = [row.percent for row in answer.rows if row.percent is not None]
     return render(
         request,
         "standings.html",
@@ -112,7 +114,8 @@ def standings_page(
         ),
         answer=answer,
         names=names,
-        awards=AWARDS,
+        awards=awards,
+        graded=bool(rules.grades),
         verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
         lowered={e.unit: e.lowered for e in verdicts},
         rules=dict.fromkeys(
@@ -120,7 +123,8 @@ def standings_page(
             for one in (answer, *verdicts)
         ),
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
-        scale=scale_of(
+        scale=scale_of(percents, Decimal(100))
+        or scale_of(
             [row.figure for row in answer.rows if row.figure is not None],
             max((row.out_of for row in answer.rows if row.out_of), default=SCALE),
         ),

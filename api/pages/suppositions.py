@@ -16,7 +16,6 @@ from ledger.ledger import Ledger
 from ledger.questions.card_page import awards_on_card
 from ledger.questions.directory import names_in_season
 from ledger.questions.dispute import dispute as dispute_of
-from ledger.questions.eligibility import verdict_words
 from ledger.questions.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
 from ledger.questions.scorecard import scorecard
 from ledger.questions.what_if import Supposition, UnitSupposed, what_if
@@ -27,7 +26,10 @@ router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
 
 class AwardSupposed(NamedTuple):
-    """What a unit may get when an award is asked for, as it is and as it would be."""
+    """What a unit may get when an award is asked for, as it is and as it would be.
+
+    `requested` is the award's name, or the heading of the unit's grade or place.
+    """
 
     requested: str
     now: str
@@ -107,10 +109,7 @@ def outcomes(answer: Supposition) -> tuple[SupposedOutcome, ...]:
             one,
             now.get(one.unit),
             then.get(one.unit),
-            tuple(
-                AwardSupposed(was.requested, verdict_words(was), verdict_words(would))
-                for was, would in zip(one.before.verdicts, one.after.verdicts, strict=True)
-            ),
+            tuple(AwardSupposed(*words) for words in one.in_words()),
         )
         for one in answer.units
     )

@@ -6,7 +6,6 @@ from typing import Annotated
 import typer
 
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened, say, say_json
-from ledger.questions.award_words import AWARDS
 from ledger.questions.double_effect import double_effect
 from ledger.questions.reprimand_deductions import DEDUCTED_BY
 from ledger.questions.reprimand_states import STATES, TURNS, ReprimandView
@@ -101,6 +100,7 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
+        name = ledger.regulations.by_id(answer.before.regulation).award_label
     if json:
         say_json(answer)
         return
@@ -110,5 +110,5 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
     for position in answer.findings:
         say(f"    đã có kết luận dẫn văn bản này tại sự kiện số {position}")
     for was, would in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
-        moved = " → ".join(AWARDS[v.award] if v.award else "không xét" for v in (was, would))
-        say(f"    đề nghị {AWARDS[was.requested]}: {moved}")
+        moved = " → ".join(name(v.award) if v.award else "không xét" for v in (was, would))
+        say(f"    đề nghị {name(was.requested)}: {moved}")

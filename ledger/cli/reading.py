@@ -1,6 +1,7 @@
 """Commands that read: scorecard, standings, year, eligibility, history, what-if, feeds, others."""
 
 import sys
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Annotated
 
@@ -25,21 +26,28 @@ from ledger.cli.opening import (
     say,
     say_json,
 )
-from ledger.questions.award_words import AWARDS, RATINGS
+from ledger.questions.award_words import RATINGS
 from ledger.questions.clauses import clause as clause_of
 from ledger.questions.clauses import event_clauses
 from ledger.questions.comparison import comparison
-from ledger.questions.eligibility import Lowered, VerdictView, eligibility, verdict_words
+from ledger.questions.eligibility import (
+    EligibilityFindingView,
+    Lowered,
+    VerdictView,
+    eligibility,
+    verdict_words,
+)
 from ledger.questions.feeds import LIMIT, LIMIT_MAX, FeedRow, feed, shape_of, whole_feed
 from ledger.questions.history import PAGE_MAX, event, events, history
 from ledger.questions.left_out import Affected
+from ledger.questions.place_views import PlacesOfAward
 from ledger.questions.scenario import Scenario
 from ledger.questions.scorecard import scorecard
 from ledger.questions.standings import Standing, standings
 from ledger.questions.what_if import Supposition, what_if
 from ledger.questions.year import LISTS, MeetingView, year
 from ledger.rulebook.eligibility import EFFECTS
-from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
+from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
 from ledger.values import viet, viet_day
 
 
@@ -133,6 +141,9 @@ def standings_command(
     say_regulation(rules, answer.regulation_status)
     for row in answer.rows:
         say(_standing(row))
+    _say_places(answer.places)
+    if answer.compared:
+        say(answer.compared)
     if answer.scale:
         say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
 
@@ -143,8 +154,15 @@ def _standing(row: Standing) -> str:
     left = f", rời ngày {viet_day(row.left_on)}" if row.left_on else ""
     lacking = f", bước sau còn thiếu {row.lacking} tiêu chí" if row.lacking else ""
     uncut = f" (cộng được {viet(row.uncut)})" if row.uncut is not None else ""
-    figure = f"{viet(row.figure):>10}{uncut}"
-    return f"{rank:>4}  {row.unit:<14}{figure}  {layer}{lacking}{left}  {row.name}"
+    percent = "" if row.percent is None else f" ({viet(row.percent)} % của {viet(row.out_of)})"
+    figure = f"{viet(row.figure):>10}{uncut}{percent}"
+    grade = f"; xếp loại: {row.grade.says}" if row.grade else ""
+    return f"{rank:>4}  {row.unit:<14}{figure}  {layer}{lacking}{left}{grade}  {row.name}"
+
+
+def _say_places(places: Sequence[PlacesOfAward]) -> None:
+    for award in places:
+        say(f"{award.name}: {award.says}")
 
 
 def year_command(
@@ -228,16 +246,25 @@ def eligibility_command(
         say_json(answer)
         return
     rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
-    say(f"{unit}, năm {season}: {viet(answer.points)} điểm, xếp loại tổ chức đảng: {rating}")
+    rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
+    say(f"{unit}, năm {season}: {viet(answer.points)} điểm{rated}")
     if answer.party_basis:
         say(f"    {answer.party_basis}")
     say_regulation(rules, answer.regulation_status)
+    if answer.grade:
+        say(f"Xếp loại: {answer.grade.says}")
+        _say_findings(answer.grade_findings, rules)
+    if answer.place:
+        say(f"{answer.place.says}{' (tạm tính)' if answer.place.provisional else ''}")
     if answer.lowered:
         say(f"{answer.lowered.says} ({rules.cited(answer.lowered.clause)})")
     for verdict in answer.verdicts:
         _say_verdict(verdict, rules, answer.lowered)
+    for asked in answer.confirmations:
+        state = {None: "chưa xác nhận", True: "có", False: "không"}[asked.applies]
+        say(f"Thuộc trường hợp «{asked.name}» ({rules.cited(asked.clause)}): {state}")
     if before := answer.under_previous:
-        say(before.says)
+        say(before.says + (f"; xếp loại: {before.grade.says}" if before.grade else ""))
         for verdict in before.verdicts:
             _say_verdict(verdict, earlier)
 
@@ -256,8 +283,12 @@ def _named(rules: str | Regulation) -> str:
 
 def _say_verdict(verdict: VerdictView, rules: Regulation, lowered: Lowered | None = None) -> None:
     provisional = " (tạm tính)" if verdict.provisional else ""
-    say(f"{AWARDS[verdict.requested]}: {verdict_words(verdict, lowered)}{provisional}")
-    for found in verdict.findings:
+    say(f"{rules.award_label(verdict.requested)}: {verdict_words(verdict, lowered)}{provisional}")
+    _say_findings(verdict.findings, rules)
+
+
+def _say_findings(findings: Sequence[EligibilityFindingView], rules: Regulation) -> None:
+    for found in findings:
         where = ", ".join(map(str, found.positions)) or "—"
         source = f"{rules.cited(found.clause)}; sự kiện {where}"
         say(f"    {EFFECTS[found.effect].capitalize()}: {found.says} ({source})")
@@ -352,10 +383,12 @@ def what_if_command(
     scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
     with opened() as ledger:
         answer = what_if(ledger, scenario)
+        under = {one.regulation for unit in answer.units for one in (unit.before, unit.after)}
+        named = {code: _named(ledger.regulations.by_id(code)) for code in under}
     if json:
         say_json(answer)
     else:
-        _say_supposition(answer)
+        _say_supposition(answer, named)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
@@ -366,7 +399,7 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     return scenario.model_copy(update=given)
 
 
-def _say_supposition(answer: Supposition) -> None:
+def _say_supposition(answer: Supposition, named: Mapping[str, str]) -> None:
     say(f"Năm {answer.season}, đến sự kiện số {answer.as_of.position}")
     if answer.consequences:
         say("Bỏ theo, vì tiếp theo những gì đã bỏ")
@@ -376,26 +409,27 @@ def _say_supposition(answer: Supposition) -> None:
         say("Vẫn giữ, nhưng dựa trên điều theo giả định không có")
     for kept in answer.resting:
         _say_affected(kept)
-    _say_regulations(answer)
+    _say_regulations(answer, named)
     for unit in answer.units:
         if unit.changed:
             say(f"{unit.unit}: {viet(unit.before.figure)} → {viet(unit.after.figure)} điểm")
-            for was, would in zip(unit.before.verdicts, unit.after.verdicts, strict=True):
-                moved = f"{verdict_words(was)} → {verdict_words(would)}"
-                say(f"    {AWARDS[was.requested]}: {moved}")
+            for name, was, would in unit.in_words():
+                say(f"    {name}: {was} → {would}")
     for cluster in answer.clusters:
         say(f"Xếp hạng {cluster.cluster} sau giả định")
         for row in cluster.after:
             say(_standing(row))
+        _say_places(cluster.places_after)
 
 
-def _say_regulations(answer: Supposition) -> None:
+def _say_regulations(answer: Supposition, named: Mapping[str, str]) -> None:
     for unit in {u.after.regulation: u for u in answer.units}.values():
         was, would = unit.before, unit.after
         if was.regulation != would.regulation:
+            instead_of = named[was.regulation].removeprefix("quy định ")
             say(
-                f"Xét theo quy định {would.regulation} ({would.regulation_status}) "
-                f"thay cho {was.regulation} ({was.regulation_status})"
+                f"Xét theo {named[would.regulation]} ({would.regulation_status}) "
+                f"thay cho {instead_of} ({was.regulation_status})"
             )
 
 
@@ -449,9 +483,17 @@ def assess_command(
         Path,
         typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp JSON hoặc JSON Lines, hoặc -."),
     ],
+    under: Annotated[
+        str, typer.Option("--regulation", help="Mã quy định; quy định đã ban hành thì cần sổ cái.")
+    ] = DEFAULT,
 ) -> None:
     """Tính điều kiện khen thưởng từ dữ kiện cho sẵn, không cần sổ cái."""
     content = content_of(file)
+    if under in SHIPPED:
+        rules = regulation(under)
+    else:
+        with opened() as ledger:
+            rules = ledger.regulations.by_id(under)
     with exit_on_faults():
-        answer = assess_input(content, name=str(file))
+        answer = assess_input(content, name=str(file), under=rules)
     typer.echo(answer, nl=False)

@@ -11,6 +11,7 @@ from ledger.questions.award_register import AwardProgress, AwardRegister
 from ledger.questions.calendar import clusters_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.eligibility import Eligibility, VerdictView, eligibilities
+from ledger.questions.place_views import PlaceOfUnit
 from ledger.questions.standings import standings
 from ledger.rulebook.regulation import Regulation
 
@@ -34,6 +35,7 @@ class AwardCandidate:
     verdict: VerdictView | None = None
     basis: Eligibility | None = None
     awaited: str | None = None
+    place: PlaceOfUnit | None = None
 
 
 def candidates(
@@ -63,6 +65,7 @@ def candidates(
                     allowed=verdict.award if verdict else None,
                     verdict=verdict,
                     basis=basis,
+                    place=place.place,
                     awaited=_awaited(award, verdict, rules) if award else None,
                 )
             )

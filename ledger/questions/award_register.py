@@ -9,6 +9,7 @@ contradictions.
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from fractions import Fraction
 from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import (
@@ -30,10 +31,14 @@ from ledger.events import AnyRecorded, standing, voided
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
+from ledger.questions.entrants import Votes, votes_in
 from ledger.questions.papers import PaperFate, fates, noted
+from ledger.questions.place_views import outside_places
+from ledger.questions.placing import Placings
 from ledger.questions.standings import NO_SCORE, Score, scores_of
 from ledger.questions.standings import places as members_of
 from ledger.rulebook.awarding import AwardCase, contradictions, steps_asked
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.quota import TIES, Candidate, over, places
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
@@ -127,7 +132,7 @@ class AwardProgress:
 
 @dataclass(frozen=True, kw_only=True)
 class QuotaView:
-    """One level in one cluster; `quota` is None where the guidance names none.
+    """One level in one cluster; `quota` is None where guidance and regulation name none.
 
     `nominated`, `proposed`, `granted` count units that came at least so far.
     """
@@ -214,6 +219,9 @@ class _Known:
     decided: Mapping[tuple[str, str], _Decided]
     former: Mapping[str, str]
     """The names under which awards were recorded."""
+    placings: Mapping[str, Placing]
+    """By cluster, where awards may depend on the other units."""
+    votes: Votes
 
     def name(self, level: Level) -> str:
         """Return the short name of an award, which the regulation in force may no longer have."""
@@ -276,7 +284,17 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
     scores = scores_of(cards.items())
     guided = f"guidance/{season}"
     guidance = Guidance.folded(guided, journal.history(guided, cut))
+    rules = ledger.regulations.of(state, day)
+    placings = Placings(ledger, season, cut, rules)
+    placed = sorted({*of_unit.values()}) if rules.awards and depends_on_cluster(rules) else ()
+    votes: dict[str, Mapping[str, Fraction]] = {}
+    for code in clusters if "BALLOT" in rules.ties else ():
+        votes |= votes_in(
+            {s: h for s, h in histories.items() if of_unit.get(s.split("/")[2]) == code}
+        )
     return _Known(
+        placings={code: placings.of_cluster(code) for code in placed},
+        votes=votes,
         season=state,
         guidance=guidance,
         former=recorded_names(r for one in (guidance, *awards.values()) for r in one.past),
@@ -284,7 +302,7 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
         clusters=clusters,
         of_unit=of_unit,
         scores=scores,
-        rules=ledger.regulations.of(state, day),
+        rules=rules,
         cited=_cited(histories),
         noted=noted(ledger, cut),
         judged={
@@ -366,6 +384,8 @@ Structure = Mapping[tuple[str, Level], tuple[QuotaView, frozenset[str]]]
 def _structure(known: _Known) -> Structure:
     """Return the view of each quota, and of each level without a quota that has candidates."""
     named = {*known.guidance.quotas}
+    for code, placing in known.placings.items():
+        named |= {(code, level) for level, p in placing.awards.items() if p.number is not None}
     for unit, award in known.awards.items():
         if cluster := known.of_unit.get(unit):
             named |= {(cluster, level) for level in award.levels if _stages(award, level)}
@@ -386,11 +406,17 @@ def _quota(known: _Known, cluster: str, level: Level) -> tuple[QuotaView, frozen
         for stage in ("NOMINATED", "PROPOSED", "GRANTED")
     }
     quota = known.guidance.quotas.get((cluster, level))
+    award, placing = known.rules.award(level), known.placings.get(cluster)
+    by_rules = placing.awards[level] if award and placing else None
+    quota = by_rules.number if by_rules else quota
     within = places(
-        [_candidate(known, unit, level) for unit in stages],
+        _candidates(known, list(stages), level),
         len(stages) if quota is None else quota,
         known.guidance.ties.get((cluster, level), ()),
+        known.rules,
     )
+    if award and by_rules and award.by_place and within.state == "NONE":
+        within = within._replace(tied=by_rules.tied, state=by_rules.state, source=by_rules.source)
     of = known.clusters.get(cluster)
     row = QuotaView(
         cluster=cluster,
@@ -420,11 +446,16 @@ def _stages(award: Award, level: Level) -> frozenset[str]:
     return frozenset(stage for stage, so in found.items() if so)
 
 
-def _candidate(known: _Known, unit: str, level: Level) -> Candidate:
-    file = known.awards[unit].procedure.of(level).file
-    women, people = (file.women, file.people) if file else (None, None)
-    points = known.scores.get(unit, NO_SCORE).ranks_by(known.rules)
-    return Candidate(unit, points, women, people)
+def _candidates(known: _Known, units: Sequence[str], level: Level) -> list[Candidate]:
+    scores = {unit: known.scores.get(unit, NO_SCORE) for unit in units}
+    figures, _ = comparable({u: (s.ranks_by(known.rules), s.scale) for u, s in scores.items()})
+    found = []
+    for unit in units:
+        file = known.awards[unit].procedure.of(level).file
+        women, people = (file.women, file.people) if file else (None, None)
+        votes = known.votes.get(unit, {}).get(level)
+        found.append(Candidate(unit, figures.get(unit), women, people, votes))
+    return found
 
 
 def _award(known: _Known, unit: str, level: Level, structure: Structure) -> AwardProgress:
@@ -435,6 +466,8 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
     first, last = steps.published[:2] if steps.published else (None, None)
     case = case_of_award(award, level, known.guidance, over=of_quota[0].over if of_quota else 0)
     case = case._replace(void=tuple(p for act in case.against_rules for p in known.void[act]))
+    if placing := known.placings.get(cluster or ""):
+        case = case._replace(outside=outside_places(placing, known.rules, unit, level))
     judged, scored = known.judged.get((unit, level)), known.scored.get(unit)
     decided = known.decided.get((unit, level))
     points = known.scores.get(unit, NO_SCORE).figure

@@ -32,6 +32,7 @@ from ledger.questions.findings.charges import ChargedCard
 from ledger.questions.reprimand_states import ReprimandView
 from ledger.questions.reprimands import reprimands_of_card
 from ledger.questions.scorecard import card
+from ledger.rulebook.placing import depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.values import Points
 
@@ -71,7 +72,7 @@ class AwardOnCard:
 _AROUND = frozenset({"season", "dispute", "reprimand"})
 """The kinds of streams that all cards of a season have around them, and that change seldom."""
 _BUT_CARDS = KINDS.keys() - {"scorecard"}
-"""A unit's verdicts may depend on any kind of stream, but on no card other than its own."""
+"""A unit's verdicts may depend on any kind of stream, but only its place on other cards."""
 
 
 class CardPage(NamedTuple):
@@ -142,7 +143,10 @@ def verdicts_on_card(
         return found[0] if found else None
 
     rest_on = (*_BUT_CARDS, f"scorecard/{season}/{unit}")
-    return ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
+    found = ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
+    if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
+        return ledger.kept.answer(KINDS.keys(), ("place", season, unit, valid_on), ask, at=at)
+    return found
 
 
 def awards_on_card(

@@ -173,7 +173,7 @@ def _best(ledger: Ledger, season: str, units: Sequence[str]) -> Mapping[str, str
     rules, found = rules_at_hand(ledger, season), {}
     ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
     for one in eligibilities(ledger, season, units):
-        may = {verdict.award for verdict in one.verdicts}
+        may = one.place.awards if one.place else [verdict.award for verdict in one.verdicts]
         if level := next((level for level in ladder if level in may), None):
             found[one.unit] = level
     return found

@@ -24,7 +24,7 @@ from ledger.projections.past import NOW, Stood, stood
 from ledger.projections.shipped import PROJECTIONS
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Refused, Unknown
-from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.regulation import DEFAULT
 from ledger.values import LAST_POSITION
 
 LIMIT_MAX = 5_000
@@ -85,10 +85,21 @@ _WHOLE = (
     " when 'AGREED' then s.agreed else s.council end"
 )
 """The total of the last layer that lacks no figure, by which units are ranked."""
-_CAPPED = ", ".join(
-    f"'{name}'" for name in ("", *(r for r in SHIPPED if regulation(r).scale.ranked == "CAPPED"))
-)
-"""The regulations that rank by totals as cut to the scale; all others rank by the sums before."""
+
+
+def _of_regulations(ledger: Ledger) -> dict[str, Any]:
+    """Return what the selects need to know of the regulations, as their parameters.
+
+    `capped` are those that rank by totals as cut to the scale. `rules` and `requests` pair each
+    regulation with each award that can be requested under it.
+    """
+    offered = ledger.regulations.offered()
+    return {
+        "capped": [rules.id for rules in offered if rules.scale.ranked == "CAPPED"],
+        "rules": [rules.id for rules in offered for _ in rules.requestable],
+        "requests": [code for rules in offered for code in rules.requestable],
+    }
+
 
 FEEDS: dict[str, Feed] = {
     "scores": Feed(
@@ -106,32 +117,42 @@ FEEDS: dict[str, Feed] = {
         "  then rank() over (partition by season, cluster, left_on is null"
         "   order by ranks_by desc nulls last) end as rank,"
         "  stage, self, review, agreed, council, figure, layer, lacking, left_on,"
-        "  max(moved) over (partition by season, cluster) as position, uncut"
+        "  max(moved) over (partition by season, cluster) as position, uncut, out_of, grade"
         " from (select distinct on (c.season, m.cluster, c.unit) c.season, m.cluster, c.unit,"
         f"   s.stage, s.self, s.review, s.agreed, s.council, {_WHOLE} as figure,"
         f"   s.whole_layer as layer, s.lacking, nullif(s.whole_sum, {_WHOLE}) as uncut,"
-        f"   case when n.regulation in ({_CAPPED}) then {_WHOLE} else s.whole_sum end as ranks_by,"
+        f"   round((case when n.regulation = any(%(capped)s) then {_WHOLE} else s.whole_sum end)"
+        "    ::numeric(40, 20) / s.scale, 16) as ranks_by,"
+        "   s.scale as out_of, g.facts::json ->> 'grade' as grade,"
         "   case when s.unit = m.unit and m.to_day < n.ends_on then m.to_day end as left_on,"
-        "   max(greatest(s.position, m.position, n.position))"
+        "   max(greatest(s.position, m.position, n.position, g.position))"
         "    over (partition by c.season, m.cluster, c.unit) as moved"
         "  from {at}score c join {at}season n on n.season = c.season"
         "  join {at}member m on m.unit = c.unit and (m.from_day <= n.ends_on) is not false"
         "  left join {at}score s on s.season = c.season and s.unit = c.unit"
         "   and m.from_day <= n.ends_on and (m.to_day >= n.starts_on) is not false"
+        "  left join {at}eligibility_fact g on g.season = c.season and g.unit = s.unit"
+        "   and starts_with(g.source, 'grade/')"
         "  order by c.season, m.cluster, c.unit, s.unit nulls last, m.from_day desc) p",
         (
             "season", "cluster", "unit", "rank", "stage", "self", "review", "agreed", "council",
-            "figure", "layer", "lacking", "left_on", "position", "uncut",
+            "figure", "layer", "lacking", "left_on", "position", "uncut", "out_of", "grade",
         ),
         3,
     ),
     "eligibility": Feed(
-        "select season, unit, requested, max(position) as position from ("
+        "select season, unit, requested, max(position) as position from ("  # noqa: S608 — our own text
         "  select season, unit, position from {at}score"
         "  union all select season, unit, position from {at}eligibility_fact where unit <> ''"
         "  union all select s.season, s.unit, f.position from {at}eligibility_fact f"
         "   join {at}score s on s.season = f.season where f.unit = ''"
-        " ) moved cross join (values ('GOV_FLAG'), ('CITY_FLAG'), ('CITY_MERIT')) r (requested)"
+        " ) moved join ("
+        # Awards of a regulation that the season had before stay as deleted rows.
+        "  select distinct season, requested from {at}eligibility_fact"
+        "   left join json_array_elements(facts::json -> 'adopted') adopted on true"
+        "   join unnest(%(rules)s::text[], %(requests)s::text[]) r (regulation, requested)"
+        f"   on regulation = coalesce(adopted ->> 1, '{DEFAULT}') where unit = ''"
+        " ) r using (season)"
         " group by season, unit, requested",
         (
             "season", "unit", "requested", "headline", "award", "merit", "requested_met",
@@ -261,9 +282,14 @@ def _selecting(
 ) -> Iterator[tuple[Connection[Any], Stood, AsOf]]:
     """Yield a connection on one state of the read models, where their rows are, and as of when."""
     at = None if as_of is None else ledger.cut(as_of)[1]
+    ruled = _of_regulations(ledger) if "eligibility_fact" in shape.tables else {}
     with ledger.reading() as connection:
         among = NOW if at is None else stood(connection, PROJECTIONS, shape.tables, at.position)
-        yield connection, among, at or head_of(connection)
+        yield (
+            connection,
+            among._replace(params={**among.params, **ruled}),
+            at or head_of(connection),
+        )
 
 
 def _ordered(shape: Feed, condition: str) -> str:

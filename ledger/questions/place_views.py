@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ledger.rulebook.case import Facts
-from ledger.rulebook.eligibility import GradeVerdict
+from ledger.rulebook.eligibility import GradeVerdict, Grounds
 from ledger.rulebook.placing import AwardPlaces, Placing, has_places
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
@@ -119,6 +119,31 @@ def places_of_units(
         )
         for unit in units or placing.grounds
     }
+
+
+def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) -> str | None:
+    """Return why a unit's place does not give it an award; None if it does, or is not known.
+
+    Its place also gives it any award below its own. Conditions of its own case are not told here.
+    """
+    award = rules.award(code)
+    if award is None or unit not in placing.ranks:
+        return None
+    grounds = placing.grounds[unit]
+    if not grounds.admits(code):
+        alone = Grounds(grounds.facts._replace(beyond=()), rules).admits(code)
+        beyond = [f.says for f in grounds.verdict(code).findings if f.fact == "beyond"]
+        return beyond[0] if alone and beyond else None
+    down_to = [a for a in rules.awards[: rules.rank[code] + 1] if not a.beside]
+    for higher in [award] if award.beside else down_to:
+        places = placing.awards[higher.code]
+        reached = unit in (*places.inside, *places.contending)
+        if reached or places.unnumbered or placing.lowered.get(unit) == higher.code:
+            return None
+    if not award.by_place:
+        return None
+    whose = "; ".join(_about_award(placing, award))
+    return f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}"
 
 
 def is_provisional(placing: Placing) -> bool:

@@ -37,6 +37,7 @@ ContradictionCode = Literal[
     "NEEDS_TITLE",
     "NOT_IN_REGULATION",
     "CLUSTER_BALLOT_UNMET",
+    "OUTSIDE_PLACES",
 ]
 
 
@@ -70,6 +71,8 @@ class AwardCase(NamedTuple):
     granted_too: frozenset[str] = frozenset()
     """The awards of the same year that the unit is proposed for, and those that it was granted."""
     cluster_ballot_met: bool | None = None
+    outside: str | None = None
+    """Why the unit's place in its cluster does not give it this award, in Vietnamese."""
 
 
 class Contradiction(NamedTuple):
@@ -135,6 +138,8 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     if case.over and (case.nominated or case.proposed or case.granted):
         says = f"Cụm, khối vượt {case.over} đơn vị so với số lượng được giao"
         found.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
+    if award and case.outside and (case.nominated or case.proposed or case.granted):
+        found.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
     own = award.clause if award and not rules.is_shipped else None
     return tuple(c._replace(clause=_clause(c.clause, own, rules)) for c in found)
 

@@ -5,7 +5,6 @@ that breaks a rule, and is cured by the event after which the rule is met again 
 """
 
 from collections.abc import Iterator, Mapping
-from decimal import Decimal
 
 from ledger.aggregates.award import (
     Award,
@@ -24,6 +23,7 @@ from ledger.questions.award_register import case_of_award
 from ledger.questions.dossier import Dossier
 from ledger.questions.findings.finding import Finding, cured
 from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
+from ledger.rulebook.placing import comparable
 from ledger.topics import clause_about
 from ledger.values import viet
 
@@ -117,8 +117,10 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
     cluster = of.cluster.code(1)
     decided = [r for r in of.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
     for n, recorded in enumerate(decided, start=1):
-        totals = {unit: _total_before(of, unit, recorded) for unit in recorded.facts.units}
-        if len({*totals.values()}) < 2:  # noqa: PLR2004 — alike means one total
+        cards = {unit: _card_before(of, unit, recorded) for unit in recorded.facts.units}
+        totals = {unit: card.sum(Layer.COUNCIL)[0] for unit, card in cards.items()}
+        figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
+        if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
             continue
         later = [r for r in decided[n:] if r.facts.level == recorded.facts.level]
         award = recorded.facts.said.award(recorded.facts.level)
@@ -131,11 +133,11 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _total_before(of: Dossier, unit: str, decided: AnyRecorded) -> Decimal | None:
-    """Return the total that a unit's card had when something was decided."""
+def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
+    """Return a unit's card as it was when something was decided."""
     stream = f"scorecard/{of.code}/{unit}"
     known = [r for r in of.streams.get(stream, ()) if r.position < decided.position]
-    return Scorecard.folded(stream, known).sum(Layer.COUNCIL)[0]
+    return Scorecard.folded(stream, known)
 
 
 def guidance_of(of: Dossier) -> Guidance:
