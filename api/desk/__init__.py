@@ -13,6 +13,7 @@ from api.desk import (
     board,
     council_sessions,
     criteria_tables,
+    grade_sheet,
     hearings,
     inspections,
     letterheads,
@@ -39,6 +40,6 @@ def join(app: FastAPI) -> None:
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions,
-        criteria_tables,
+        criteria_tables, grade_sheet,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

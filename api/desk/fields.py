@@ -234,6 +234,7 @@ def drawn(
         for name, field in model.model_fields.items()
         if name not in _LEFT_OUT or (name == SEEN and field.is_required())
         if not only or name in only
+        if within or choices is None or name not in choices.needless
     )
     return tuple(field for field in fields if not field.is_idle)
 

@@ -14,7 +14,7 @@ from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
-from ledger.acts.steps import rights_in
+from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
 from ledger.fields import Topics, marks_of
 from ledger.ledger import Ledger
@@ -87,7 +87,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         serves = councils_served(ledger, role.body, today, standing)
         for action, query in _about(about, topic, scope):
             if held(rights_in(scope, action.name), by, today, scope, binding, standing, serves):
-                found.append(_offer(role, action, query))
+                found.append(_offer(role, action, query, scope))
     return sorted(found, key=attrgetter("role"))
 
 
@@ -124,9 +124,15 @@ def _naming(action: Action, topic: str) -> str:
     return ""
 
 
-def _offer(role: PresentRole, action: Action, query: Mapping[str, str]) -> Offer:
+def _offer(role: PresentRole, action: Action, query: Mapping[str, str], scope: Scope) -> Offer:
     path = f"{desk(role)}/acts/{action.name}?{urlencode(query)}"
     if not {"season", "unit"} <= query.keys():
         return Offer(action.says, path, role.viet)
     card = query["season"], query["unit"]
-    return Offer(action.says, path, role.viet, frozenset(action.stages), card)
+    return Offer(
+        action.says,
+        path,
+        role.viet,
+        frozenset(stages_in(scope.rules, action.name, action.stages)),
+        card,
+    )

@@ -43,6 +43,7 @@ CAUSES: dict[str, ReviewCause] = {
     "party-rating": "PARTY_RATING_MOVED",
     "conduct": "CONDUCT_MOVED",
     "matter": "CONDUCT_MOVED",
+    "grade": "GRADE_MOVED",
 }
 
 

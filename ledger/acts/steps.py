@@ -19,6 +19,7 @@ from ledger.acts.rights import (
 )
 from ledger.acts.scope import Scope, resolve
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, before_agreement, before_council
 from ledger.ledger import Ledger
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
@@ -54,7 +55,7 @@ _NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] 
     (
         "không có hội nghị tổng kết",
         lambda rules: has_meeting(rules, "YEAREND"),
-        {"cluster.hold-conference"},
+        {"cluster.hold-conference", "cluster.record-ballot"},
     ),
     ("không có điều kiện nào phải xác nhận", to_confirm, {"conduct.confirm-conditions"}),
     ("không có xếp loại", lambda rules: rules.grades, {"grade.decide", "grade.decide-all"}),
@@ -123,6 +124,16 @@ def present_scopes(ledger: Ledger, by: Actor) -> tuple[Scope, ...]:
 def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:
     """Return who may submit an act in any of some scopes."""
     return tuple(dict.fromkeys(right for scope in scopes for right in rights_in(scope, act)))
+
+
+def stages_in(rules: Regulation, act: str, stated: Collection[str]) -> Collection[str]:
+    """Return the stages of a card in which an act is possible; `stated` are those of its row."""
+    return {
+        "scorecard.enter": OPEN_FOR_UNIT,
+        "cluster.agree-scores": before_agreement(rules),
+        "scorecard.verify": before_council(rules),
+        "cluster.verify-scores": before_council(rules),
+    }.get(act, stated)
 
 
 def needless_fields(rules: Regulation, act: str) -> frozenset[str]:

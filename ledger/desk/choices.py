@@ -113,7 +113,7 @@ class Choices(KnownPlace):
 
         Units that were `given` already stay, and if none is left, all do: the act says why not.
         """
-        if not self._action.stages or not self.season:
+        if not self.season or not self.stages:
             return tuple(groups)
         return _narrowed(groups, lambda unit: unit in given or self.takes(unit))
 
@@ -135,7 +135,10 @@ class Choices(KnownPlace):
     @property
     def scorers(self) -> Names:
         """Return who scores criteria, apart from single bodies, as people here call them."""
-        return {code: leaders_called(name, self.cluster_kind) for code, name in _SCORERS.items()}
+        names = {code: leaders_called(name, self.cluster_kind) for code, name in _SCORERS.items()}
+        if not self.rules.scoring.review:
+            del names["HEAD"]
+        return names if self.rules.scoring.self else names | {"SELF": "Nơi chấm điểm đơn vị"}
 
     def _besides(self) -> tuple[str, ...]:
         """Return what an act of one register never names of the other."""
@@ -155,7 +158,7 @@ class Choices(KnownPlace):
         """Return the codes of a list that the act takes from this role, at this place."""
         act, role = self._action.name, self._by.role
         if names == names_of(MeetingKind):
-            return kinds_for(role)
+            return kinds_for(role) if self.rules.scoring.review else names
         if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
             return {role.value}
         if names == names_of(Role) and act == "erasure.order":
@@ -263,6 +266,7 @@ class Choices(KnownPlace):
             "group": self._criteria_groups,
             "award": self._levels,
             "requestable-award": lambda: self._levels(requestable=True),
+            "grade": lambda: {grade.code: grade.name for grade in self.rules.grades},
             "dossier-item": self._dossier_items,
             "condition": self._conditions,
             "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
@@ -273,6 +277,7 @@ class Choices(KnownPlace):
             "scorer": lambda: {
                 **self.scorers,
                 **self._registers["body"],
+                **({} if self.rules.is_shipped else self.names("unit")),
             },
         }
         headings = {"body": "Cơ quan", "council": "Hội đồng"}
@@ -281,7 +286,7 @@ class Choices(KnownPlace):
     @cached_property
     def _reach(self) -> Of:
         """Return what the act's right for this role must belong to."""
-        return next((r.of for r in self._action.may if r.role is self._by.role), "ledger")
+        return next((r.of for r in self.rights if r.role is self._by.role), "ledger")
 
     def _own(self, names: Names, own: Sequence[str]) -> Names:
         return {code: name for code, name in names.items() if not own or code in own}
@@ -321,7 +326,7 @@ class Choices(KnownPlace):
     @cached_property
     def behalf(self) -> Behalf | None:
         """Return for whom the role may submit the act; None if only for itself."""
-        return next((r.behalf for r in self._action.may if r.role is self._by.role), None)
+        return next((r.behalf for r in self.rights if r.role is self._by.role), None)
 
     def _others(self) -> Names:
         """Return the bodies for which the role may submit the act."""

@@ -4,7 +4,7 @@ Forms begin with it, so that nobody types what was recorded. The lists to choose
 `ledger.desk.choices`.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
@@ -13,6 +13,8 @@ from typing import NamedTuple
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
 from ledger.acts.policy import LEADS
+from ledger.acts.rights import Right
+from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
@@ -49,7 +51,9 @@ STREAMS: Mapping[str, str] = {
 """Things with a stream of their own, which is told by its first event."""
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
 """Acts on what happens in a season, by the first part of their names."""
-_ON_LATEST = frozenset({"scorecard.submit", "cluster.submit-scores", "evidence.provide"})
+_ON_LATEST = frozenset(
+    {"scorecard.submit", "cluster.submit-scores", "evidence.provide", "scorecard.enter"}
+)
 """These acts and those on criteria mean the latest issue; others the one that a card has."""
 
 
@@ -76,7 +80,23 @@ class KnownPlace:
 
     def takes(self, unit: str) -> bool:
         """Tell whether the act is possible at the present stage of a unit's scorecard."""
-        return self._stages.get(unit, "EMPTY") in self._action.stages
+        return self._stages.get(unit, "EMPTY") in self.stages
+
+    @cached_property
+    def stages(self) -> Collection[str]:
+        """Return the stages of a scorecard in which the act is possible; empty if in any."""
+        return stages_in(self.rules, self._action.name, self._action.stages)
+
+    @cached_property
+    def rights(self) -> tuple[Right, ...]:
+        """Return who may submit the act at the place."""
+        named = [self._place["season"]] if "season" in self._place else []
+        return rights_among(scopes_of(self._ledger, self._by, named), self._action.name)
+
+    @cached_property
+    def needless(self) -> frozenset[str]:
+        """Return the fields of the act that are about something the regulation does not have."""
+        return needless_fields(self.rules, self._action.name)
 
     @cached_property
     def _stages(self) -> dict[str, str]:
@@ -200,7 +220,8 @@ class KnownPlace:
         clusters, units = self._members
         own = self._councils
         found = {c: name for c, (name, council) in clusters.items() if not own or council in own}
-        if self._by.role not in {Role.MEMBER, *LEADS}:
+        anywhere = Right(self._by.role, "ledger")
+        if self._by.role not in {Role.MEMBER, *LEADS} or anywhere in self.rights:
             return found
         mine = units[self._by.body].clusters if self._by.body in units else ()
         led = [c for c in mine if self._leads(c)] if self._by.role in LEADS else mine
@@ -373,7 +394,7 @@ class KnownPlace:
         if "cluster" not in self._place:
             return []
         cards = cards_in(self._ledger, self.season, self._place["cluster"])
-        return awaited_scores(cards, self._by)
+        return awaited_scores(cards, self._by, self.rules)
 
     @property
     def records_session(self) -> bool:
@@ -384,7 +405,7 @@ class KnownPlace:
     @property
     def _is_heads(self) -> bool:
         """Tell whether cluster heads submit it; others then do so for their own meetings only."""
-        return any(right.role is Role.HEAD for right in self._action.may)
+        return any(right.role is Role.HEAD for right in self.rights)
 
     @property
     def asked_leaves(self) -> Mapping[str, Leaf]:

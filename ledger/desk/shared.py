@@ -26,7 +26,7 @@ ACTS = frozenset(
         "scorecard.submit", "cluster.adjust", "cluster.score", "cluster.hold-preparatory",
         "cluster.hold-conference", "party-rating.record-all", "reprimand.forward",
         "cluster.receive-files", "cluster.find-standards", "cluster.publish-awards",
-        "award.propose-all", "award.decide-all", "criteria.issue",
+        "award.propose-all", "award.decide-all", "criteria.issue", "grade.decide-all",
     }
 )  # fmt: skip
 """The acts with many lines, which one person rarely fills in alone."""

@@ -21,6 +21,8 @@ _NAME = 24
 """The least width for the names of units."""
 _TOTAL = 11.0
 """The width of a total."""
+_GRADE = 28
+"""The width of a grade."""
 _SIZE = 9.0
 _SHORT = {"SELF": "TC", "REVIEW": "CC", "AGREED": "TN", "COUNCIL": "HĐ"}
 
@@ -38,7 +40,8 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the summary of a cluster (A.II.3, C.2)."""
     groups = _groups(scores)
     names = layer_headings(scores.cards.values(), scores.places)
-    layers = _fitting(groups, tuple(names))
+    graded = (_GRADE,) if scores.places.rules.grades else ()
+    layers = _fitting(groups, tuple(names), sum(graded))
     short = _SHORT if scores.places.rules.scoring.review else _SHORT | {"REVIEW": "TT"}
     figures = [group.width for group in groups for _ in layers] + [_TOTAL] * len(layers)
     over = [
@@ -52,7 +55,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             PrintedTable(
-                widths=(8, None, *figures, 11),
+                widths=(8, None, *figures, 11, *graded),
                 head=(
                     PrintedRow(
                         (
@@ -66,6 +69,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
                                 across=len(layers),
                             ),
                             Cell("Xếp hạng", "center", bold=True, down=2),
+                            *(Cell("Xếp loại", "center", bold=True, down=2) for _ in graded),
                         )
                     ),
                     PrintedRow(
@@ -123,10 +127,11 @@ def _row(
     name = "\n".join(filter(None, (scores.unit(row.unit), left(row) and f"({left(row)})")))
     begin = (Cell(str(nth), "center"), Cell(name))
     columns = (len(groups) + 1) * len(layers) + 1
+    grade = [Cell(row.grade.says if row.grade else "")] if scores.places.rules.grades else []
     card = scores.cards.get(row.unit)
     if card is None:
         why = without_score(row, scores.places)
-        return PrintedRow((*begin, Cell(why, "center", italic=True, across=columns)))
+        return PrintedRow((*begin, Cell(why, "center", italic=True, across=columns), *grade))
     cells = [
         cell
         for group in groups
@@ -134,7 +139,7 @@ def _row(
     ]
     totals = [getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers]
     cells += [Cell(viet(total), "right", bold=True) for total in totals]
-    return PrintedRow((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True)))
+    return PrintedRow((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True), *grade))
 
 
 def _groups(scores: ClusterScores) -> list[CriteriaHeading]:
@@ -158,13 +163,15 @@ def _width(figure: str) -> float:
     return round(ems * _SIZE * 0.353 + 1.65, 2)
 
 
-def _fitting(groups: Sequence[CriteriaHeading], layers: Sequence[str]) -> tuple[str, ...]:
-    """Return the last layers for which there is room, and the unit's own.
+def _fitting(
+    groups: Sequence[CriteriaHeading], layers: Sequence[str], also: int
+) -> tuple[str, ...]:
+    """Return the last layers for which there is room beside `also` mm, and the unit's own.
 
     With very many groups only the last one is left.
     """
     for count in range(min(_STEPS, len(layers)), 1, -1):
         needed = (sum(group.width for group in groups) + _TOTAL) * count
-        if needed + 8 + 11 + _NAME <= _WIDTH:
+        if needed + 8 + 11 + _NAME + also <= _WIDTH:
             return (layers[0], *layers[-count + 1 :])
     return (layers[-1],)

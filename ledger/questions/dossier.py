@@ -33,7 +33,7 @@ from ledger.topics import clause_about
 E = TypeVar("E", bound=Event)
 
 _BEGINS_OR_ENDS = (SelfScoreSubmitted, SelfScoreMissing, ScorecardClosed)
-_OF_UNITS = ("scorecard", "award", "conduct")
+_OF_UNITS = ("scorecard", "award", "conduct", "grade")
 _OF_SEASON = ("meeting", "dispute", "party-rating")
 
 

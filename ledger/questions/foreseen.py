@@ -53,7 +53,7 @@ def set_last(ledger: Ledger, season: str, unit: str, criterion: str) -> AnyRecor
 def unit_of(event: AnyRecorded) -> str | None:
     """Return the unit on whose record an event is; None for records of other things."""
     kind, *codes = event.stream.split("/")
-    return codes[1] if kind in {"scorecard", "award", "conduct", "matter"} else None
+    return codes[1] if kind in {"scorecard", "award", "conduct", "matter", "grade"} else None
 
 
 def units_concerned(events: Sequence[AnyRecorded]) -> tuple[str, ...]:

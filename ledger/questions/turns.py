@@ -32,6 +32,7 @@ from ledger.questions.calendar import clusters_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.cluster_review import cluster_review
 from ledger.questions.dispute_list import disputes
+from ledger.questions.grades import decided_grades
 from ledger.questions.present_roles import at_work
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import first_points
@@ -72,7 +73,7 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
     parts = (
         _explanations, _changed_points, _disputes, _meetings, _reviews, _changes, _cards, _guidance,
-        _awards, _doubtful,
+        _grades, _awards, _doubtful,
     )  # fmt: skip
     return tuple(turn for part in parts for turn in part(ledger, season, by))
 
@@ -228,6 +229,24 @@ def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             units = tuple(dict.fromkeys(one.unit for one in awaited))
             says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
+
+
+def _grades(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the clusters in which units have the council's points, and no grade yet."""
+    if (
+        by.role not in {Role.COUNCIL, Role.STANDING_BODY}
+        or not rules_at_hand(ledger, season).grades
+    ):
+        return
+    for cluster in _of_role(ledger, season, by):
+        done = [c.code(2) for c in cards_in(ledger, season, cluster) if c.stage in _TO_GRADE]
+        graded = decided_grades(ledger, season, done)
+        if units := tuple(unit for unit in done if not graded[unit].decided):
+            says = "Quyết định xếp loại"
+            yield Turn(says=says, cluster=cluster, units=units, act="grade.decide-all")
+
+
+_TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
 
 
 def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:

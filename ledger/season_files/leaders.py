@@ -36,6 +36,9 @@ def check_leaders(check: Check, doubtful: set[str]) -> None:
 
 
 def _assign(check: Check, row: FileRow) -> None:
+    if not check.regulation.scoring.review:
+        check.fault(At(check.files.leaders, row, "role"), "quy định không có cụm, khối trưởng, phó")
+        return
     days = Days.of(row)
     check.put(
         At(check.files.leaders, row, "unit"),

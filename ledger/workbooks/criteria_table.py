@@ -11,10 +11,10 @@ from typing import NamedTuple
 from xlsxwriter.utility import xl_rowcol_to_cell
 from xlsxwriter.worksheet import Worksheet
 
-from ledger.aggregates.scorecard.stages import Layer
-from ledger.code_names import names_of
 from ledger.questions.card_results import CardResult
 from ledger.questions.scorecard import LAYER_FIELDS, LineView
+from ledger.rulebook.regulation import Scoring
+from ledger.rulebook.steps import layer_names
 from ledger.workbooks.book import (
     GREY,
     HEAD_GREY,
@@ -31,7 +31,6 @@ from ledger.workbooks.rule_formulas import total_formula
 
 KEPT = (("Mục", 7.0), ("Tiêu chí", 40.0), ("Điểm tối đa", 8.0))
 _FIGURE = 8.0
-_LAYERS = len(LAYER_FIELDS)
 _FIRST = TOP + 2
 """The row of the first criterion, under two rows of headings."""
 _UNDER = 18.0
@@ -48,13 +47,15 @@ class CriteriaTable(NamedTuple):
     title: str
     about: str
     cards: Sequence[tuple[str, CardResult]]
+    layers: Mapping[str, str] = layer_names(Scoring())
+    """The names of the layers that have a column, by code."""
 
     def draw(self, book: Book) -> None:
         """Add the table to a workbook."""
         page = book.sheet(self.name)
         height = book.title(page, self.title, self.about, [width for _, width in KEPT])
         lines = _all_lines([of.card.lines for _, of in self.cards])
-        widths = [width for _, width in KEPT] + [_FIGURE] * _LAYERS * len(self.cards)
+        widths = [width for _, width in KEPT] + [_FIGURE] * len(self.layers) * len(self.cards)
         for n, width in enumerate(widths):
             page.set_column(n, n, width)
         height += self._head(book, page) + _criteria(book, page, lines)
@@ -65,7 +66,9 @@ class CriteriaTable(NamedTuple):
         scale = scales.pop() if len(scales) == 1 else None
         under = _labels(book, page, last, scale, scaled=rescaled or cut)
         for n, (_, of) in enumerate(self.cards):
-            _Unit(book, page, lines, of, len(KEPT) + n * _LAYERS).draw(under)
+            _Unit(book, page, lines, of, len(KEPT) + n * len(self.layers), tuple(self.layers)).draw(
+                under
+            )
         notes = [f"{ABSENT}: tiêu chí không áp dụng cho đơn vị."] * rescaled
         notes += [
             f"{unit}: {'; '.join(of.card.parts.limits)}."
@@ -80,21 +83,23 @@ class CriteriaTable(NamedTuple):
         page.autofilter(_FIRST - 1, 0, last - 1, len(widths) - 1)
         page.repeat_rows(TOP, _FIRST - 1)
         height += _UNDER * (len(under) + len(notes))
-        print_on_a4(page, widths, kept=len(KEPT), blocks=_LAYERS, smallest=0.7, height=height)
+        print_on_a4(
+            page, widths, kept=len(KEPT), blocks=len(self.layers), smallest=0.7, height=height
+        )
 
     def _head(self, book: Book, page: Worksheet) -> float:
         """Write the headings, and return their height."""
         head = {"bold": True, "align": "center", "bg_color": HEAD_GREY}
         for n, (name, _) in enumerate(KEPT):
             page.merge_range(TOP, n, TOP + 1, n, name, book.look(**head))
-        layers = [name[:1].upper() + name[1:] for name in names_of(Layer).values()]
+        layers = self.layers.values()
         for n, (unit, _) in enumerate(self.cards):
-            at = len(KEPT) + n * _LAYERS
-            page.merge_range(TOP, at, TOP, at + _LAYERS - 1, "", book.look(**head))
+            at = len(KEPT) + n * len(self.layers)
+            page.merge_range(TOP, at, TOP, at + len(self.layers) - 1, "", book.look(**head))
             page.write_string(TOP, at, unit, book.look(**head))
             for k, layer in enumerate(layers):
                 page.write_string(TOP + 1, at + k, layer, book.look(**head))
-        units = [Wrapped(unit, _FIGURE * _LAYERS, bold=True) for unit, _ in self.cards]
+        units = [Wrapped(unit, _FIGURE * len(self.layers), bold=True) for unit, _ in self.cards]
         named = [Wrapped(layer, _FIGURE, bold=True) for layer in layers]
         return set_height(page, TOP, units) + set_height(page, TOP + 1, named)
 
@@ -151,20 +156,21 @@ def _labels(
 
 
 class _Unit(NamedTuple):
-    """The four columns of a unit."""
+    """The columns of a unit."""
 
     book: Book
     page: Worksheet
     lines: Mapping[str, LineView]
     of: CardResult
     first: int
+    layers: Sequence[str]
 
     def draw(self, under: Mapping[str, int]) -> None:
         """Write the unit's figures, the sums of headings, and the totals under them."""
         rows = {code: _FIRST + n for n, code in enumerate(self.lines)}
         mine = {line.criterion: line for line in self.of.card.lines}
         before: dict[str, Decimal | None] = {}
-        for k, layer in enumerate(LAYER_FIELDS.values()):
+        for k, layer in enumerate(LAYER_FIELDS[code] for code in self.layers):
             figures = {code: getattr(line, layer) for code, line in mine.items()}
             column = self.first + k
             for code, line in self.lines.items():

@@ -8,8 +8,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from ledger.aggregates.scorecard.stages import CardStage, Layer
-from ledger.code_names import names_of
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, Moment
@@ -19,8 +17,10 @@ from ledger.questions.clauses import event_clauses
 from ledger.questions.directory import NamesView, names_in_season, season_listed, short_name
 from ledger.questions.eligibility import eligibilities_at, verdict_words
 from ledger.questions.log_root import made_from
+from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.questions.standings import Standing, Standings, standings
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import layer_names, layers_under, stages_under
 from ledger.values import viet, viet_day, viet_moment
 from ledger.workbooks.book import Cell, Drawn
 from ledger.workbooks.criteria_table import CriteriaTable
@@ -29,10 +29,10 @@ from ledger.workbooks.sheet import Tab, TabColumn, workbook
 CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (
     TabColumn("Hạng", 6), TabColumn("Đơn vị", 24), TabColumn("Mã đơn vị", 8),
-    TabColumn("Tự chấm", 9), TabColumn("Cụm, khối chấm", 9), TabColumn("Thống nhất", 9),
-    TabColumn("Hội đồng", 9), TabColumn("Tổng điểm", 10, bold=True), TabColumn("Theo bước", 11),
+    TabColumn("Tổng điểm", 10, bold=True), TabColumn("Theo bước", 11),
     TabColumn("Tình trạng phiếu", 16), TabColumn("Ghi chú", 20),
 )  # fmt: skip
+"""The columns that every regulation has; the layers of figures follow the third."""
 CHANGES = (
     TabColumn("Ngày", 11), TabColumn("Đơn vị", 20), TabColumn("Mục", 7), TabColumn("Tiêu chí", 24),
     TabColumn("Bước chấm", 11), TabColumn("Từ", 8), TabColumn("Thành", 8, bold=True),
@@ -87,6 +87,7 @@ def _results(
         card_results(ledger, season, units, as_of=at, valid_on=valid_on),
         names_in_season(ledger, season, as_of, valid_on),
         _shown(register, valid_on),
+        ledger.regulations.by_id(register.regulation),
         whole=cluster is None,
     )
     verdicts = {
@@ -95,16 +96,10 @@ def _results(
         for verdict in of.verdicts
     }
     sheets: list[Drawn] = [
-        found.standings(verdicts, ledger.regulations.by_id(register.regulation)),
+        found.standings(verdicts, found.rules),
         *found.tables(),
     ]
-    proof = made_from(
-        ledger,
-        at,
-        register.as_of.recorded_at,
-        valid_on,
-        ledger.regulations.by_id(register.regulation),
-    )
+    proof = made_from(ledger, at, register.as_of.recorded_at, valid_on, found.rules)
     return Results((*sheets, found.changes(ledger), found.awards(register)), register.as_of, proof)
 
 
@@ -131,6 +126,7 @@ class _Found(NamedTuple):
     cards: Mapping[str, CardResult]
     names: NamesView
     shown: str
+    rules: Regulation
     whole: bool
     """All clusters of the season: then every table says which cluster a row is about."""
 
@@ -155,20 +151,32 @@ class _Found(NamedTuple):
     def standings(self, verdicts: Mapping[tuple[str, str], str], rules: Regulation) -> Tab:
         """Return the units of each cluster in order, with what they could be proposed for."""
         asked = (TabColumn(f"Nếu đề nghị {rules.award_label(c)}", 19) for c in rules.requestable)
-        columns = (*STANDINGS, *asked, TabColumn("Sự kiện số", 8))
+        layers = self._layers()
+        columns = (
+            *STANDINGS[:3], *(TabColumn(name, 9) for name in layers.values()), *STANDINGS[3:],
+            *([TabColumn("Xếp loại", 24)] if rules.grades else []), *asked,
+            TabColumn("Sự kiện số", 8),
+        )  # fmt: skip
         return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", columns, self._places(verdicts, rules))
+
+    def _layers(self) -> dict[str, str]:
+        """Return the names of the layers of figures that have a column, by code."""
+        changes = (change for card in self.cards.values() for change in card.changes)
+        return layers_under(self.rules.scoring, reviewed=any(c.layer == "REVIEW" for c in changes))
 
     def _places(
         self, verdicts: Mapping[tuple[str, str], str], rules: Regulation
     ) -> Iterator[tuple[Cell, ...]]:
-        layers, stages = names_of(Layer), names_of(CardStage)
+        layers, stages = layer_names(rules.scoring), stages_under(rules)
+        figures = [LAYER_FIELDS[layer] for layer in self._layers()]
         for of in self.ranked:
             for row in of.rows:
                 yield (
-                    of.name, row.rank, self.names.get(row.unit, row.unit), row.unit, row.own,
-                    row.review, row.agreed, row.council, row.figure,
-                    _capital(layers.get(row.layer or "", "")),
+                    of.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
+                    *(getattr(row, figure) for figure in figures), row.figure,
+                    layers.get(row.layer or "", ""),
                     _capital(stages.get(row.stage, row.stage)), _capital(_note(row)),
+                    *([row.grade and row.grade.says] if rules.grades else []),
                     *(verdicts.get((row.unit, level)) for level in rules.requestable),
                     row.position,
                 )  # fmt: skip
@@ -188,7 +196,7 @@ class _Found(NamedTuple):
                     name += f" {group}"
                     about += f", nhóm {group}, tiêu chí ban hành lần {first.criteria_version}"
                 title = f"ĐIỂM THEO TIÊU CHÍ NĂM {self.season}"
-                yield CriteriaTable(name, title, f"{about}. {self.shown}", alike)
+                yield CriteriaTable(name, title, f"{about}. {self.shown}", alike, self._layers())
 
     def changes(self, ledger: Ledger) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
@@ -211,7 +219,8 @@ class _Found(NamedTuple):
         criteria = {line.criterion: line.name for line in self.cards[unit].card.lines}
         return (
             cluster, event.on, self.names.get(unit, unit), of.criterion,
-            criteria.get(of.criterion), _capital(names_of(Layer)[of.layer]), of.before, of.after,
+            criteria.get(of.criterion), layer_names(self.rules.scoring)[of.layer],
+            of.before, of.after,
             None if of.before is None else of.after - of.before,
             self.names.on(event.by.body, event.on), event.reason,
             "; ".join(document.printed for document in event.documents),

@@ -62,6 +62,8 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
         ("INSPECTOR", "COUNCIL", "STANDING_BODY"),
         "cuts out of the ledger what is there; tests/evidence",
     ),
+    "grade.decide": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
+    "grade.decide-all": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
     "ledger.init": ((), BEGINS),
     "role.appoint-admin": (
         (),

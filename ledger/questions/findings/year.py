@@ -50,6 +50,7 @@ from ledger.questions.findings.awards import awards, over_quota, steps_left_out,
 from ledger.questions.findings.charges import off_tariff
 from ledger.questions.findings.duties import missed
 from ledger.questions.findings.finding import Finding, cured
+from ledger.questions.findings.grades import grades
 from ledger.questions.findings.meetings import (
     absences,
     against_concurrence,
@@ -452,7 +453,7 @@ PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     own_unit, without_deputy, moved_after_notice, missing_cards, not_agreed,
     disagreements, reprimands, awards, steps_left_out, over_quota, unequal_ties, ended_members,
     without_cluster, rotation, long_terms, regulation_out_of_date, days_of_another_year,
-    off_tariff,
+    off_tariff, grades,
     sessions,
 )  # fmt: skip
 """The findings of the guidance, part by part."""
