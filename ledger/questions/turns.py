@@ -169,7 +169,8 @@ _SHOWN_ELSEWHERE = frozenset(
 
 def _changes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the clusters in which the head changed points that the deputy has not confirmed."""
-    for cluster in _of_role(ledger, season, by) if by.role is Role.DEPUTY else ():
+    asked = by.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
+    for cluster in _of_role(ledger, season, by) if asked else ():
         cards = cards_in(ledger, season, cluster)
         waiting = {card.code(2): head_alone(card.past).waiting for card in cards}
         if changes := [_moved(r.facts) for found in waiting.values() for r in found]:
@@ -191,8 +192,12 @@ def _moved(change: Event) -> str:
 
 
 def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield the annual guidance on awards, as long as the district has issued none."""
-    if by.role is Role.DISTRICT and not standing(ledger.journal.history(f"guidance/{season}")):
+    """Yield the annual guidance on awards, until it is issued, if the numbers are left to it."""
+    if by.role is not Role.DISTRICT:
+        return
+    rules = rules_at_hand(ledger, season)
+    asked = rules.asks_for("award.quota") and not any(award.is_limited for award in rules.awards)
+    if asked and not standing(ledger.journal.history(f"guidance/{season}")):
         yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
 
 

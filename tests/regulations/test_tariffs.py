@@ -75,7 +75,9 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
 
     def proposed(address: str) -> str:
         form = head.read(f"{acts}/{address}").main
-        assert "QĐ 12/QĐ-UBND: trừ 10,00 điểm (Điều 10 khoản 1" in form.text
+        said = form.one("section", **{"aria-labelledby": "charges"}).all("li")[0].text
+        assert "QĐ 12/QĐ-UBND: trừ 10,00 điểm" in said
+        assert "Điều 10 khoản 1" in said
         return form.one("input", name="points").attributes["value"]
 
     def differences() -> list[str]:
