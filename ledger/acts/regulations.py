@@ -47,10 +47,11 @@ def issue(
     author's body serves, or that of the regulation which it replaces; otherwise it serves all.
     """
     checked = check(text)
-    for fault in checked.faults:
-        desk.faults.add(Refused(str(fault), field="text"))
+    wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in checked.faults]
+    for says in wrong:
+        desk.faults.add(Refused(says, field="text"))
     if (rules := checked.rules) is None:
-        raise Refused(str(checked.faults[0]), field="text")
+        raise Refused(wrong[0], field="text")
     issued = {state.code(1): state for state in desk.ledger.regulations.issued()}
     replaced = issued.get(rules.replaces or "")
     council = council or _served(desk) or (replaced.council if replaced else None)

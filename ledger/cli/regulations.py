@@ -46,9 +46,11 @@ def register(app: typer.Typer) -> None:
     app.add_typer(commands, name="regulation")
 
 
-@commands.command("copy", epilog=f"Các mã có sẵn: {', '.join([*examples(), *SHIPPED])}.")
+@commands.command("copy")
 def copy_command(
-    source: _Id,
+    source: Annotated[
+        str, typer.Argument(metavar="MÃ", help="Như vi-du-phuong-2026; xem lệnh list.")
+    ],
     file: Annotated[Path, typer.Argument(metavar="TỆP", help="Tệp mới.")],
     new_id: Annotated[str | None, typer.Option("--id", help="Mã của bản chép.")] = None,
 ) -> None:
@@ -121,6 +123,7 @@ def list_command(json: Json = False) -> None:
     else:
         for listed in answer.regulations:
             _say_listed(listed)
+        say(f"Các ví dụ để chép: {', '.join(examples())}")
 
 
 @commands.command("show")

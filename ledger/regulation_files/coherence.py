@@ -11,9 +11,10 @@ from typing import Any
 
 from ledger.refusals import Path
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.regulation_files.summary import PARTS
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.quota import share_of
-from ledger.rulebook.regulation import PARTY_LEVELS, SHIPPED, Share
+from ledger.rulebook.regulation import PARTY_LEVELS, SHIPPED, ShareLimit
 from ledger.topics import topics
 from ledger.values import MOST_POINTS, is_code, viet, viet_day
 
@@ -116,7 +117,6 @@ def _identity(tables: Table, faults: FaultList) -> None:
 
 
 def _topics(tables: Table, faults: FaultList) -> None:
-    parts = dict.fromkeys(name.partition(".")[0] for name in topics())
     taken: dict[str, str] = {}
     for path, clause in _rows(tables, "clauses"):
         if clause.get("by_hand") and not clause.get("text", "").strip():
@@ -124,15 +124,15 @@ def _topics(tables: Table, faults: FaultList) -> None:
             faults.add(says, *path, "text")
         for n, topic in enumerate(clause.get("about", ())):
             if topic in taken:
-                subject = topics()[topic].says if "." in topic else topic
+                subject = topics()[topic].says if "." in topic else PARTS[topic]
                 says = f"{taken[topic]} đã nói về «{subject}»; mỗi nội dung chỉ gắn với một chỗ"
                 faults.add(says, *path, "about", n)
-            elif topic in parts or topic in topics():
+            elif topic in PARTS or topic in topics():
                 taken[topic] = f"điều khoản {quoted(clause.get('cited') or clause.get('id'))}"
             elif topic is not None:
-                part = (nearest(topic, [*parts, *topics()]) or topic).partition(".")[0]
+                part = (nearest(topic, [*PARTS, *topics()]) or topic).partition(".")[0]
                 near = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
-                accepted = choices(topic, {part: "cả nhóm", **near} if near else [*parts])
+                accepted = choices(topic, {part: "cả nhóm", **near} if near else PARTS)
                 faults.add(f"không có nội dung {quoted(topic)}; {accepted}", *path, "about", n)
 
 
@@ -238,7 +238,10 @@ def _conditions_of_levels(tables: Table, levels: Mapping[str, str], faults: Faul
         wholes = {"CLUSTER": "cả cụm, khối", **others}
         _named(tables, "levels", wholes, (*path, "at_most", "of"), share.get("of"), faults)
         written = share.get("share", "1").replace(" ", "")
-        if not _SHARE.fullmatch(written) or not 0 < share_of(Share(share=written), _MANY) <= _MANY:
+        if (
+            not _SHARE.fullmatch(written)
+            or not 0 < share_of(ShareLimit(share=written), _MANY) <= _MANY
+        ):
             says = f"ghi {quoted(share['share'])}; cần một tỷ lệ không quá 1, như 1/3 hoặc 20%"
             faults.add(says, *path, "at_most", "share")
         if "party_least" in row and not tables.get("party_levels"):

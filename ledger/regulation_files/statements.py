@@ -29,7 +29,7 @@ _MOST_VALUES = 30_000
 """More than 2,000 clauses and 500 cases need; it bounds the time of the check."""
 
 
-class Statement(NamedTuple):
+class _Statement(NamedTuple):
     """A heading or a key with its value, and the line at which it begins."""
 
     line: int
@@ -126,7 +126,7 @@ class _Reader:
         self.lines.setdefault(path, line)
 
 
-def _statements(text: str) -> Iterator[Statement]:
+def _statements(text: str) -> Iterator[_Statement]:
     """Yield the statements; a long text and a list that is still open go on in the next lines."""
     line, counted, end = 1, 0, 0
     while found := _FILLED_LINE.search(text, end):
@@ -144,7 +144,7 @@ def _statements(text: str) -> Iterator[Statement]:
             end = following.start() - 1 if following else len(text)
         line += text.count("\n", counted, start)
         counted = start
-        yield Statement(line, text[start:end].rstrip("\r"))
+        yield _Statement(line, text[start:end].rstrip("\r"))
 
 
 def _escaped(text: str, at: int) -> bool:

@@ -20,7 +20,7 @@ from ledger.rulebook.regulation import (
     NamedBody,
     PartyRung,
     Regulation,
-    Share,
+    ShareLimit,
     ShortcomingName,
 )
 from ledger.topics import clause_about, topics
@@ -29,11 +29,27 @@ from ledger.values import viet, viet_day
 _Lines = Iterator[tuple[str, str | None]]
 """Sentences, each with the id of its clause."""
 
-WHOSE = {
+_WHOSE = {
     "CHIEFS": "người đứng đầu hoặc cấp phó",
     "LEADERS": "người giữ chức vụ lãnh đạo, quản lý",
     "ANYONE": "bất kỳ người nào của đơn vị",
 }
+PARTS = {
+    "cluster": "Tổ chức cụm, khối",
+    "dispute": "Ý kiến khác nhau",
+    "meeting": "Hội nghị",
+    "year": "Công việc trong năm",
+    "model": "Mô hình, điển hình",
+    "criteria": "Tiêu chí",
+    "score": "Chấm điểm",
+    "award": "Khen thưởng",
+    "party": "Xếp loại tổ chức đảng",
+    "conduct": "Kỷ luật, khởi tố",
+    "council": "Hội đồng",
+    "evidence": "Tài liệu của cơ quan phối hợp",
+    "reprimand": "Phê bình, nhắc nhở",
+}
+"""The names of the parts of `topics.toml`."""
 _BODIES: dict[NamedBody, str] = {
     "DISTRICT": "Cơ quan tổ chức thi đua",
     "COUNCIL": "Hội đồng",
@@ -181,7 +197,7 @@ def _threshold(level: AwardRule | GradeRule) -> str | None:
     return None
 
 
-def _share(rules: Regulation, share: Share | None) -> str | None:
+def _share(rules: Regulation, share: ShareLimit | None) -> str | None:
     if share is None:
         return None
     whole = "của cụm, khối" if share.of == "CLUSTER" else f"đạt {level_name(rules, share.of)}"
@@ -264,7 +280,7 @@ def _party(rules: Regulation) -> _Lines:
 def _discipline(rules: Regulation) -> _Lines:
     for row in rules.discipline_forms:
         effect = _effect(rules, row) or "không tự làm đổi kết quả"
-        yield f"{WHOSE[row.who]} bị {row.name}: {effect}", row.clause
+        yield f"{_WHOSE[row.who]} bị {row.name}: {effect}", row.clause
     if rules.discipline_forms and {row.code for row in rules.discipline_forms} != {*DISCIPLINES}:
         yield "Hình thức kỷ luật không ghi ở đây thì theo hình thức nhẹ hơn gần nhất có ghi", None
 
@@ -309,7 +325,7 @@ def _tariffs(rules: Regulation) -> _Lines:
         form = f" từ {DISCIPLINES[row.form]} trở lên" if row.form else ""
         ground = {
             "REPRIMAND": "mỗi văn bản phê bình, nhắc nhở",
-            "DISCIPLINE": f"{WHOSE[row.who]} bị kỷ luật{form}",
+            "DISCIPLINE": f"{_WHOSE[row.who]} bị kỷ luật{form}",
             "LATE_REPORT": f"báo cáo chậm từ {row.from_days or 1} ngày",
         }[row.on]
         yield f"{ground}: trừ {viet(abs(row.points))} điểm", row.clause
@@ -375,12 +391,19 @@ def _by_hand(rules: Regulation) -> _Lines:
     yield from ((clause.text, clause.id) for clause in rules.clauses if clause.by_hand)
 
 
+def _named_topics(rules: Regulation) -> _Lines:
+    for part, title in PARTS.items():
+        of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
+        if named := [says for name, says in of_part.items() if rules.asks_for(name)]:
+            yield f"{title}: {_listed(named)}", None
+
+
 def _uncited(rules: Regulation) -> _Lines:
-    if silent := [t.says for name, t in topics().items() if not rules.cite(clause_about(name))]:
-        follows = (
-            "Sổ vẫn ghi được các việc này, nhưng không đòi ai làm và không viện dẫn điều khoản"
-        )
-        yield f"{_listed(says.replace(';', ',') for says in silent)}. {follows}", None
+    for part, title in PARTS.items():
+        of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
+        silent = [says for name, says in of_part.items() if not rules.cite(clause_about(name))]
+        if silent:
+            yield title if len(silent) == len(of_part) else f"{title}: {_listed(silent)}", None
 
 
 _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ...] = (
@@ -406,6 +429,7 @@ _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ..
     ("leads", "Thời hạn trước hội nghị tổng kết", _leads, "Không có hạn thông báo, họp trước."),
     ("windows", "Thời hạn hằng tháng", _windows, "Không có hạn chuyển văn bản phê bình."),
     ("by_hand", "Điều khoản do người phụ trách xác nhận", _by_hand, None),
-    ("uncited", "Việc không có điều khoản nào nói tới", _uncited, None),
+    ("topics", "Việc có điều khoản nói riêng", _named_topics, None),
+    ("uncited", "Việc không có điều khoản: sổ vẫn ghi được, không viện dẫn gì", _uncited, None),
 )
 """Key, title, sentences, and what follows from silence; None: an empty section says nothing."""

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ledger.rulebook.case import Beyond, Facts
 from ledger.rulebook.eligibility import GradeVerdict, Grounds
 from ledger.rulebook.quota import Candidate, TieState, contest, share_of
-from ledger.rulebook.regulation import AwardRule, Regulation, Share
+from ledger.rulebook.regulation import AwardRule, Regulation, ShareLimit
 
 
 class Entrant(NamedTuple):
@@ -249,7 +249,7 @@ class _Cluster:
             numbers.append(self._allowed(award.at_most, higher))
         return min((number for number in numbers if number is not None), default=None)
 
-    def _allowed(self, limit: Share, higher: int) -> int:
+    def _allowed(self, limit: ShareLimit, higher: int) -> int:
         """Return the number that a share allows; a share of a grade is of that grade and above."""
         ranks = self.rules.grade_rank
         among: Collection[str] = self.entrants

@@ -12,7 +12,7 @@ from math import floor
 from typing import Literal, NamedTuple
 
 from ledger.code_names import name_codes
-from ledger.rulebook.regulation import Regulation, Share, regulation
+from ledger.rulebook.regulation import Regulation, ShareLimit, regulation
 from ledger.values import Text, Value
 
 TieState = Literal["NONE", "BY_RULE", "DECIDED", "OPEN"]
@@ -91,10 +91,10 @@ def over(count: int, quota: int | None) -> int:
     return 0 if quota is None else max(count - quota, 0)
 
 
-def share_of(limit: Share, among: int) -> int:
+def share_of(limit: ShareLimit, among: int) -> int:
     """Return how many units a share allows: never more than the share, but at least its `least`.
 
-    >>> share_of(Share(share="1/3"), 8), share_of(Share(share="20%", least=1), 4)
+    >>> share_of(ShareLimit(share="1/3"), 8), share_of(ShareLimit(share="20%", least=1), 4)
     (2, 1)
     """
     written = limit.share.replace(" ", "")

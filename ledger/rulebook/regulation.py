@@ -265,7 +265,7 @@ class YearRule(Value):
     days: Literal["AS_PRINTED", "FROM_START"] = "FROM_START"
 
 
-class Scoring(Value):
+class ScoringSteps(Value):
     """Which layers of scoring come before the council's."""
 
     self: bool = True
@@ -292,7 +292,7 @@ class LeadershipRule(Parameter):
     term_years: int
 
 
-class Share(Value):
+class ShareLimit(Value):
     """A limit as a fraction, such as "1/3", of the cluster or of those with a grade or an award."""
 
     share: str
@@ -309,7 +309,7 @@ class GradeRule(Parameter):
     threshold: Decimal | None = None
     threshold_percent: Decimal | None = None
     no_zero: bool = False
-    at_most: Share | None = None
+    at_most: ShareLimit | None = None
 
 
 class AwardRule(Parameter):
@@ -333,7 +333,7 @@ class AwardRule(Parameter):
     beside: bool = False
     by_place: bool = False
     places: int | None = None
-    at_most: Share | None = None
+    at_most: ShareLimit | None = None
     needs: tuple[str, ...] = ()
     short: str | None = None
     ballot_law: str | None = None
@@ -505,7 +505,7 @@ class Regulation(Value):
     names: Mapping[NamedBody, str] = {}
     year: YearRule = YearRule()
     scale: ScaleRule
-    scoring: Scoring = Scoring()
+    scoring: ScoringSteps = ScoringSteps()
     quorum: QuorumShare | None = None
     council: QuorumShare | None = None
     """The council's own quorum."""

@@ -6,7 +6,7 @@ a step that a card may go through, and need not.
 
 from typing import Literal
 
-from ledger.rulebook.regulation import Regulation, Scoring
+from ledger.rulebook.regulation import Regulation, ScoringSteps
 from ledger.terms import SCORECARD_STAGES
 
 ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
@@ -20,7 +20,7 @@ def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 
-def layer_names(scoring: Scoring) -> dict[str, str]:
+def layer_names(scoring: ScoringSteps) -> dict[str, str]:
     """Return the names of all four layers of figures, by code."""
     return {
         "SELF": "Tự chấm" if scoring.self else "Điểm ban đầu",
@@ -30,17 +30,17 @@ def layer_names(scoring: Scoring) -> dict[str, str]:
     }
 
 
-def first_points(scoring: Scoring) -> str:
+def first_points(scoring: ScoringSteps) -> str:
     """Return what the points are called with which a card begins, as it follows «điểm»."""
     return "tự chấm" if scoring.self else "ban đầu"
 
 
-def layers_under(scoring: Scoring, *, reviewed: bool = True) -> dict[str, str]:
+def layers_under(scoring: ScoringSteps, *, reviewed: bool = True) -> dict[str, str]:
     """Return the names of the layers of figures that exist, by code.
 
     `reviewed`: the review changed something; if not, a review that need not be is left out.
 
-    >>> list(layers_under(Scoring(review=False, agreed=False), reviewed=False).values())
+    >>> list(layers_under(ScoringSteps(review=False, agreed=False), reviewed=False).values())
     ['Tự chấm', 'Hội đồng']
     """
     exists = {

@@ -17,6 +17,7 @@ from ledger.aggregates.cluster import MemberMove
 from ledger.aggregates.dispute import Ballot, Matter, Vote
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.grade import GradeByRules, UnitGrade
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.meeting import Attendance, Delegates, MeetingKind
 from ledger.aggregates.name_register import NameRegister
@@ -392,6 +393,11 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         given(UnitGrade, stream="grade/2024/PX01"),
         lambda g: g.decide("TOT", regulation(), GradeByRules(), document=None),
         "grade B.II.3; document B.II.3",
+    )],
+    "IssuedRegulation.issue": [(
+        given(IssuedRegulation, stream="regulation/ha-dong-2024"),
+        lambda r: r.issue(regulation(), "", council=None, document=None),
+        "text; document",
     )],
     "Guidance.issue": [(
         guidance.guidance(), guidance.issue(document=None, quotas=[guidance.FLAGS] * 2),

@@ -1,5 +1,6 @@
 """A regulation's file is checked whole, in words from which a clerk can mend it."""
 
+import re
 import time
 import tomllib
 import unicodedata
@@ -10,7 +11,7 @@ import pytest
 
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
-from ledger.regulation_files.summary import summary
+from ledger.regulation_files.summary import PARTS, summary
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
 from ledger.topics import clause_about, topics
@@ -155,7 +156,8 @@ def test_no_value_of_another_type_stops_the_check(text):
 def test_the_largest_file_is_checked_within_a_second_and_a_larger_one_refused():
     case = WARD[WARD.index("[[cases]]") :].split("\n\n")[0] + "\n"
     clauses = "".join(
-        f'[[clauses]]\nid = "x{n}"\ntext = "{"Điều này. " * 25}"\n' for n in range(2000 - WARD.count("[[clauses]]"))
+        f'[[clauses]]\nid = "x{n}"\ntext = "{"Điều này. " * 25}"\n'
+        for n in range(2000 - WARD.count("[[clauses]]"))
     )
     largest = f"{WARD}\n{clauses}{case * 486}"
     began = time.process_time()
@@ -188,7 +190,7 @@ def test_the_copy_of_a_shipped_regulation_is_a_sound_file_with_its_rules_and_cla
     rules = regulation(shipped)
     checked = check(copy_of(rules, None, "cua-ta"))
     assert (checked.faults, checked.rules.id) == ((), "cua-ta")
-    assert summary(checked.rules)[1:-1] == summary(rules)[1:-1]
+    assert summary(checked.rules)[1:-2] == summary(rules)[1:-2]
     for topic in (t for t in topics() if any(c.id == clause_about(t) for c in rules.clauses)):
         assert checked.rules.cited(clause_about(topic)) == rules.cited(clause_about(topic))
 
@@ -228,4 +230,5 @@ def test_the_summary_and_the_manual_leave_out_no_field_of_the_format():
     fields -= {"construction", "readings", "source", "digest"}
     shown_elsewhere = {"title", "label", "cited", "about", "cases", "ground"}
     assert {name for name in fields - shown_elsewhere if f".{name}" not in source} == set()
-    assert {name for name in fields - {"opens"} if f"{name}`" not in manual and f"{name}]" not in manual} == set()  # fmt: skip
+    assert {name for name in fields - {"opens"} if not re.search(rf"`\[*{name}\b", manual)} == set()
+    assert {*PARTS} == {name.partition(".")[0] for name in topics()}
