@@ -21,7 +21,6 @@ from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
-from ledger.aggregates.criteria.criteria import OUTSIDE_BASE
 from ledger.desk import shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed, kept_until
@@ -29,6 +28,7 @@ from ledger.ledger import Ledger
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.criteria_source import criteria_source
 from ledger.questions.directory import names_in_season
+from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.values import Code, viet, with_point
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])

@@ -363,7 +363,8 @@ class _Judge:
         if rating is None:
             self.missing.append(_all_of(_Bar(party=len(_LEVELS) - 1), *map(self._bar, levels)))
             return
-        counts = self.issued or self.case.rated_by in _PERMITTED
+        only_committee = self.rules.get("party_committee_rates", not self.issued)
+        counts = not only_committee or self.case.rated_by in _PERMITTED
         yield _Bar(party=_LEVELS.index(rating) if counts else len(_LEVELS))
         yield from (self._bar(level) for level in levels if level["code"] == rating)
 
@@ -376,7 +377,7 @@ class _Judge:
                 yield self._bar(rule if closes else rules.get("downgrade", {}))
         for discipline in _counting(case.disciplines):
             yield from self._discipline(discipline)
-        rule = rules.get("prosecution")
+        rule = rules.get("prosecution", {})
         for accused in _counting(case.prosecutions) if rule else ():
             named = accused["stage"] in rule["stages"] or "INVESTIGATION" in rule["stages"]
             ended = accused.get("ended")

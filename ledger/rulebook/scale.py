@@ -353,8 +353,8 @@ def caps_of(rows: Sequence[CriterionRow]) -> tuple[GroupCap, ...]:
         return ()
     children = _children(rows)
     return tuple(
-        GroupCap(group=row.code, cap=row.cap, criteria=tuple(leaf.code for leaf in below))
-        for row, below in _capped(_from_the_top(children), children)
+        GroupCap(group=row.code, cap=cap, criteria=tuple(leaf.code for leaf in below))
+        for row, cap, below in _capped(_from_the_top(children), children)
     )
 
 
@@ -367,19 +367,19 @@ def _children(rows: Sequence[CriterionRow]) -> Children:
 
 def _capped(
     order: Sequence[CriterionRow], children: Children
-) -> Iterator[tuple[CriterionRow, Sequence[CriterionRow]]]:
-    """Yield each group that has a cap with all leaves below it, inner groups first."""
+) -> Iterator[tuple[CriterionRow, Decimal, Sequence[CriterionRow]]]:
+    """Yield each group that has a cap, with it and all leaves below it, inner groups first."""
     leaves: dict[str, list[CriterionRow]] = {}
     for row in reversed(order):
         below = children.get(row.code, ())
         leaves[row.code] = [leaf for child in below for leaf in leaves.get(child.code, ())] or [row]
         if below and row.cap is not None:
-            yield row, leaves[row.code]
+            yield row, row.cap, leaves[row.code]
 
 
 def _caps(order: Sequence[CriterionRow], children: Children) -> Iterator[ScaleProblem]:
     """Find caps that limit nothing, or of which it is not clear what they limit."""
-    for row, leaves in _capped(order, children):
+    for row, cap, leaves in _capped(order, children):
         most = sum((leaf.max for leaf in leaves), NOTHING)
         if len({_part(leaf.type) for leaf in leaves}) > 1:
             says = (
@@ -387,9 +387,9 @@ def _caps(order: Sequence[CriterionRow], children: Children) -> Iterator[ScalePr
                 "thưởng hoặc điểm trừ; hãy tách thành các nhóm riêng"
             )
             yield ScaleProblem(row.code, says, field="cap")
-        elif row.cap is not None and not 0 < row.cap <= most:
+        elif not 0 < cap <= most:
             says = (
-                f"nhóm {row.code}: mức tính tối đa {viet(row.cap)} phải lớn hơn 0 và không quá "
+                f"nhóm {row.code}: mức tính tối đa {viet(cap)} phải lớn hơn 0 và không quá "
                 f"{viet(most)}, là tổng các tiêu chí của nhóm"
             )
             yield ScaleProblem(row.code, says, field="cap")

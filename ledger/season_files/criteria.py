@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ledger.rulebook.formulas import SCALE, rule_problems
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import CriterionRow, scale_problems
-from ledger.season_files.check import At, Check, some
+from ledger.season_files.check import At, Check, in_brackets, some
 from ledger.season_files.files import SCORERS
 from ledger.season_files.groups import Group, check_groups, group_of, stream_of, tables_of
 from ledger.season_files.issues import bonus_inside, issue
@@ -75,12 +75,12 @@ def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
         if row["scored_by"] not in {None, *SCORERS, *check.known.bodies, *units}:
             says = "không phải là cơ quan có trong sổ cái"
             check.fault(At(table, row, "scored_by"), says, _scorers(check))
-        for says in _rule_problems(row):
+        for says in _rule_problems(row, in_brackets(SCALE, check.regulation)):
             check.fault(At(table, row, "rule"), says)
     return len(check.faults) == before
 
 
-def _rule_problems(row: FileRow) -> Iterator[str]:
+def _rule_problems(row: FileRow, clause: str = "") -> Iterator[str]:
     """Yield why a row cannot have its rule, as far as its cells can be read (B.I)."""
     rule = of_type(row["rule"], row["type"])
     if rule is None or not row.reads("code", "type", "max"):
@@ -90,7 +90,7 @@ def _rule_problems(row: FileRow) -> Iterator[str]:
         return
     if row["max"] is not None:
         for says in rule_problems(row["code"], row["type"], row["max"], rule):
-            yield f"{says} (điều khoản {SCALE})"
+            yield says + clause
 
 
 def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
@@ -104,7 +104,7 @@ def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
     last = {row["code"]: row for row in rows}
     for problem in scale_problems(tree, check.sums, bonus_inside=bonus_inside(check)):
         row = last[problem.code] if problem.code else rows[0]
-        says = f"{problem.says} (điều khoản {problem.clause})"
+        says = problem.says + in_brackets(problem.clause, check.regulation)
         if problem.code is None:
             says = f"{says}: tiêu chí của {row['cluster']}, nhóm {group_of(row)[1]}"
             check.fault(At(table, row), says)

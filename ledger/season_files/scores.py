@@ -269,7 +269,7 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
         first = lines[code].points if code in lines else None
         if points not in {first, card.own[code]}:
             says = f"theo cách tính của bộ tiêu chí là {viet(card.own[code])} điểm; ghi đúng số "
-            says += f"này hoặc để trống (điều khoản {SCALE})"
+            says += f"này hoặc để trống{in_brackets(SCALE, check.regulation)}"
             check.fault(At(check.files.self_scores, row, "points"), says)
 
 
