@@ -61,6 +61,7 @@ HELP: Mapping[str, Mapping[str, tuple[int, str]]] = {
         "scored_by": (31, "Chọn trong danh sách, hoặc ghi mã một cơ quan. Mục lớn thì để trống."),
         "group": (12, "Chỉ ghi khi cụm, khối có nhiều bảng tiêu chí."),
         "rule": (26, "Cách ghi ở tài liệu «Tệp của năm thi đua»; để trống là tự cho điểm."),
+        "cap": (12, "Chỉ ghi cho mục lớn được tính ít hơn tổng các tiêu chí của nó."),
     },
     "self_scores.csv": {
         "unit": (12, "Mã đơn vị."),
