@@ -111,6 +111,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         items=_items(answer),
         levels={code: choices.rules.award_name(code) for code in choices.rules.rank},
         nominable=choices.names("requestable-award"),
+        titles=[code for code in choices.rules.requestable if code in choices.rules.titles],
         leaves=choices.leaves,
         wrong=list(_wrong(filled, fields, rows, names)),
         came=came,

@@ -72,11 +72,11 @@ def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None
     if level in accepted:
         return
     if level in rules.rank:
-        says = f"{rules.award_name(level)} không phải mức được suy tôn"
+        says = f"{rules.award_name(level)} không suy tôn ở đây được"
     else:
         says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
     listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
-    hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức khen thưởng nào"
+    hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức nào như vậy"
     raise Refused(f"{says}; {hint}", under=clause_about("award.general"), field="level")
 
 

@@ -13,7 +13,7 @@ from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.adjustments import Adjusted
 from ledger.acts.agreement import AGREED_FOR_GOOD, Agreed, agree
 from ledger.acts.award_procedure import CountedVotes, record_cluster_ballot
-from ledger.acts.awards import nominate
+from ledger.acts.awards import must_be_award, nominate
 from ledger.acts.clusters_leadership import introduce
 from ledger.acts.combined import Combined
 from ledger.acts.disputes import settle
@@ -95,6 +95,10 @@ class Elected(Value):
     nominated: Annotated[
         bool, Called("Suy tôn", "Hội nghị có suy tôn đơn vị ở mức này hay không.")
     ] = True
+    titles: Annotated[
+        tuple[NominatedLevel, ...],
+        Called("Kèm danh hiệu", "Danh hiệu xét riêng mà hội nghị cũng suy tôn, nếu quy định có."),
+    ] = ()
 
 
 class IntroducedHere(Value):
@@ -249,6 +253,7 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     )  # fmt: skip
     paper, in_writing = document or minutes, sum(one.in_writing for one in attendance)
     desk.faults.once((one.unit for one in elected), field="elected")
+    rules = desk.scope.rules
     for n, one in enumerate(elected):
         if one.in_favour is not None:
             votes = CountedVotes(
@@ -262,6 +267,10 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
         if one.nominated:
             with whole.part("elected", n) as part:
                 nominate(part, season, one.unit, level=one.level, meeting=meeting, document=minutes)
+        for title in dict.fromkeys(title for title in one.titles if title != one.level):
+            with whole.part("elected", n) as part:
+                must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
+                nominate(part, season, one.unit, level=title, meeting=meeting, document=minutes)
     says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
     if introduced and desk.faults.check(for_season, says, field="for_season"):
         for n, leader in enumerate(introduced):

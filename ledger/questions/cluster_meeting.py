@@ -180,7 +180,6 @@ def _best(ledger: Ledger, season: str, units: Sequence[str]) -> Mapping[str, str
 
 
 def _nominated(history: Sequence[AnyRecorded]) -> str | None:
-    nominations = (
-        r.facts.level for r in reversed(standing(history)) if isinstance(r.facts, AwardNominated)
-    )
-    return next(nominations, None)
+    """Return the award for which a unit was nominated last, or else a title beside the awards."""
+    made = [r.facts for r in reversed(standing(history)) if isinstance(r.facts, AwardNominated)]
+    return min(made, key=lambda one: bool(one.beside)).level if made else None

@@ -26,12 +26,15 @@ from tests.acts.conftest import (
     STANDING,
     UNITS,
     A,
+    lines,
+    member,
 )
 from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.documents.test_papers import texts
 from tests.regulations.ward import SEASON, WARD, under
 
 B, C = UNITS[3:5]
+CONFERENCE = f"/seasons/{SEASON}/clusters/C1/year-end-conference"
 BY_PLACE = """
 id = "theo-thu-hang"
 title = "Quy chế thi đua xã Mẫu"
@@ -39,7 +42,7 @@ valid_from = 2026-01-01
 paper = { example = true, issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế" }
 names = { DISTRICT = "UBND xã Mẫu", CITY = "UBND tỉnh Mẫu" }
 scale = { clause = "1", total = "1000.00" }
-clauses = [{ id = "1", cited = "Điều 1" }, { id = "2", cited = "Điều 2", about = ["award"] }]
+clauses = [{ id = "1", cited = "Điều 1" }, { id = "2", cited = "Điều 2", about = ["award", "meeting.yearend"] }]
 
 [[awards]]
 clause = "2"
@@ -127,8 +130,8 @@ def test_a_ward_takes_its_own_awards_from_the_nomination_to_the_decision(stand):
     }  # fmt: skip
     assert "Cờ thi đua" not in proposal(ward)  # its ballot is still to come
 
-    lines = [{"unit": A, "level": "CO-TP"}, {"unit": B, "level": "GK-PHUONG"}]
-    ward.put("award.propose-all", COUNCIL, season=SEASON, lines=lines, document=PAPER)
+    listed = [{"unit": A, "level": "CO-TP"}, {"unit": B, "level": "GK-PHUONG"}]
+    ward.put("award.propose-all", COUNCIL, season=SEASON, lines=listed, document=PAPER)
     assert breaches(ward) == {
         (A, "CO-TP"): [("NO_STANDARDS", "9.1"), ("NO_BALLOT", "9.1"), ("NOT_PUBLISHED", "9.1")],
         (B, "GK-PHUONG"): [],
@@ -141,13 +144,20 @@ def test_a_ward_takes_its_own_awards_from_the_nomination_to_the_decision(stand):
         decide(ward, DISTRICT, A, "CO-TP")
     granted = decide(ward, DISTRICT, B, "GK-PHUONG").facts.words()
     assert granted.startswith("UBND phường Mẫu quyết định tặng Giấy khen của Chủ tịch UBND phường,")
+    flag = ward.put("scorecard.submit", member(B), lines=lines(I_1="100"), **ward.of(B)).events[-1]
+    assert "xem xét lại Giấy khen của Chủ tịch UBND phường" in flag.facts.words()
 
 
 def test_awards_by_place_have_their_number_and_a_title_stands_beside_them(stand, at_desk):  # noqa: F811
     ward = under(stand, BY_PLACE)
     scored(ward, {A: 950, B: 900, C: 850})
-    for unit, level in ((A, "CO"), (A, "TT"), (B, "GK")):
-        nominate(ward, unit, level)
+    ward.put(
+        "cluster.hold-conference", HEAD, season=SEASON, cluster="C1", meeting="TK-2",
+        chair=HEAD_UNIT, attendance=[{"unit": unit, "came": ["LEADER"]} for unit in UNITS],
+        elected=[{"unit": A, "level": "CO", "titles": ["TT"]}, {"unit": B, "level": "GK"}],
+    )  # fmt: skip
+    head = at_desk(HEAD.person).read(f"/desk/{HEAD_UNIT}:HEAD{CONFERENCE}?again=1")
+    assert "kèm Tập thể lao động tiên tiến" in head.main.text
     assert [*breaches(ward)] == [(A, "CO"), (A, "TT"), (B, "GK")]
     assert waiting(ward) == {"award.propose-all": (A, B)}
     sheet = at_desk(COUNCIL.person).client.get(
@@ -201,9 +211,9 @@ def test_awards_of_an_earlier_regulation_are_still_shown_and_can_be_cancelled(st
 
 
 def test_a_shipped_regulation_refuses_every_line_with_another_award(office):
-    lines = [{"unit": A, "level": "CO-TP"}, {"unit": B, "level": "GK"}]
+    listed = [{"unit": A, "level": "CO-TP"}, {"unit": B, "level": "GK"}]
     refusal = office.refused(
-        Refused, "award.propose-all", COUNCIL, season="2024", lines=lines, document=PAPER
+        Refused, "award.propose-all", COUNCIL, season="2024", lines=listed, document=PAPER
     )
     assert [fault.path for fault in refusal.errors] == [("lines", n, "level") for n in (0, 1)]
     lowest = {"level": "LOCAL_MERIT", "meeting": "TK", **office.of(A)}
