@@ -13,7 +13,7 @@ from xlsxwriter.worksheet import Worksheet
 
 from ledger.questions.card_results import CardResult
 from ledger.questions.scorecard import LAYER_FIELDS, LineView
-from ledger.rulebook.regulation import Scoring
+from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names
 from ledger.workbooks.book import (
     GREY,
@@ -47,7 +47,7 @@ class CriteriaTable(NamedTuple):
     title: str
     about: str
     cards: Sequence[tuple[str, CardResult]]
-    layers: Mapping[str, str] = layer_names(Scoring())
+    layers: Mapping[str, str] = layer_names(ScoringSteps())
     """The names of the layers that have a column, by code."""
 
     def draw(self, book: Book) -> None:
