@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from datetime import date
 from decimal import Decimal
+from itertools import chain
 from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import Field, ValidationError
@@ -398,11 +399,13 @@ class _UnitsCase(WorkedCase):
     def run(self, rules: Regulation) -> _Found:
         entrants = [Entrant(u.code, u.facts(), u.women, u.people) for u in self.units]
         placing = fill_places(entrants, rules, quotas=self.places)
-        found: dict[str, list[str]] = {level.code: [] for level in (*rules.awards, *rules.grades)}
+        found: dict[str, list[str]] = {code: [] for code in (*rules.rank, *rules.grade_rank)}
         for unit, graded in placing.grades.items():
             found.get(graded.grade or "", []).append(unit)
         found |= {code: [*places.inside] for code, places in placing.awards.items()}
-        found[_UNDECIDED] = [*{unit for places in placing.awards.values() for unit in places.contending}]
+        found[_UNDECIDED] = [
+            *{unit for places in placing.awards.values() for unit in places.contending}
+        ]
         return {code: sorted(units) for code, units in found.items()}
 
 
@@ -424,8 +427,8 @@ def work_case(
 ) -> CaseOutcome | None:
     """Read the case at an index of `[[cases]]`, and run it; None if it or the rules are faulty."""
     here = ("cases", n)
-    keys = [key for key in table if key in _KINDS] or [nearest(key, _KINDS) for key in table]
-    kind = next((_KINDS[key] for key in keys if key), None)
+    keys = chain(table, (nearest(key, _KINDS) or "" for key in table))
+    kind = next((_KINDS[key] for key in keys if key in _KINDS), None)
     if kind is None:
         if not faults.touches(*here):
             faults.add(f"ca mẫu chưa có dữ kiện; cần một trong: {', '.join(_KINDS)}", *here)

@@ -75,6 +75,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
         ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
         MANY,
     ),
+    "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
     "season.load": (("STANDING_BODY",), BEGINS),
 }
