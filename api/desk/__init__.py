@@ -29,6 +29,7 @@ from api.desk import (
     self_scores,
     slips,
 )
+from api.desk.regulation_form import editing
 
 __all__ = ["join"]
 
@@ -40,6 +41,6 @@ def join(app: FastAPI) -> None:
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions,
-        criteria_tables, grade_sheet,
+        criteria_tables, editing, grade_sheet,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

@@ -52,6 +52,10 @@ def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Type
         found.append(("month", f"{batch[2]}/{batch[1]}"))
     if SEEN in fields and fields[SEEN].is_required() and choices.present_rating:
         found.append((SEEN, choices.present_rating))
+    adopts = {"regulation", "from_day"} <= fields.keys()
+    if adopts and (adoption := choices.adoption(asked.get("regulation", ""))):
+        likely = {"regulation": adoption[0], "from_day": viet_day(adoption[1])}
+        found += [(name, value) for name, value in likely.items() if not asked.get(name)]
     given = {name for name, _ in found}
     found += [(name, value) for name, value in _known(fields, choices) if name not in given]
     found += _of_table(fields, choices)

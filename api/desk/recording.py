@@ -41,6 +41,7 @@ from ledger.questions.foreseen import (
     units_concerned,
 )
 from ledger.questions.foreseen_findings import findings_caused
+from ledger.questions.regulation_change import regulation_change
 from ledger.refusals import LedgerError, Unknown
 from ledger.rulebook.leadership import leaders_called
 from ledger.values import position_written, viet
@@ -143,7 +144,7 @@ def _number(written: str) -> int:
 @router.get("/forms/{id}")
 def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Return what a form would record; or the form again, with everything that is wrong."""
-    form = _form(ledger, hat, id)
+    form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
     hat, files = hat.about(form.place.get("season")), uploads.listed(ledger, form)
@@ -172,6 +173,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
         caused=findings_caused(ledger, events),
+        change=regulation_change(ledger, events),
         in_sentences=names_over_time(ledger, None, None),
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
         questions=_questions(ledger, form, found.moved, names),
@@ -186,7 +188,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
 
     If anything changed since, nothing is recorded, and the check page says what.
     """
-    form = _form(ledger, hat, id)
+    form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
     if sent.own.get("_do") == "settle":
@@ -218,7 +220,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
 @router.post("/forms/{id}/removal")
 def give_up(ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Remove a form that its author does not want to go on with."""
-    form = _form(ledger, hat, id)
+    form = opened_form(ledger, hat, id)
     if form.recorded is None:
         forms.remove(ledger, form)
     return RedirectResponse(hat.link(), 303)
@@ -227,7 +229,7 @@ def give_up(ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
 @router.get("/forms/{id}/receipt")
 def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Return what a form recorded."""
-    form = _form(ledger, hat, id)
+    form = opened_form(ledger, hat, id)
     if form.recorded is None:
         return _to(hat, form)
     hat, names = hat.about(form.place.get("season")), names_now(ledger)
@@ -352,6 +354,8 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
         yield f"Sổ khen thưởng năm {codes[0]}", f"/seasons/{codes[0]}/awards"
     elif kind in {"unit", "cluster", "body"}:
         yield names.get(codes[0], codes[0]), f"/bodies/{codes[0]}"
+    elif kind == "regulation":
+        yield "Trang của quy định: xem, tải về, áp dụng", f"/regulations/{codes[0]}"
     elif kind == "role":
         yield f"Người mang mã {codes[0]}", f"/persons/{codes[0]}"
         yield "Tài khoản đăng nhập: mời người chưa có mật khẩu", hat.link("/accounts")
@@ -389,7 +393,8 @@ def _retyped(ledger: Ledger, form: Form, typed: forms.Typed, opened: int) -> For
     )
 
 
-def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
+def opened_form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
+    """Return a form that a role may go on with. Unknown: it has none of this id."""
     found = shared.opened_by(ledger, hat.actor, id)
     if found is None:
         raise Unknown(

@@ -31,6 +31,8 @@ class ActSheet(NamedTuple):
     """Leaves out the rows in which nothing was changed."""
     begin: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
     """Fills in a new form at a place; by default that is done as for a slip."""
+    verbatim: tuple[str, ...] = ()
+    """Fields that the sheet writes itself; they reach the act with their spaces and line ends."""
 
 
 OPEN = "open:"

@@ -11,6 +11,7 @@ from pydantic import BaseModel
 from api.bodies import PartlyReadError, strict_json
 from api.desk.fields import SEEN, Filled
 from api.desk.filled import body_of, left_empty, name_of, names_of_faults
+from api.desk.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
@@ -84,6 +85,8 @@ def body_from(form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
     """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
     model = ACTIONS[form.act].body
     given = body_of(model, Filled(with_days(with_files(typed, uploads))))
+    if sheet := SHEETS.get(form.act):
+        given |= {name: value for name, value in typed if name in sheet.verbatim}
     body: BaseModel = model.model_validate(strict_json(model, json.dumps(given).encode()))
     return body
 

@@ -88,4 +88,5 @@ def _pages(season: str | None, *, log: bool) -> list[tuple[str, str]]:
         ("Văn bản, biểu mẫu", f"{at}/papers"),
         ("Các việc đã ghi", f"{at}/events"),
     ]
-    return [*(of_season if season else ()), *([("Nhật ký minh bạch", "/log")] if log else ())]
+    of_ledger = [("Quy định", "/regulations"), *([("Nhật ký minh bạch", "/log")] if log else ())]
+    return [*(of_season if season else ()), *of_ledger]

@@ -129,6 +129,8 @@ def _links(role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
     pages = [] if role.role in READERS else [("Việc cần làm", board)]
     if season:
         pages += _pages(role, f"/seasons/{season}")
+    if role.role in {Role.STANDING_BODY, Role.ADMIN}:
+        pages.append(("Quy định", "/regulations"))
     return [MenuLink(name, path) for name, path in pages]
 
 

@@ -46,6 +46,7 @@ from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import BODIES, DEFAULT, SILENT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under
+from ledger.rulebook.validity import out_of_date
 from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
 
 
@@ -495,6 +496,7 @@ def _environment() -> Environment:
         facts=rows,
         page=_DrawnPage(),
         rules_of=rules_of,
+        out_of_date=out_of_date,
         clause_link=clause_link,
         event_clause=event_clause,
         reading_link=reading_link,

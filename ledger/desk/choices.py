@@ -26,6 +26,7 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.year.terms import VIET_DUTY
 from ledger.code_names import names_of
+from ledger.desk.adoptions import proposed_adoption, regulations_named
 from ledger.desk.known_documents import known_documents
 from ledger.desk.known_place import STREAMS, KnownPlace, Names
 from ledger.desk.meetings import kinds_for
@@ -139,6 +140,10 @@ class Choices(KnownPlace):
         if not self.rules.scoring.review:
             del names["HEAD"]
         return names if self.rules.scoring.self else names | {"SELF": "Nơi chấm điểm đơn vị"}
+
+    def adoption(self, wanted: str) -> tuple[str, date] | None:
+        """Return the regulation that the season most likely adopts, and from which day."""
+        return proposed_adoption(self._ledger, self.season, wanted)
 
     def _besides(self) -> tuple[str, ...]:
         """Return what an act of one register never names of the other."""
@@ -272,7 +277,7 @@ class Choices(KnownPlace):
             "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
             "duty": self._duties,
             "calendar-address": self._addresses,
-            "regulation": lambda: {code: regulation(code).title for code in SHIPPED},
+            "regulation": lambda: regulations_named(self._ledger, self._place.get("season", "")),
             "act": lambda: {a: row.says for a, row in TABLE.items() if DELEGATED in row.may},
             "scorer": lambda: {
                 **self.scorers,

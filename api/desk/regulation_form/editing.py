@@ -1,0 +1,400 @@
+"""The pages of the regulation form: where to start, a page for each step, and the review.
+
+A draft is a form of the act `regulation.issue`. Each save writes the act's `text` anew, so the
+check page and the receipt are those of any other act.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.fields import Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.hats import Hat, Worn
+from api.desk.recording import Id, opened_form, send
+from api.desk.regulation_form.draft import KEEP, PASTED, Draft
+from api.desk.regulation_form.entries import Entry
+from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, Step, Topic
+from api.desk.regulation_form.written import UPLOADED, WrittenDraft
+from api.desk.sent import SentForm
+from api.desk.sheets import SHEETS, ActSheet, action_for
+from api.pages.regulations import file_of
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.desk import forms, shared, uploads
+from ledger.desk.adoptions import regulations_named
+from ledger.desk.choices import ChoiceGroup, Choices
+from ledger.desk.forms import Form
+from ledger.ledger import Ledger
+from ledger.questions.directory import names_now
+from ledger.refusals import Refused, Unknown
+from ledger.regulation_files.check import check
+from ledger.regulation_files.copies import copy_of, examples
+from ledger.regulation_files.summary import summary
+from ledger.regulation_files.worked_cases import CaseOutcome
+from ledger.rulebook.regulation import from_text
+
+ACT = "regulation.issue"
+_PATH = "/regulations"
+_REVIEW = "review"
+_TEXT = "text"
+_GO = "go:"
+"""Begins the value of a button that saves a step and opens another."""
+_DRAWN_AS = {
+    "minus": "points", "day_of_year": "line", "fraction": "line", "units": "lines",
+    "unit_list": "line",
+}  # fmt: skip
+_PAPERS = {"QĐ": "Quyết định", "HD": "Hướng dẫn", "QC": "Quy chế", "KH": "Kế hoạch"}
+_QUOTED = 200
+
+router = APIRouter(
+    prefix=f"/desk/{{hat}}{_PATH}", include_in_schema=False, dependencies=[Depends(reader)]
+)
+
+
+class DrawnRow(NamedTuple):
+    """A row of a topic with its fields. A case has its `outcome`, an example's case `keep`."""
+
+    name: str
+    title: str
+    fields: Sequence[FormField]
+    faults: Sequence[str]
+    keep: FormField | None
+    outcome: CaseOutcome | None
+
+
+class DrawnTopic(NamedTuple):
+    """A topic as a page shows it."""
+
+    topic: Topic
+    is_on: bool
+    citation: FormField | None
+    rows: Sequence[DrawnRow]
+    faults: Sequence[str]
+
+
+@router.get("")
+def starts(request: Request, ledger: Asked, hat: Worn) -> Response:
+    """Return what a regulation can be started from, and the drafts that wait."""
+    return _starts(request, ledger, hat)
+
+
+def _starts(request: Request, ledger: Ledger, hat: Hat, faults: Sequence[str] = ()) -> Response:
+    action_for(hat, ACT)
+    drafts = [form for form in shared.begun(ledger, hat.actor) if form.act == ACT]
+    return render(
+        request,
+        "desk/regulation_start.html",
+        Page("Soạn quy định", trail=(("Quy định", _PATH),)),
+        hat=hat,
+        names=names_now(ledger),
+        examples=[from_text(text) for text in examples().values()],
+        known=ledger.regulations.offered()[::-1],
+        titles=regulations_named(ledger),
+        drafts=[(form, Filled(form.typed).value("paper.0.title")) for form in drafts],
+        faults=faults,
+    )
+
+
+@router.post("")
+def start(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
+    """Begin a draft from an example, from a regulation of the ledger, or from a file."""
+    action_for(hat, ACT)
+    known, own = regulations_named(ledger), sent.own
+    step = STEPS[0].name
+    if source := own.get("_from") or own.get("_correct"):
+        draft = _copied(ledger, source, known, corrects="_correct" in own)
+    elif not sent.files:
+        return _starts(request, ledger, hat, ["chưa chọn tệp"])
+    else:
+        checked = check(sent.files[0].body)
+        faults = [fault for fault in checked.faults if fault.path[2:] != ("expect",)]
+        if checked.rules is None or faults:
+            return _starts(request, ledger, hat, [*map(str, checked.faults)])
+        is_example = bool(checked.rules.paper and checked.rules.paper.example)
+        draft = Draft.of(checked.text, known, borrowed=is_example)
+        if not is_example:
+            step = _REVIEW
+            tables = WrittenDraft(draft).tables
+            if (tables["id"], tables.get("replaces")) == (checked.rules.id, checked.rules.replaces):
+                draft.set(UPLOADED, WrittenDraft(draft).text, checked.text)
+    return _to(hat, _saved(ledger, hat, draft), step)
+
+
+def _copied(ledger: Ledger, source: str, known: Mapping[str, str], *, corrects: bool) -> Draft:
+    """Return the draft of a correction, or of a regulation with a paper and days of its own."""
+    if source in examples():
+        return Draft.of(examples()[source], known, borrowed=True)
+    rules = ledger.regulations.by_id(source)
+    if rules.is_shipped:
+        return Draft.of(copy_of(rules, None, source), known, borrowed=True)
+    is_example = bool(rules.paper and rules.paper.example)
+    draft = Draft.of(ledger.regulations.text(source), known, borrowed=is_example)
+    draft.set("paper.0.replaces", source if corrects else "")
+    for name in () if corrects else ("paper.number", "paper.date", "valid_from", "valid_to"):
+        draft.set(f"paper.0.{name}")
+    return draft
+
+
+@router.get("/{id}/file")
+def download(ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return the file that would be issued."""
+    written = WrittenDraft(Draft(_form(ledger, hat, id).typed, regulations_named(ledger)))
+    if written.faults:
+        raise Refused("bản nháp còn chỗ phải sửa; sửa xong mới tải được tệp")
+    return file_of(written.tables["id"], written.text)
+
+
+@router.get(f"/{{id}}/{_REVIEW}")
+def review(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return what the ledger makes of a draft, or everything that is wrong with it."""
+    form = _form(ledger, hat, id)
+    if form.recorded is not None:
+        return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
+    return draw(request, ledger, hat, form, Filled(form.typed, files=uploads.listed(ledger, form)))
+
+
+@router.post(f"/{{id}}/{_REVIEW}")
+def issue(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+    """Store the signed paper with a draft, and lead to the act's check page."""
+    form = _form(ledger, hat, id)
+    if form.recorded is not None:
+        return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
+    asked = ACTIONS[ACT].body.model_fields.keys() - {_TEXT}
+    typed = [(name, value) for name, value in form.typed if name.partition(".")[0] not in asked]
+    typed += [(name, value) for name, value in sent.typed if name.partition(".")[0] in asked]
+    draft = Draft(typed, regulations_named(ledger))
+    _write_text(draft)
+    own = {**sent.own, "_form": form.id, "_do": "check"}
+    answer = send(request, ledger, hat, ACT, sent._replace(typed=draft.typed, own=own))
+    return _to(hat, form, _REVIEW, "#issue") if "_remove" in own else answer
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the review page; `filled` has what the act finds wrong."""
+    draft, action = Draft(form.typed, regulations_named(ledger)), ACTIONS[ACT]
+    written = WrittenDraft(draft)
+    filled.typed.setdefault("document.printed", [_printed(draft)])
+    choices = Choices(ledger, hat.actor, action, {})
+    fields = drawn(
+        action.body, filled, choices=choices, only=action.body.model_fields.keys() - {_TEXT}
+    )
+    wrong = [
+        (f"#{f.name}", f"{f.label}: {says}") for _, f in wrong_fields(fields) for says in f.faults
+    ]
+    wrong += [("", says) for says in elsewhere(fields, filled) if not written.faults]
+    for name, says in _described(draft, written.faults):
+        step = _step_with(name)
+        at = hat.link(f"{_PATH}/{form.id}/{step.name}") + f"?faults#{name}" if step else ""
+        wrong.append((at, says))
+    rules = written.checked.rules
+    cases = (row for topic in TOPICS.values() if topic.marked_by for row in draft.rows(topic))
+    return _page(
+        request, ledger, hat, form, "desk/regulation_review.html", "Xem lại và ban hành",
+        at=_REVIEW,
+        to_mend=written.faults,
+        wrong=wrong,
+        written=written,
+        sections=summary(rules) if rules and written.is_read else (),
+        left_out=sum(bool(draft.value(f"{row}.borrowed")) for row in {*cases} - {*written.cases}),
+        fields=fields,
+    )  # fmt: skip
+
+
+def _printed(draft: Draft) -> str:
+    """Return the signed paper as the draft describes it."""
+    number, symbol, day = (draft.value(f"paper.0.paper.{n}") for n in ("number", "symbol", "date"))
+    kind = _PAPERS.get(symbol.partition("-")[0], "Văn bản")
+    return f"{kind} số {number}/{symbol}{f' ngày {day}' if day else ''}" if number else ""
+
+
+@router.get("/{id}/{name}")
+def step_page(request: Request, ledger: Asked, hat: Worn, id: Id, name: str) -> Response:  # noqa: A002
+    """Return a step of a draft; its faults show once somebody has tried to leave it."""
+    form, step = _form(ledger, hat, id), _step(name)
+    if form.recorded is not None:
+        return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
+    draft = Draft(form.typed, regulations_named(ledger))
+    written = WrittenDraft(draft)
+    seen = STEPS if "faults" in request.query_params else map(_step, draft.values("left"))
+    topics = {topic.name for one in seen for topic in one.topics}
+    to_mend = {n: says for n, says in written.faults.items() if n.partition(".")[0] in topics}
+    faults = {n: says for n, says in to_mend.items() if _step_with(n) is step}
+    outcomes = _outcomes(draft) if step.topics[0].marked_by else {}
+    return _page(
+        request, ledger, hat, form, "desk/regulation_step.html", step.title,
+        at=step.name,
+        to_mend=to_mend,
+        wrong=[*_described(draft, faults)],
+        topics=[_drawn(draft, written, topic, faults, outcomes) for topic in step.topics],
+        pasted=FormField(
+            PASTED, "area", "Dán toàn bộ văn bản vào đây", value=draft.value(PASTED),
+            faults=tuple(faults.get(PASTED, ())),
+        ),
+    )  # fmt: skip
+
+
+@router.post("/{id}/{name}")
+def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Response:  # noqa: A002
+    """Store a step, do what its button says, and lead on."""
+    form, step = _form(ledger, hat, id), _step(name)
+    if form.recorded is not None:
+        return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
+    draft, button = Draft(form.typed, regulations_named(ledger)), sent.own.get("_do", "save")
+    draft.take(step, sent.typed)
+    splits = button != "save" and bool(draft.value(PASTED)) and _step_with(PASTED) is step
+    if splits:
+        draft.split_pasted()
+    place = draft.press(button)
+    if splits or button == "next" or button.startswith(_GO):
+        draft.set("left", *{*draft.values("left"), step.name})
+    form = _saved(ledger, hat, draft, form.id)
+    names = [*(one.name for one in STEPS), _REVIEW]
+    if button.startswith(_GO) and button.removeprefix(_GO) in names:
+        return _to(hat, form, button.removeprefix(_GO))
+    if button == "next" and not splits and step not in map(_step_with, WrittenDraft(draft).faults):
+        return _to(hat, form, names[names.index(step.name) + 1])
+    return _to(hat, form, step.name, f"#{place}" if place else "")
+
+
+def _drawn(
+    draft: Draft,
+    written: WrittenDraft,
+    topic: Topic,
+    faults: Mapping[str, Sequence[str]],
+    outcomes: Mapping[str, CaseOutcome],
+) -> DrawnTopic:
+    """Return a topic with its fields, their values and faults."""
+
+    def field(within: str, entry: Entry) -> FormField:
+        name = f"{within}.{entry.name}"
+        groups, hint = _offered(draft, entry, draft.values(name)), entry.hint
+        if entry.at == CITATION.at and (wording := written.quoted(draft.value(name))):
+            hint = f"«{wording[:_QUOTED]}{'…' * (len(wording) > _QUOTED)}»"
+        elif draft.value(name) in written.unquoted:
+            hint = "Nguyên văn đã dán không có điều khoản này."
+        return FormField(
+            name, _DRAWN_AS.get(entry.kind, entry.kind), entry.label, hint,
+            required=entry.required or entry.kind == "select" or entry.at == "total",
+            value=draft.value(name), values=tuple(draft.values(name)), groups=groups,
+            faults=tuple(faults.get(name, ())), seldom=entry.seldom,
+        )  # fmt: skip
+
+    rows = []
+    for row in draft.rows(topic):
+        fields = [field(row, entry) for entry in draft.entries(topic, row) if entry is not KEEP]
+        rows.append(
+            DrawnRow(
+                row,
+                _title(draft, topic, row),
+                [one for one in fields if not one.is_idle],
+                faults.get(row, ()),
+                field(row, KEEP) if KEEP in draft.entries(topic, row) else None,
+                outcomes.get(row),
+            )
+        )
+    citation = field(topic.name, CITATION) if topic.cited else None
+    return DrawnTopic(topic, draft.is_on(topic), citation, rows, faults.get(topic.name, ()))
+
+
+def _offered(draft: Draft, entry: Entry, chosen: Sequence[str]) -> tuple[ChoiceGroup, ...]:
+    """Return what can be chosen; what was chosen and is gone stays until somebody chooses again."""
+    names = {**draft.choices(entry.choices or {})}
+    names |= {code: "(mục đã bỏ)" for code in chosen if entry.choices and code not in names}
+    if names and entry.kind == "select" and not entry.required:
+        names = {"": entry.blank, **names}
+    return (ChoiceGroup("", names),) if names else ()
+
+
+def _title(draft: Draft, topic: Topic, row: str) -> str:
+    """Return what a row is called: by its first entry, or else by its place."""
+    first = topic.entries[0]
+    said = draft.usual_name(topic, row) if first.choices else draft.value(f"{row}.{first.name}")
+    return said or f"{topic.row} thứ {draft.rows(topic).index(row) + 1}"
+
+
+def _outcomes(draft: Draft) -> dict[str, CaseOutcome]:
+    """Return how each case comes out under the rules so far, also those that are not kept."""
+    written = WrittenDraft(draft, all_cases=True)
+    by_words = {outcome.says: outcome for outcome in written.checked.cases}
+    return {row: by_words[says] for row, says in written.cases.items() if says in by_words}
+
+
+def _described(draft: Draft, faults: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, str]]:
+    """Yield each fault with the name of its field, after the words that lead there."""
+    order = {name: n for n, name in enumerate(TOPICS)}
+    for name in sorted(faults, key=lambda name: order.get(name.partition(".")[0], -1)):
+        where = []
+        if topic := TOPICS.get(name.partition(".")[0]):
+            row = ".".join(name.split(".")[:2])
+            labels = {f"{row}.{entry.name}": entry.label for entry in draft.entries(topic, row)}
+            labels[f"{topic.name}.{CITATION.at}"] = CITATION.label
+            is_listed = topic.row and row in draft.rows(topic)
+            where = [
+                topic.title,
+                _title(draft, topic, row)[:60] if is_listed else "",
+                labels.get(name),
+            ]
+        for says in faults[name]:
+            yield name, ": ".join(filter(None, [" › ".join(filter(None, where)), says]))
+
+
+def _page(
+    request: Request, ledger: Ledger, hat: Hat, form: Form, template: str, title: str,
+    *, to_mend: Mapping[str, Sequence[str]], **given: object,
+) -> Response:  # fmt: skip
+    wrong_steps = [*map(_step_with, to_mend)]
+    steps = [(step.name, step.title, wrong_steps.count(step)) for step in STEPS]
+    return render(
+        request,
+        template,
+        Page(f"Soạn quy định: {title}", trail=(("Quy định", _PATH),)),
+        status=200,
+        hat=hat,
+        names=names_now(ledger),
+        form=form,
+        title=title,
+        base=hat.link(f"{_PATH}/{form.id}"),
+        steps=[*steps, (_REVIEW, "Xem lại, ban hành", 0)],
+        **given,
+    )
+
+
+def _step(name: str) -> Step:
+    for step in STEPS:
+        if step.name == name:
+            return step
+    raise Unknown(f"việc soạn quy định không có trang «{name[:40]}»")
+
+
+def _step_with(field: str) -> Step | None:
+    topic = field.partition(".")[0]
+    return next((step for step in STEPS if any(t.name == topic for t in step.topics)), None)
+
+
+def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
+    form = opened_form(ledger, hat, id)
+    if form.act != ACT:
+        raise Unknown("phiếu việc này không phải là bản nháp của một quy định")
+    return form
+
+
+def _write_text(draft: Draft) -> None:
+    """Give the act its text; a draft with faults has none, so that it cannot be issued."""
+    written = WrittenDraft(draft)
+    draft.set(_TEXT, "" if written.faults else written.text)
+
+
+def _saved(ledger: Ledger, hat: Hat, draft: Draft, id: str | None = None) -> Form:  # noqa: A002
+    _write_text(draft)
+    return forms.keep(ledger, by=hat.actor, act=ACT, place={}, typed=draft.typed, id=id)
+
+
+def _to(hat: Hat, form: Form, step: str, then: str = "") -> Response:
+    return RedirectResponse(hat.link(f"{_PATH}/{form.id}/{step}") + then, 303)
+
+
+SHEETS[ACT] = ActSheet(_PATH, draw, verbatim=(_TEXT,))

@@ -1,0 +1,211 @@
+"""Entries: the fields of the regulation form, and how each is typed and stands in the file."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
+from itertools import pairwise
+from typing import Any, Literal
+
+from ledger.refusals import Invalid
+from ledger.values import text, viet_day, with_point
+
+Table = dict[str, Any]
+Path = tuple[str | int, ...]
+Kind = Literal[
+    "line", "area", "lines", "points", "minus", "count", "day", "day_of_year", "fraction",
+    "check", "select", "checks", "ordered", "units", "unit_list",
+]  # fmt: skip
+NOBODY = "không"
+"""Is typed where a case expects that no unit gets an award."""
+
+_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
+_PAIR = re.compile(r"(\d{1,3})[/.-](\d{1,3})")
+_UNIT = re.compile(r"(.+?)[\s:]+([\d.,]+)")
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A field. `at` is its place in a row of the file, with dots; two numbers have two places.
+
+    `choices` are names by code, or the name of a list that the draft makes (`Draft.choices`).
+    `means` gives what the file has for what is typed, where that differs; None leaves it out.
+    `beside` is the place of a value without which this one is not written.
+    """
+
+    at: str
+    label: str
+    kind: Kind = "line"
+    hint: str = ""
+    required: bool = False
+    seldom: bool = False
+    choices: Mapping[str, str] | str = ""
+    means: Mapping[str, Any] = field(default_factory=dict)
+    blank: str = "Không nêu"
+    """What choosing nothing is called."""
+    beside: str = ""
+    called: str = ""
+    """Its name in the form, where that is not its place."""
+    key: str = ""
+    """A last step of its place, which may have dots of its own."""
+
+    @property
+    def name(self) -> str:
+        """Return its name within a row of the form."""
+        return self.called or self.at.replace(" ", "-")
+
+    @property
+    def paths(self) -> list[Path]:
+        """Return its places in a row of the file."""
+        return [(*path_of(at), *filter(None, [self.key])) for at in self.at.split()]
+
+    def taken_from(self, row: Table) -> list[str]:
+        """Return what a row of the file has here as it is typed, and remove that from the row."""
+        value, *others = (value_at(row, path) for path in self.paths)
+        if self.kind == "check":
+            ticked = self.means.get("1", True)
+            if isinstance(value, bool) or value == ticked:
+                _remove(row, self.paths[0])
+            return ["1"] if value == ticked or (value is True and ticked is None) else []
+        if value is None:
+            return []
+        if self.kind == "units":  # what else the row says of each unit stays there
+            return ["\n".join(f"{u['code']}: {_comma(u.get('points', 0))}" for u in value)]
+        for path in self.paths:
+            _remove(row, path)
+        if self.kind in {"checks", "ordered"}:
+            return [*value]
+        return [self._typed(value, others)]
+
+    def _typed(self, value: Any, others: Sequence[object]) -> str:  # noqa: ANN401 — any of a file
+        match self.kind:
+            case "lines":
+                return "\n".join(value)
+            case "unit_list":
+                return ", ".join(value) or NOBODY
+            case "points" | "minus":
+                return _comma(value).lstrip("-")
+            case "day" if isinstance(value, date):
+                return viet_day(value)
+        codes = (code for code, meant in self.means.items() if meant == value)
+        return next(codes, "/".join(map(str, [value, *others])))
+
+    def put_into(self, row: Table, typed: Sequence[str]) -> None:
+        """Write what was typed into a row of the file. Invalid: it is missing or unreadable."""
+        typed = [one.strip() for one in typed if one.strip()]
+        if self.beside and value_at(row, path_of(self.beside)) is None:
+            return
+        if self.kind == "check":
+            values = [self.means.get("1", True) if typed else self.means.get("")]
+        elif typed:
+            values = self._read(typed, row)
+        elif self.required:
+            raise Invalid("chưa chọn" if self.choices else "còn để trống")
+        else:
+            return
+        for path, value in zip(self.paths, values, strict=True):
+            if value is not None:
+                put_at(row, path, value)
+
+    def _read(self, typed: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
+        given = typed[-1]
+        close = given.replace(" ", "")
+        match self.kind:
+            case "checks" | "ordered":
+                return [[*dict.fromkeys(typed)]]
+            case "select":
+                return [self.means.get(given, given)]
+            case "area":
+                return ["\n".join(_lines(given))]
+            case "lines":
+                return [[*_lines(given)]]
+            case "points":
+                return [_points(close)]
+            case "minus":
+                return [-_points(close.lstrip("-−"))]
+            case "count":
+                if not re.fullmatch(r"[0-9]{1,6}%?", close):
+                    raise Invalid(f"«{given[:40]}» không phải là số nguyên, như 3")
+                return [int(close.removesuffix("%"))]
+            case "day":
+                return [_day(close)]
+            case "day_of_year" | "fraction":
+                if not (pair := _PAIR.fullmatch(close)):
+                    like = (
+                        "phân số, như 2/3" if self.kind == "fraction" else "ngày/tháng, như 20/12"
+                    )
+                    raise Invalid(f"«{given[:40]}» không phải là {like}")
+                return [int(number) for number in pair.groups()]
+            case "units":
+                return [[*_units(given, value_at(row, self.paths[0]) or ())]]
+            case "unit_list":
+                names = [] if given.lower() == NOBODY else re.split("[,;]", given)
+                return [[text(name) for name in names if name.strip()]]
+        return [text(given)]
+
+
+def _lines(typed: str) -> Iterator[str]:
+    return (text(line) for line in typed.splitlines() if line.strip())
+
+
+def _comma(number: object) -> str:
+    return str(number).removesuffix(".00").replace(".", ",")
+
+
+def _points(typed: str) -> Decimal:
+    plain = with_point(typed.removesuffix("%"))
+    if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,2})?", plain):
+        raise Invalid(f"«{typed[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
+    return Decimal(plain).quantize(Decimal("0.01"))
+
+
+def _day(typed: str) -> date:
+    found = _DAY.fullmatch(typed)
+    if found is None:
+        raise Invalid(f"«{typed[:40]}» không phải là ngày/tháng/năm, như 05/01/2026")
+    try:
+        return date(*map(int, reversed(found.groups())))
+    except ValueError:
+        raise Invalid(f"lịch không có ngày {typed}") from None
+
+
+def _units(typed: str, before: Sequence[Table]) -> Iterator[Table]:
+    known = {unit.get("code"): unit for unit in before}
+    for line in _lines(typed):
+        if not (unit := _UNIT.fullmatch(line)):
+            raise Invalid(f"dòng «{line[:40]}» cần có tên đơn vị và điểm, như A: 96,5")
+        yield {**known.get(unit[1], {}), "code": unit[1], "points": _points(unit[2])}
+
+
+def path_of(at: str) -> Path:
+    """Return the steps of a place.
+
+    >>> path_of("facts.disciplines.0.form")
+    ('facts', 'disciplines', 0, 'form')
+    """
+    return tuple(int(step) if step.isdecimal() else step for step in at.split("."))
+
+
+def value_at(row: Any, path: Path) -> Any:  # noqa: ANN401 — any value of a file
+    """Return what stands at a place; None if nothing does."""
+    for step in path:
+        try:
+            row = row[step]
+        except (LookupError, TypeError):
+            return None
+    return row
+
+
+def put_at(row: Any, path: Path, value: object) -> None:  # noqa: ANN401 — a table or a list
+    """Write a value at a place, and make the tables and lists on the way."""
+    for step, following in pairwise(path):
+        if value_at(row, (step,)) is None:
+            row[step] = [{}] if isinstance(following, int) else {}
+        row = row[step]
+    row[path[-1]] = value
+
+
+def _remove(row: Table, path: Path) -> None:
+    if isinstance(table := value_at(row, path[:-1]), dict):
+        table.pop(path[-1], None)

@@ -1,0 +1,103 @@
+"""Pages of regulations (quy định): the list, one with its clauses and cases, two side by side."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, By, reader
+from api.downloads import download
+from api.pages.menu import desk
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.desk.adoptions import regulations_named
+from ledger.ledger import Ledger
+from ledger.questions.directory import directory, names_now
+from ledger.questions.present_roles import at_work
+from ledger.questions.regulation_change import rules_compared, wording_compared
+from ledger.questions.regulations import regulation_list, regulation_view
+from ledger.regulation_files.copies import copy_of
+from ledger.values import Code
+
+router = APIRouter(prefix="/regulations", include_in_schema=False, dependencies=[Depends(reader)])
+
+_TRAIL = (("Quy định", "/regulations"),)
+
+
+@router.get("")
+def regulations_page(request: Request, ledger: Asked, caller: By) -> Response:
+    """Return the regulations that the ledger knows, and the one of each season."""
+    return render(
+        request,
+        "regulations.html",
+        Page("Quy định", trail=_TRAIL),
+        answer=regulation_list(ledger),
+        seasons=directory(ledger).seasons,
+        names=names_now(ledger),
+        issues=_desk_for(ledger, caller.person, "regulation.issue"),
+        adopts=_desk_for(ledger, caller.person, "season.adopt-regulation"),
+    )
+
+
+@router.get("/{regulation}")
+def regulation_page(request: Request, ledger: Asked, caller: By, regulation: Code) -> Response:
+    """Return a regulation: who issued it, its summary, its worked cases and its clauses."""
+    answer = regulation_view(ledger, regulation)
+    title = answer.regulation.title
+    return render(
+        request,
+        "regulation.html",
+        Page(title, trail=(*_TRAIL, ("Nội dung", f"/regulations/{regulation}"))),
+        answer=answer,
+        rules=ledger.regulations.by_id(regulation),
+        seasons=directory(ledger).seasons,
+        names=names_now(ledger),
+        issues=_desk_for(ledger, caller.person, "regulation.issue"),
+        adopts=_desk_for(ledger, caller.person, "season.adopt-regulation"),
+    )
+
+
+@router.get("/{regulation}/file")
+def regulation_file(ledger: Asked, regulation: Code) -> Response:
+    """Return the bytes that were issued; of a shipped one, a copy that an office can change."""
+    rules = ledger.regulations.by_id(regulation)
+    if rules.is_shipped:
+        copy = f"chep-{rules.id}"
+        return file_of(copy, copy_of(rules, None, copy))
+    return file_of(rules.id, ledger.regulations.text(rules.id))
+
+
+@router.get("/{regulation}/compare")
+def comparison_page(
+    request: Request,
+    ledger: Asked,
+    regulation: Code,
+    other: Annotated[Code | None, Query(alias="with")] = None,
+) -> Response:
+    """Return two regulations side by side; by default with the one replaced, or the latest."""
+    first = ledger.regulations.by_id(regulation)
+    others = [rules for rules in ledger.regulations.offered() if rules.id != first.id]
+    second = ledger.regulations.by_id(other or first.replaces or others[-1].id)
+    return render(
+        request,
+        "regulation_compared.html",
+        Page("So sánh hai quy định", trail=_TRAIL),
+        first=first,
+        second=second,
+        others=regulations_named(ledger),
+        subjects=rules_compared(first, second),
+        wording=wording_compared(first, second),
+    )
+
+
+def file_of(id: str, text: str) -> Response:  # noqa: A002 — the word that fits
+    """Return a regulation's file for the browser to save."""
+    return download(text.encode(), "application/toml", f"{id}.toml")
+
+
+def _desk_for(ledger: Ledger, person: str, act: str) -> str | None:
+    """Return the address of a desk at which a person may submit an act; None: there is none."""
+    may = {right.role for right in ACTIONS[act].may}
+    roles = at_work(ledger, person, ledger.today()).roles
+    return next((desk(role) for role in roles if role.role in may), None)
