@@ -171,7 +171,7 @@ NotifiedOf = Annotated[Position, Called("Theo sự kiện")]
 CouncilOrDistrict = Literal["COUNCIL", "DISTRICT"]
 COUNCIL_OR_DISTRICT: dict[CouncilOrDistrict, str] = {
     "COUNCIL": "Hội đồng TĐKT",
-    "DISTRICT": "Cơ quan tổ chức thi đua",
+    "DISTRICT": "cơ quan tổ chức thi đua",
 }
 name_codes(CouncilOrDistrict, COUNCIL_OR_DISTRICT)
 

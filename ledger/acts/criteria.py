@@ -188,7 +188,7 @@ def _issue(
     marked = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
 
     def decision(s: CriteriaSet) -> Sequence[Event]:
-        faults = Faults("B.I")
+        faults = Faults(clause_about("criteria.scale"))
         with faults.at():
             issued = s.issue(
                 draft,

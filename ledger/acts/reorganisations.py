@@ -28,10 +28,12 @@ from ledger.journal.journal import Act, Receipt
 from ledger.rulebook.binding import Names
 from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
 from ledger.terms import Name, NewCode, ToDay
+from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef, Value
 
 S = TypeVar("S", bound=Unit | Body)
 
+MEMBERS = clause_about("cluster.members")
 ONE_DAY = timedelta(days=1)
 UNITS = "Ghi nhận sáp nhập, chia tách đơn vị"
 BODIES = "Ghi nhận sáp nhập, chia tách cơ quan"
@@ -99,16 +101,16 @@ def reorganise_units(
 
     A standing body reorganises the units of its own council only; the City does so across councils.
     """
-    paper = _paper(desk, document, "A.I.1")
+    paper = _paper(desk, document, MEMBERS)
     starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}
-    _sides(desk, transfers, [n.code for n in new], continuing, "A.I.1")
+    _sides(desk, transfers, [n.code for n in new], continuing, MEMBERS)
     known = [c for c in _named(transfers) if c not in starts]
     registered_units(desk, known, "transfers", _places(transfers, known))
     desk.faults.refuse()
     for code in known:
         concerned = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
         by, on = desk.mandate.by, desk.mandate.on
-        require(desk.ledger, UNITS, "A.I.1", (CITY, REGISTRY), by, on, concerned)
+        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), by, on, concerned)
     return _record(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
 
 

@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from ledger.aggregates.award import AUTHORITIES
+from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.scorecard import Layer
 from ledger.cli.opening import (
     AsOf,
@@ -31,6 +31,7 @@ from ledger.questions.explanation import Explanation, explanation
 from ledger.values import VIETNAM, viet, viet_day
 
 LAYERS = names_of(Layer)
+_UNREGISTERED = names_of(Authority)
 _NO_CLAUSES: Mapping[int, str] = {}
 
 
@@ -103,7 +104,7 @@ def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> No
     say(
         f"             số {event.position}, ngày {viet_day(event.on)}, ghi lúc "
         f"{recording_time(event)}, {event.by.role_name} {event.by.body} ({event.by.person})"
-        + (f", thay mặt {AUTHORITIES.get(behalf, behalf)}" if behalf else "")
+        + (f", thay mặt {_UNREGISTERED.get(behalf, behalf)}" if behalf else "")
         + (f", {clauses[event.position]}" if event.position in clauses else "")
     )
     if event.reason or event.erased:

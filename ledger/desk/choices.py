@@ -157,7 +157,14 @@ class Choices(KnownPlace):
         """Return the names of the codes that a field takes, as far as the role can use them."""
         names = names_of(hint)
         accepted = self._accepted(names)
+        if names.keys() & {"DISTRICT", "CITY"}:
+            names = {code: self._called(code, name) for code, name in names.items()}
         return {code: name for code, name in names.items() if code in accepted} or names
+
+    def _called(self, code: str, name: str) -> str:
+        """Return the name that the regulation gives to a role or a kind of body, if it has one."""
+        own = Role(code).called(self.rules.names) if code in Role.__members__ else name
+        return own if own in self.rules.names.values() else name
 
     def _accepted(self, names: Names) -> Container[str]:
         """Return the codes of a list that the act takes from this role, at this place."""
@@ -166,6 +173,8 @@ class Choices(KnownPlace):
             return kinds_for(role) if self.rules.scoring.review else names
         if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
             return {role.value}
+        if names == names_of(Authority):
+            return {"CITY", "DISTRICT", *(award.granted_by for award in self.rules.awards)}
         if names == names_of(Role) and act == "erasure.order":
             return {right.role.value for right in APPROVES if right.role}
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":

@@ -49,7 +49,8 @@ def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> 
     feed.add("version", "2.0")
     feed.add("method", METHOD)
     title = _line(f"Thi đua {answer.season}: {answer.name or answer.cluster}")
-    under = _line(f"Theo quy định {answer.regulation} ({answer.regulation_status}).")
+    which = answer.regulation if answer.regulation in SHIPPED else "của năm thi đua"
+    under = _line(f"Theo quy định {which} ({answer.regulation_status}).")
     for name, text in (
         ("name", title), ("x-wr-calname", title), ("description", under), ("x-wr-caldesc", under),
     ):  # fmt: skip

@@ -604,7 +604,8 @@ class Regulation(Value):
         try:
             return self._clauses[clause]
         except KeyError:
-            raise Unknown(f"quy định {self.id} không có điều khoản «{clause[:40]}»") from None
+            which = f"quy định {self.id}" if self.is_shipped else self.known_as
+            raise Unknown(f"{which} không có điều khoản «{clause[:40]}»") from None
 
     def parameters(self) -> Iterator[tuple[str, Parameter]]:
         """Yield every table of parameters with its name in the file, lists entry by entry."""

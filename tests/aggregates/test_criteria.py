@@ -272,7 +272,7 @@ def test_a_version_is_reported_to_the_district_and_the_council():
         reported
     )
     assert reported.words() == (
-        "Báo cáo bộ tiêu chí lần 1 với UBND quận, Hội đồng TĐKT, theo QĐ 03/QĐ-CTĐ"
+        "Báo cáo bộ tiêu chí lần 1 với cơ quan tổ chức thi đua, Hội đồng TĐKT, theo QĐ 03/QĐ-CTĐ"
     )
 
 

@@ -38,10 +38,11 @@ Authority = Grantor
 AUTHORITIES: dict[str, str] = {
     "PRIME_MINISTER": "Thủ tướng Chính phủ",
     "CITY": "UBND Thành phố",
-    "DISTRICT": "UBND quận",
-    "COUNCIL": "Hội đồng TĐKT quận",
+    "DISTRICT": "UBND",
+    "COUNCIL": "Hội đồng TĐKT",
 }
-name_codes(Authority, {code: AUTHORITIES[code] for code in get_args(Authority)})
+"""The bodies in sentences under the shipped regulations, in words that are true under both."""
+name_codes(Authority, {code: BODIES.get(code, AUTHORITIES[code]) for code in get_args(Authority)})
 GRANTS: dict[Level, Authority] = {award.code: award.granted_by for award in regulation().awards}
 """Who grants the awards of the default regulation."""
 
@@ -61,7 +62,8 @@ NominatedLevel = Annotated[
     CodeOf("requestable-award"),
 ]
 ProposedBy = Annotated[
-    CouncilOrDistrict, Called("Nơi đề nghị", "Hội đồng TĐKT hay UBND đã đề nghị.")
+    CouncilOrDistrict,
+    Called("Nơi đề nghị", "Hội đồng TĐKT hay cơ quan tổ chức thi đua đã đề nghị."),
 ]
 AwardOutcome = Annotated[Outcome, Called("Kết quả", "Tặng, không tặng hay chưa xét.")]
 DecidedBy = Annotated[Code, Called("Người có thẩm quyền")]

@@ -60,7 +60,9 @@ KnownOn = Annotated[
 ]
 Complained = Annotated[
     Text,
-    Called("Nội dung", "Tóm tắt điều khiếu nại.", "Đơn vị đề nghị xem lại việc không tặng cờ."),
+    Called(
+        "Nội dung", "Tóm tắt điều khiếu nại.", "Đơn vị đề nghị xem lại việc không được khen thưởng."
+    ),
 ]
 Round = Annotated[Instance, Called("Lần")]
 SettledBy = Annotated[Code, Called("Nơi giải quyết")]
