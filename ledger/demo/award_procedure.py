@@ -45,7 +45,7 @@ def guidance(t: DemoSeeder) -> None:
         SEASON,
         DISTRICT.actor(),
         quotas=[
-            Quota(cluster=cluster.code, level=level, number=number)  # type: ignore[arg-type]
+            Quota(cluster=cluster.code, level=level, number=number)
             for cluster in ALL
             for level, number in QUOTAS.items()
         ],

@@ -628,7 +628,7 @@ class Regulation(Value):
         """Return how long before the year-end conference something is due; None: no day is set."""
         return next((t for t in self.leads if t.code == lead), None)
 
-    def award(self, code: str | None) -> AwardRule | None:
+    def award(self, code: str) -> AwardRule | None:
         """Return an award by its code; None if this regulation has no such award."""
         return self.awards[self.rank[code]] if code in self.rank else None
 
