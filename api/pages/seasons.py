@@ -4,7 +4,7 @@ Each calls the same queries as its address under /v1, all for one point in time.
 """
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from decimal import ROUND_FLOOR, Decimal
 from functools import lru_cache
 from typing import Annotated, NamedTuple
@@ -22,12 +22,15 @@ from api.pages.waterfall import way_of
 from ledger.events import EnteredInError
 from ledger.questions.answer import unknown_season
 from ledger.questions.card_page import card_page, verdicts_on_card
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import directory, names_in_season, names_now
 from ledger.questions.eligibility import Eligibility, eligibilities_at, eligibility
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.history import History, history
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.questions.standings import standings
+from ledger.rulebook.regulation import ScoringSteps
+from ledger.rulebook.steps import layer_names, layers_under
 from ledger.values import SCALE, Code, viet
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
@@ -139,7 +142,9 @@ def scorecard_page(
     whole = card_page(ledger, season, unit, **cut._asdict())
     explained, names = whole.explained, whole.names
     totals = _by_layer(explained.totals)
-    drawn = {line.criterion: shown(line) for line in explained.lines if not line.heading}
+    scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
+    layers = _layers(explained, scoring)
+    drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     return render(
@@ -150,6 +155,7 @@ def scorecard_page(
         explained=explained,
         names=names,
         totals=totals,
+        layers=layers,
         whole=next((layer for layer in reversed(totals) if totals[layer] is not None), None),
         sums=_by_layer(explained.sums) if explained.sums else None,
         uncut=_by_layer(explained.uncut) if explained.uncut else None,
@@ -159,7 +165,7 @@ def scorecard_page(
         changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
         common=named_for_most(explained.lines),
         moves=moves_of(explained),
-        chart=way_of(explained),
+        chart=way_of(explained, layer_names(scoring)["SELF"]),
         verdicts=verdicts_on_card(ledger, explained, **cut._asdict()),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
@@ -207,7 +213,16 @@ def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | N
     return BarScale(max(low, Decimal(0)), max(whole, *figures))
 
 
-def shown(line: LineExplained) -> LineShown:
+def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
+    """Return the layers that a card's page shows: the regulation's, and any that has been used."""
+    exist = layers_under(scoring, reviewed=card.layer == "REVIEW")
+    if len(exist) == len(LAYER_FIELDS):
+        return exist
+    used = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
+    return {code: name for code, name in layer_names(scoring).items() if code in {*exist, *used}}
+
+
+def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
     """Return a line with each layer's figure, the event that gave it, and the last reason."""
     cells: list[Cell] = []
     giver: int | None = None
@@ -218,7 +233,8 @@ def shown(line: LineExplained) -> LineShown:
         given = last.get(layer)
         giver = given or giver
         moved = given is not None and layer != "SELF" and points != before
-        cells.append((points, giver if points is not None else None, moved))
+        if layer in layers:
+            cells.append((points, giver if points is not None else None, moved))
         before = points
     later = [step for step in line.steps if step.layer != "SELF"]
     if not later:

@@ -96,18 +96,18 @@ def waterfall(steps: Sequence[WaterfallRow]) -> Waterfall:
     return Waterfall(tuple(bars), _ticks(low, high), low > 0, low, high)
 
 
-def way_of(explained: Explanation) -> Waterfall | None:
+def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | None:
     """Return the chart of a card's total; None while there is no figure to begin with.
 
     One row for each move that changed the total, in the order they were recorded, between the
     self-score and the figure that stands; "Tạm tính" is the last sum while the card still lacks a
-    figure.
+    figure. `begun` is what the first row is called.
     """
     if not explained.way:
         return None
     topics = {step.position: step.topic for line in explained.lines for step in line.steps}
     first, *moves = explained.way
-    steps = [WaterfallRow("Tự chấm", first.total, f"/events/{first.position}", whole=True)]
+    steps = [WaterfallRow(begun, first.total, f"/events/{first.position}", whole=True)]
     steps += [
         WaterfallRow(
             f"{_SHORT.get(topics.get(m.position, ''), 'Thay đổi')} {m.criterion or ''}".strip(),

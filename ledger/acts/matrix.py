@@ -52,6 +52,9 @@ def _lines() -> Iterator[str]:
     yield "ghi thay, trong phạm vi Hội đồng mình phục vụ; cơ quan không gắn với Hội đồng nào, như"
     yield "cơ quan cấp trên, làm việc ở mọi Hội đồng mà vai trò cho phép."
     yield ""
+    yield "Dưới quy định do cơ quan tự ban hành, có việc không có hoặc do người khác làm: xem"
+    yield "[Ít bước hơn](regulations.md#ít-bước-hơn)."
+    yield ""
     readers = ", ".join(role.viet for role in NOTHING_TO_PUT)
     yield f"Mọi người có vai trò đều được đọc. Chỉ đọc, không làm việc gì: {readers}."
     yield ""

@@ -326,14 +326,17 @@ def _evaluator(
 ) -> Rater | None:
     """Return what a rating body is to the organisation (B.III.1.2-2); None if this is not known.
 
-    Only the shipped regulations ask who rated. Refused: `given` contradicts the registers.
+    An office's own regulation asks at most that it is a party committee. Refused: `given`
+    contradicts the registers.
     """
     registered(desk, [body], "rated_by_body", "body")
-    if not desk.scope.rules.is_shipped:
-        return None
+    rules = desk.scope.rules
     if body is None:
-        return given
+        return given if rules.is_shipped else None
     known = desk.state(Body, f"body/{body}")
+    if not rules.is_shipped:
+        is_committee = known.kind is BodyKind.PARTY_COMMITTEE
+        return "OTHER" if rules.party_committee_rates and not is_committee else None
     above = desk.state(Body, f"body/{known.under}") if known.under else None
     found = rater(
         committee=known.kind is BodyKind.PARTY_COMMITTEE,

@@ -39,6 +39,7 @@ _NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] 
         lambda rules: rules.scoring.review,
         {
             "cluster.assign-leadership", "cluster.introduce-leadership", "cluster.delegate",
+            "cluster.hand-over-leadership", "cluster.end-leadership", "cluster.end-delegation",
             "cluster.confirm-changes", "criteria.report", "year.report-agreed-scores", "year.urge",
         },
     ),

@@ -185,7 +185,12 @@ def _leads(ledger: Ledger, season: str, cluster: str, by: Actor, on: date) -> bo
 
 
 def _is_owed_by(duty: Duty, by: Actor) -> bool:
-    """Tell whether a duty is a role's; the standing body works for the council that is named."""
+    """Tell whether a duty is a role's; the standing body works for the council that is named.
+
+    A party committee's organisation board works for the committee.
+    """
+    if (duty.owed.role, by.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
+        return True
     ours = by.role is Role.STANDING_BODY or duty.owed.code in {None, by.body}
     return duty.owed.role is by.role and ours
 

@@ -17,7 +17,7 @@ RATERS: dict[Rater, str] = {
     "AGENCY_PARTY_COMMITTEE": "Đảng ủy cơ quan trực thuộc Quận ủy, quản lý tổ chức đảng này",
     "OTHER": "nơi không phải Quận ủy hay Đảng ủy cơ quan trực thuộc Quận ủy quản lý",
 }
-name_codes(Rater, RATERS)
+name_codes(Rater, RATERS | {"OTHER": "nơi khác, không phải cấp ủy mà quy định nêu"})
 Evaluator = Annotated[
     Rater,
     Called(

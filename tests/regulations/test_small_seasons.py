@@ -297,3 +297,17 @@ def test_a_ward_founds_its_own_blocks_before_it_has_issued_anything(office, at_d
         "cluster.admit", DISTRICT, cluster="K", unit="TH1", from_day=FIRST, document=PAPER
     )
     assert [receipt.events[0].on_behalf_of for receipt in (founded, admitted)] == [None, None]
+
+
+def test_a_regulation_that_asks_for_the_committee_is_told_of_any_other_rater(stand):
+    asking = WARD.replace("\n[paper]", "party_committee_rates = true\n\n[paper]", 1)
+    ward = under(stand, asking, None)
+
+    def evaluator(unit: str, body: str) -> str | None:
+        given = {"organisation": f"DB-{unit}", "rated_by": body, "rated_by_body": body}
+        return ward.put(
+            "party-rating.record", STANDING, season=SEASON, level="GOOD", status="OFFICIAL",
+            as_of="2026-11-30", document=PAPER, on_behalf_of="QU", **given,
+        ).events[0].facts.evaluator  # fmt: skip
+
+    assert (evaluator(A, "QU"), evaluator(B, "VP")) == (None, "OTHER")

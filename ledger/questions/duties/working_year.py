@@ -255,6 +255,7 @@ def party_ratings(of: Dossier) -> Iterator[Duty]:
     if clause is None:
         return
     when = of.due("PARTY_CUTOFF")
+    rater = Role.PARTY_ORG_COMMITTEE if of.rules.is_shipped else Role.PARTY_COMMITTEE
     by_unit: dict[str, list[AnyRecorded]] = defaultdict(list)
     for rating in of.of(_RATED, "party-rating"):
         for unit in rating.facts.concerns():
@@ -262,7 +263,7 @@ def party_ratings(of: Dossier) -> Iterator[Duty]:
     for unit in of.members_on(when.last if when else of.ends_on):
         yield duty(
             of, "PARTY_RATING", "Cung cấp xếp loại tổ chức đảng", clause,
-            Owed(role=Role.PARTY_ORG_COMMITTEE), when,
+            Owed(role=rater), when,
             done_by(by_unit[unit]), cutoff=True, unit=unit,
         )  # fmt: skip
 
