@@ -239,7 +239,7 @@ def proven(ward, log, unit):
 
 
 def totals_in_workbook(ward):
-    """Return the self-scores' totals as the workbook's formulas give them, and the scales."""
+    """Return the totals as the workbook's formulas give them, and the scales."""
     book = Computed(cluster_results(ward.stand.ledger, SEASON, "C1").workbook())
     rows = [
         (sheet.title, row)
@@ -250,7 +250,8 @@ def totals_in_workbook(ward):
     return {
         (round(book.value(name, cell.coordinate), 2), row[2].value)
         for name, row in rows
-        for cell in row[3::4]
+        for cell in row[3:]
+        if cell.value is not None
     }
 
 
@@ -317,7 +318,7 @@ def test_a_provinces_card_of_100_points_from_its_form_to_its_bundle(office, tmp_
     ):  # fmt: skip
         assert says in page
     assert "1.000" not in page
-    assert totals_in_workbook(ward) == {(110, 100), (91.18, 100)}
+    assert totals_in_workbook(ward) == {(110, 100), (109.99, 100), (91.18, 100)}
 
     rules = f"rules/{from_text(PROVINCE).id}.toml"
     for unit, total in ((B, "91.18"), (A, "110.00")):
