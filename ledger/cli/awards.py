@@ -6,6 +6,7 @@ from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
 from ledger.cli.reading import say_regulation
 from ledger.questions.award_register import AWARD_STATUSES, AwardProgress, QuotaView, award_register
+from ledger.questions.award_words import AWARDS
 from ledger.values import viet, viet_day
 
 
@@ -39,12 +40,16 @@ def awards_command(
             say(f"    {found.says} ({rules.cited(found.clause)}; sự kiện {where})")
 
 
+def _name(row: QuotaView | AwardProgress) -> str:
+    return row.level_name or AWARDS[row.level]
+
+
 def _quota(quota: QuotaView) -> str:
     room = "không nêu số lượng" if quota.quota is None else f"số lượng {quota.quota}"
     over = f", vượt {quota.over}" if quota.over else ""
     tied = f"; {quota.tie_says}: {', '.join(quota.tied)}" if quota.tied else ""
     return (
-        f"{quota.cluster:<10}{quota.level_name:<21} {room}: suy tôn {quota.nominated}, "
+        f"{quota.cluster:<10}{_name(quota):<21} {room}: suy tôn {quota.nominated}, "
         f"đề nghị {quota.proposed}, đã tặng {quota.granted}{over}{tied}"
     )
 
@@ -58,6 +63,6 @@ def _award(award: AwardProgress) -> str:
         since = f" từ ngày {viet_day(award.points_on)}" if award.points_on else ""
         then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {viet(award.points_then)})"
     return (
-        f"{award.unit:<10}{award.level_name:<21} {AWARD_STATUSES[award.status]}, "
+        f"{award.unit:<10}{_name(award):<21} {AWARD_STATUSES[award.status]}, "
         f"{viet(award.points)} điểm{then}{file}{flagged}"
     )

@@ -46,7 +46,7 @@ def proposed(register: AwardRegister) -> list[AwardProgress]:
         if passed is None and "BALLOT" not in award.steps and not begun:
             passed = award.status == "NOMINATED" and award.allowed == award.level
         ready = passed and award.standards_met is not False
-        if award.granted_by and ("COUNCIL" in award.proposed_by or ready):
+        if "COUNCIL" in award.proposed_by or ready:
             best.setdefault((award.unit, award.level if award.beside else ""), award)
     return list(best.values())
 
@@ -57,7 +57,7 @@ def award_proposal(
     """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
     rules = council.rules
     awards = {award.code: award.name for award in rules.awards}
-    found = proposed(register)
+    found = [award for award in proposed(register) if award.level in awards]
     by_level = {level: [award for award in found if award.level == level] for level in awards}
     named = {level: of_level for level, of_level in by_level.items() if of_level}
     count = len({award.unit for award in found})
