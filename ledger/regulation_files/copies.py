@@ -44,6 +44,8 @@ def _as_an_office_writes(rules: Regulation) -> dict[str, Any]:
     """Return the tables of a shipped regulation, with topics and citations on its clauses."""
     tables: dict[str, Any] = _without_ours(rules.model_dump(by_alias=True, exclude_defaults=True))
     tables.pop("checked_on", None)
+    tables.pop("tie_sources", None)  # they cite the program's own readings
+    tables["council"] = tables["quorum"]  # the shipped ones have one quorum for both
     if built := rules.construction:
         tables["paper"] = {
             "example": True,

@@ -345,7 +345,7 @@ def _quorum(rules: Regulation) -> _Lines:
 
 
 def _council(rules: Regulation) -> _Lines:
-    if rule := rules.council:
+    if rule := rules.quorum if rules.is_shipped else rules.council:  # as in `share_needed`
         share = f"{rule.present}/{rule.of} số thành viên"
         yield f"Cuộc họp của Hội đồng hợp lệ khi có ít nhất {share} dự", rule.clause
 

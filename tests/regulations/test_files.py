@@ -190,7 +190,9 @@ def test_the_copy_of_a_shipped_regulation_is_a_sound_file_with_its_rules_and_cla
     rules = regulation(shipped)
     checked = check(copy_of(rules, None, "cua-ta"))
     assert (checked.faults, checked.rules.id) == ((), "cua-ta")
-    assert summary(checked.rules)[1:-2] == summary(rules)[1:-2]
+    assert not re.search(r"R-\d\d", checked.text)
+    unsourced = rules.model_copy(update={"tie_sources": {}})
+    assert summary(checked.rules)[1:-2] == summary(unsourced)[1:-2]
     for topic in (t for t in topics() if any(c.id == clause_about(t) for c in rules.clauses)):
         assert checked.rules.cited(clause_about(topic)) == rules.cited(clause_about(topic))
 
