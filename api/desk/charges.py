@@ -7,7 +7,6 @@ from ledger.desk.choices import Choices
 from ledger.ledger import Ledger
 from ledger.questions.charges import charges_of
 from ledger.questions.findings.charges import ChargedCard
-from ledger.values import viet
 
 _FOR_REPRIMAND = "scorecard.apply-reprimand"
 _DEDUCTING = frozenset(
@@ -53,4 +52,4 @@ def _proposed(
     ((at, code),) = lines.items()
     lowest, highest = choices.leaves[code].span()
     kept = max(choices.figures.get(code, highest) - points, lowest)
-    yield f"{at}points", viet(kept)
+    yield f"{at}points", str(kept).replace(".", ",")

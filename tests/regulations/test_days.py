@@ -187,10 +187,29 @@ def test_a_school_year_has_its_days_as_printed_and_its_own_quorum(stand):
     assert "CATEGORIES:Mục II điểm 3" in ics(answer, rules=from_text(SCHOOLS)).decode()
 
 
-def test_a_special_case_is_said_and_a_file_is_owed_by_nobody_who_is_not_up_for_an_award(stand):
+def test_what_is_in_time_only_as_a_special_case_is_said(stand):
     text = PROVINCE.replace("day = 15\n", "day = 15\nspecial = { month = 3, day = 31 }\n", 1)
-    ward = under(stand, text + deadline("FILE", "month = 12; day = 10"), None)
+    ward = under(stand, text, None)
     met(ward, "SIGNING", date(2026, 3, 20))
     (found,) = findings_of_cluster(stand.ledger, SEASON, "C1").findings
     assert found.finding == "SPECIAL_SIGNING"
     assert found.says.endswith("trường hợp đặc biệt: đến hết ngày 31/03/2026")
+
+
+def test_members_owe_reports_self_scores_and_files_by_the_regulations_days(stand):
+    codes = ("REPORT_YEAR", "SELF_SCORE", "FILE", "REVIEW")
+    ward = under(stand, WARD + "".join(deadline(code, "month = 12; day = 10") for code in codes))
+    day = date(2026, 12, 10)
+    early = ward.refused(Refused, "scorecard.miss", HEAD, on=day, reason="Chưa gửi", **ward.of(A))
+    assert "quy định cho gửi đến hết ngày 10/12/2026" in early.says
+    ward.put("year.report-unit", member(A), date(2026, 12, 12), period="YEAR", document=PAPER, **C1)
+    ward.put("scorecard.submit", member(A), day, lines=lines(), **ward.of(A))
+    ward.put("award.receive-file", STANDING, day, level="GK-PHUONG", items=["BC"], **ward.of(A))
+    duties = calendar(stand.ledger, SEASON, "C1").duties
+    states = {(d.unit, d.name): d.state for d in duties if d.due == day}
+    assert [states[A, f"Việc {code}"] for code in codes] == [
+        "LATE", "IN_TIME", "IN_TIME", "MISSING",
+    ]  # fmt: skip
+    assert (HEAD_UNIT, "Việc FILE") not in states
+    owed = board(stand.ledger, SEASON, member(HEAD_UNIT)).own
+    assert {work.name: work.act for work in owed}["Việc REPORT_YEAR"] == "year.report-unit"

@@ -8,7 +8,7 @@ import pytest
 from ledger.questions.calendar import findings_of_unit
 from ledger.rulebook.regulation import from_text
 from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
-from tests.acts.conftest import HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, A, member
+from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, UNITS, A, member
 from tests.desk.conftest import at_desk
 from tests.desk.test_recording import confirm
 from tests.regulations.ward import SEASON, WARD, under
@@ -104,3 +104,16 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     assert difference.startswith("đã trừ 21,99 điểm, mức là 22,00 điểm")
     ward.put("scorecard.adjust", HEAD, points="-22", seen="-21.99", **line, **ward.of(A))
     assert differences() == []
+
+    where = {"season": SEASON, "cluster": "C1", "meeting": "TB"}
+    ward.put("meeting.hold", HEAD, kind="PREPARATORY", chair=HEAD_UNIT, present=UNITS, **where)
+    ward.put("cluster.agree-scores", HEAD, cards=[{"unit": A}], **where)
+    ward.put(
+        "conduct.record-discipline", STANDING, code="KL2", form="REPRIMAND", leader=True,
+        post="CHIEF", person="p-2", document={"printed": "QĐ 8/QĐ-KL"},
+        on_behalf_of="UBQ", **ward.of(A),
+    )  # fmt: skip
+    form = at_desk(COUNCIL.person).read(f"/desk/HD:COUNCIL/acts/scorecard.determine?{on_card}")
+    filled = [one.attributes for one in form.main.all("input")]
+    kept = [one["value"] for one in filled if one.get("name", "").endswith(".points")]
+    assert [value for value in kept if value] == ["-30,00"]  # all that the line can lose
