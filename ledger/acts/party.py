@@ -26,7 +26,7 @@ from ledger.aggregates.party_rating import (
 from ledger.events import Event
 from ledger.fields import Called, CodeOf
 from ledger.journal.journal import Act, Receipt
-from ledger.rulebook.raters import RATERS, Evaluator, Rater, rater
+from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
 from ledger.rulebook.regulation import LevelOfParty, PartyLevel
 from ledger.terms import AsOfDay, SeasonCode, UnitCode
 from ledger.topics import clause_about
@@ -345,7 +345,7 @@ def _evaluator(
     )
     desk.faults.check(
         not known.names or given in {None, "OTHER", found},
-        f"theo sổ đăng ký, {body} là {RATERS[found]}",
+        f"theo sổ đăng ký, {body} là {ANY_RATERS[found]}",
         under=clause_about("party.condition"),
         field="evaluator",
     )

@@ -51,7 +51,7 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
         state = Season.folded(stream, ledger.journal.history(stream) if season else ())
         if state.regulations:
             return ledger.regulations.of(state, state.within(on))
-        return ledger.regulations.nearest(state.council, on)
+        return ledger.regulations.nearest(state.council or None, on)
 
     return ledger.kept.answer(("season", "regulation"), ("rules at hand", season, on), looked_up)
 

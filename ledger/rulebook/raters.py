@@ -17,7 +17,14 @@ RATERS: dict[Rater, str] = {
     "AGENCY_PARTY_COMMITTEE": "Đảng ủy cơ quan trực thuộc Quận ủy, quản lý tổ chức đảng này",
     "OTHER": "nơi không phải Quận ủy hay Đảng ủy cơ quan trực thuộc Quận ủy quản lý",
 }
-name_codes(Rater, RATERS | {"OTHER": "nơi khác, không phải cấp ủy mà quy định nêu"})
+"""As the default regulation calls them."""
+ANY_RATERS: dict[Rater, str] = {
+    "DISTRICT_PARTY_COMMITTEE": "cấp ủy cùng cấp",
+    "AGENCY_PARTY_COMMITTEE": "đảng ủy cơ quan trực thuộc cấp ủy, quản lý tổ chức đảng này",
+    "OTHER": "nơi không phải cấp ủy mà quy định nêu",
+}
+"""The same in words that are true for any office."""
+name_codes(Rater, ANY_RATERS)
 Evaluator = Annotated[
     Rater,
     Called(
