@@ -35,7 +35,7 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	$(PYTHON) -m ledger.docs --check
 
 slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
-	$(PYTEST) -n 2 -m "(slow or browser) and not resting" -rs
+	$(PYTEST) -n 2 --dist worksteal -m "(slow or browser) and not resting" -rs
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 -m seeded

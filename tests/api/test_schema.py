@@ -4,7 +4,6 @@ import json
 import re
 import subprocess
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -16,11 +15,12 @@ SCHEMATHESIS = Path(sys.executable).with_name("schemathesis")
 TRIED = "examples,coverage,fuzzing"
 
 
-def tried(web, directory, *options, config):
-    """Let two schemathesis side by side try the application, each half of it.
+SIXTHS = 6
+SELECTED = re.compile(r"Selected: (\d+)/(\d+)")
 
-    What they printed, and what each ended with.
-    """
+
+def tried(web, directory, paths, *options, config):
+    """Let schemathesis try some paths of the application; what it printed, and its status."""
     token = web.people.token("p-truong")
     file = directory / "schemathesis.toml"
     file.write_text(config.replace("TOKEN", token))
@@ -29,24 +29,15 @@ def tried(web, directory, *options, config):
     description = directory / "openapi.json"
     large = r'"maxItems": \d{4,}'
     description.write_text(re.sub(large, '"x-limited": true', json.dumps(web.app.openapi())))
-    with served(web.app) as address, ThreadPoolExecutor() as threads:
-
-        def half(which):
-            command = [
-                SCHEMATHESIS, "--config-file", file, "run", description, "--url", address,
-                "--phases", TRIED, "--generation-deterministic", "--no-color", *which, *options,
-            ]  # fmt: skip
-            ran = subprocess.run(
-                command, capture_output=True, text=True, cwd=directory, check=False
-            )
-            return ran.stdout + ran.stderr, ran.returncode
-
-        return list(threads.map(half, HALVES))
-
-
-HALF = r"^/v1/seasons/\{season\}/(?!units/)"
-HALVES = (("--include-path-regex", HALF), ("--exclude-path-regex", HALF))
-SELECTED = re.compile(r"Selected: (\d+)/(\d+)")
+    chosen = f"^({'|'.join(map(re.escape, paths))})$"
+    with served(web.app) as address:
+        command = [
+            SCHEMATHESIS, "--config-file", file, "run", description, "--url", address,
+            "--phases", TRIED, "--generation-deterministic", "--no-color",
+            "--include-path-regex", chosen, *options,
+        ]  # fmt: skip
+        ran = subprocess.run(command, capture_output=True, text=True, cwd=directory, check=False)
+    return ran.stdout + ran.stderr, ran.returncode
 
 
 CONFIG = """
@@ -69,14 +60,16 @@ IN_THE_OFFICE = """
 """
 
 
+OFFICES = {"anywhere": "", "office": IN_THE_OFFICE}
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "office", rotating(["", IN_THE_OFFICE], 2), ids=["anywhere", "in the office"]
-)
-def test_what_is_said_is_what_is_served(review, tmp_path, office):
-    answers = tried(review, tmp_path, "--max-examples", "10", config=CONFIG + office)
-    assert [status for _, status in answers] == [0, 0], "".join(
-        said[-20_000:] for said, _ in answers
-    )
-    chosen = [SELECTED.search(said).groups() for said, _ in answers]
-    assert sum(int(n) for n, _ in chosen) == int(chosen[0][1])
+@pytest.mark.parametrize("run", rotating(f"{o}-{n}" for o in OFFICES for n in range(SIXTHS)))
+def test_what_is_said_is_what_is_served(review, tmp_path, run):
+    office, sixth = run.split("-")
+    operations = review.app.openapi()["paths"]
+    paths = sorted(operations)[int(sixth) :: SIXTHS]
+    config = CONFIG + OFFICES[office]
+    said, status = tried(review, tmp_path, paths, "--max-examples", "10", config=config)
+    assert status == 0, said[-20_000:]
+    assert int(SELECTED.search(said)[1]) == sum(len(operations[path]) for path in paths)

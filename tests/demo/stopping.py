@@ -1,16 +1,20 @@
 """The demo season up to the evening before a day, so that its acts can be put from pages."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from datetime import date
 
 import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.demo import seed
+from ledger.demo.steps import STEPS, DemoSeeder
 from ledger.ledger import Ledger
 from tests import server
 from tests.opening import open_ledger
+
+STOPS = (date(2024, 3, 12), *(date(2024, 12, day) for day in (6, 12, 13, 21, 23, 28)))
+"""The days on which tests begin. The template of each goes on from that of the day before."""
 
 
 class StopError(Exception):
@@ -20,19 +24,43 @@ class StopError(Exception):
 @contextmanager
 def season_until(postgres: str, template: str, day: date) -> Iterator[Ledger]:
     """Yield a ledger in which everything before a day of the season happened, and it is that day."""
+    with (
+        server.database(postgres, _told_until(postgres, template, day)) as owner,
+        closing(_of_service(owner)) as known,
+    ):
+        known.today = lambda: day
+        yield known
+
+
+def _told_until(postgres: str, empty: str, day: date) -> str:
+    """Return the name of a template with the season before a day."""
+    earlier = STOPS[: STOPS.index(day)]
 
     def stop(on: date) -> None:
         if on >= day:
             raise StopError
 
-    with server.database(postgres, template) as owner:
-        known = open_ledger(make_conninfo(owner, user="thidua_app"), pool=8)
-        owners = open_ledger(owner)
-        try:
-            with pytest.raises(StopError):
-                seed(known, owners, stop)
-            known.today = lambda: day
-            yield known
-        finally:
-            owners.close()
-            known.close()
+    def begin(owner: str) -> None:
+        with (
+            closing(_of_service(owner)) as known,
+            closing(open_ledger(owner)) as owners,
+            pytest.raises(StopError),
+        ):
+            seed(known, owners, stop)
+
+    def go_on(owner: str) -> None:
+        with closing(_of_service(owner)) as known:
+            seeder = DemoSeeder(known)
+            for on in sorted(on for on in STEPS if earlier[-1] <= on < day):
+                seeder.day(on)
+                for step in STEPS[on]:
+                    step(seeder)
+
+    name = f"demo_{day:%m_%d}"
+    if not earlier:
+        return server.template(postgres, begin, name, empty)
+    return server.template(postgres, go_on, name, _told_until(postgres, empty, earlier[-1]))
+
+
+def _of_service(owner: str) -> Ledger:
+    return open_ledger(make_conninfo(owner, user="thidua_app"), pool=8)

@@ -3,15 +3,12 @@
 from datetime import date
 
 import pytest
-from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
 from ledger.aggregates.meeting import MeetingKind
-from ledger.demo import seed
 from ledger.demo.persons import CLERK, lead, member
 from ledger.demo.steps import DemoSeeder, paper
-from tests import server
-from tests.opening import open_ledger
+from tests.demo.stopping import season_until
 from tests.pages.axe import violations
 from tests.pages.conftest import Visit, application
 from tests.pages.test_browser import address, browser, open_page  # noqa: F401 — fixtures
@@ -23,26 +20,10 @@ LIST = "/seasons/2024/disputes"
 SHEET = f"{LIST}/YK-01/hearing"
 
 
-class SessionDayError(Exception):
-    """Ends the telling of the season before the council decides."""
-
-
 @pytest.fixture(scope="module")
 def ledger(postgres, template):
     """The season up to the council's session; another unit now disagrees about the same criterion."""
-
-    def until_the_session(day: date) -> None:
-        if day == SESSION:
-            raise SessionDayError
-
-    with server.database(postgres, template) as owner:
-        known, owners = (
-            open_ledger(make_conninfo(owner, user="thidua_app"), pool=8),
-            open_ledger(owner),
-        )
-        with pytest.raises(SessionDayError):
-            seed(known, owners, until_the_session)
-        owners.close()
+    with season_until(postgres, template, SESSION) as known:
         seeder = DemoSeeder(known)
         seeder.day(SESSION)
         seeder.put(
@@ -55,9 +36,7 @@ def ledger(postgres, template):
             criterion="I.3", claimed="74.5", reason="Số liệu kiểm tra chưa cập nhật",
             documents=(paper("Báo cáo mẫu số 31/BC-UBND ngày 20/12/2024"),),
         )  # fmt: skip
-        known.today = lambda: SESSION
         yield known
-        known.close()
 
 
 @pytest.fixture(scope="module")

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from contextlib import closing
 from datetime import date
 from decimal import Decimal
 from hashlib import sha256
@@ -68,17 +69,19 @@ def demo(postgres: str, template: str) -> Iterator[Demo]:
         if day == BROKEN_OFF:
             raise BrokenOffError
 
-    with server.database(postgres, template) as owner:
-        ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)
-        owners = open_ledger(owner, pool=2)
-        try:
+    def tell(owner: str) -> None:
+        with closing(of_service(owner)) as ledger, closing(open_ledger(owner, pool=2)) as owners:
             with pytest.raises(BrokenOffError):
                 seed(ledger, owners, broken_off)
             assert seed_state(ledger) == "BEGUN"
-            yield Demo(ledger, owner, seed(ledger, owners))
-        finally:
-            owners.close()
-            ledger.close()
+            assert seed(ledger, owners) == summary(ledger)
+
+    def of_service(owner: str) -> Ledger:
+        return open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)
+
+    told = server.template(postgres, tell, "demo", template)
+    with server.database(postgres, told) as owner, closing(of_service(owner)) as ledger:
+        yield Demo(ledger, owner, summary(ledger))
 
 
 def test_it_is_told_to_its_end_and_sound(demo):

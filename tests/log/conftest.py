@@ -1,5 +1,7 @@
 """A log over a ledger of a test's own."""
 
+from contextlib import contextmanager
+
 import pytest
 from psycopg.conninfo import make_conninfo
 
@@ -25,6 +27,13 @@ def logged(stand, tmp_path):
 @pytest.fixture
 def spoiled(postgres, template, tmp_path):
     """A log over a ledger that a test may spoil: nobody checks it at the end."""
+    with spoilable(postgres, template, tmp_path) as logged:
+        yield logged
+
+
+@contextmanager
+def spoilable(postgres, template, tmp_path):
+    """Yield a log over a copy of a template, which is not checked at the end."""
     with server.database(postgres, template) as owner:
         service = make_conninfo(owner, user="thidua_app")
         ledger = open_ledger(service, pool=2)

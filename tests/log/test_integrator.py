@@ -17,6 +17,8 @@ from ledger.merkle.reading import HASH_BYTES
 from ledger.merkle.tree import leaf_hash
 from ledger.signing.entry import committed
 from ledger.signing.promises import PromiseReader
+from tests.conftest import built
+from tests.log.conftest import spoilable
 from tests.log.logged import TRUST, Logged, as_superuser
 from tests.opening import KEY
 
@@ -40,7 +42,7 @@ def test_what_is_recorded_is_integrated_bit_by_bit_or_at_once(logged):
 @pytest.mark.slow
 def test_many_waiting_are_checked_by_several_processes(logged, monkeypatch):
     monkeypatch.setattr("ledger.log.integrator.MANY", 3000)
-    head = logged.record(RUN + 1500)
+    head = logged.record(RUN + 1500, units=50)
     assert integrated(logged, processes=2) == head
     logged.round()
     logged.sound()
@@ -348,20 +350,30 @@ def test_the_whole_log_as_it_was_in_an_old_backup_goes_on(logged, tmp_path):
     logged.sound()
 
 
+@pytest.fixture
+def many(postgres, template, tmp_path):
+    """A log that a test may spoil, over more events than one process checks at a time."""
+
+    def record(stand):
+        Logged(stand, tmp_path / "unused").record(RUN + 1500, units=50)
+
+    with spoilable(postgres, built(postgres, template, "many", record), tmp_path) as logged:
+        yield logged
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("position", [1, RUN, RUN + 1, RUN + 1200])
-def test_several_processes_stop_at_the_first_fault(spoiled, monkeypatch, position):
+def test_several_processes_stop_at_the_first_fault(many, monkeypatch, position):
     monkeypatch.setattr("ledger.log.integrator.MANY", 100)
-    spoiled.record(RUN + 1500, units=50)
     for spoilt in (position, RUN + 1400):
         as_superuser(
-            spoiled.stand,
+            many.stand,
             f"update ledger.events set on_day = on_day - 1 where notification_id = {spoilt}",
         )
     with pytest.raises(Alarm) as raised:
-        integrated(spoiled, processes=2)
+        integrated(many, processes=2)
     assert (raised.value.code, raised.value.position) == ("COLUMNS", position)
-    assert spoiled.view.integrated() == position - 1
+    assert many.view.integrated() == position - 1
 
 
 def test_processes_whose_database_is_away_say_so(logged):

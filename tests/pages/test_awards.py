@@ -11,9 +11,9 @@ from ledger.aggregates.guidance import DossierItem, Guidance, Quota
 from ledger.aggregates.paper import PaperRegister
 from ledger.journal.mapper import Mandate
 from ledger.questions.award_register import award_register
-from tests.pages.conftest import Visit, application
+from tests.conftest import standing
+from tests.pages.conftest import Visit, application, with_story
 from tests.pages.stage import HOSTILE, paper
-from tests.pages.story import Story
 
 AWARDS = "/seasons/2024/awards"
 STANDINGS = "/seasons/2024/clusters/C1/standings"
@@ -23,9 +23,14 @@ DECISION = paper(900, DAY)
 
 
 @pytest.fixture
+def stand(postgres, template):
+    with standing(postgres, with_story(postgres, template)) as stand:
+        yield stand
+
+
+@pytest.fixture
 def decided(stand) -> Visit:
     """A season with guidance, a grant without proposal, a failed ballot and a recalled decision."""
-    Story(stand.ledger).tell()
     journal = stand.journal
     journal.decide(
         Guidance, "guidance/2024",

@@ -14,9 +14,8 @@ from ledger.questions.dossier import Upto
 from ledger.questions.hearing import prepared, procedure_heard
 from tests import server
 from tests.opening import open_ledger
-from tests.pages.conftest import Visit, application
+from tests.pages.conftest import Visit, application, with_story
 from tests.pages.stage import HEAD
-from tests.pages.story import Story
 
 DISPUTE = "dispute/2024/BD1"
 PAGE = "/seasons/2024/disputes/BD1/hearing-file"
@@ -25,10 +24,9 @@ PAGE = "/seasons/2024/disputes/BD1/hearing-file"
 @pytest.fixture(scope="module")
 def again(postgres, template):
     """An inspector at a season of its own, where the disagreement went to the council again."""
-    with server.database(postgres, template) as owner:
+    with server.database(postgres, with_story(postgres, template)) as owner:
         ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=8)
         ledger.today = lambda: date(2024, 12, 20)
-        Story(ledger).tell()
         under = Mandate(by=HEAD, on=date(2024, 12, 28), regulation="ha-dong-2024")
         journal = ledger.journal
         journal.decide(Dispute, DISPUTE, lambda d: d.reopen(reason="Tài liệu mới"), under=under)

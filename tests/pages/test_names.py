@@ -20,8 +20,7 @@ from ledger.values import DocumentRef
 from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger
-from tests.pages.conftest import Visit, application
-from tests.pages.story import Story
+from tests.pages.conftest import Visit, application, with_story
 
 PAPER = DocumentRef(printed="NQ 1656/NQ-UBTVQH15")
 LATER = date(2025, 7, 1)
@@ -31,13 +30,12 @@ NEW = "Tên Mới Hoàn Toàn"
 @pytest.fixture(scope="module")
 def renamed(postgres, template) -> Iterator[Stand]:
     """The season of 2024, whose unit, cluster and every body bear another name from 2025 on."""
-    with server.database(postgres, template) as owner:
+    with server.database(postgres, with_story(postgres, template)) as owner:
         service = make_conninfo(owner, user="thidua_app")
         ledger = open_ledger(service, pool=4)
         ledger.today = lambda: date(2025, 12, 20)
         stand = Stand(owner, service, ledger)
         try:
-            Story(ledger).tell()
             by = Actor(person="p-003", body="PNV", role=Role.STANDING_BODY)
             codes = {
                 kind: [s.partition("/")[2] for s in ledger.journal.streams(f"{kind}/")]

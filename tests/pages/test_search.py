@@ -14,8 +14,7 @@ from ledger.values import viet_day
 from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger
-from tests.pages.conftest import Visit, application
-from tests.pages.story import Story
+from tests.pages.conftest import Visit, application, with_story
 
 NAME = "Đặng Thị Ước"
 CARD = "/seasons/2024/units/PB/scorecard"
@@ -24,12 +23,11 @@ CARD = "/seasons/2024/units/PB/scorecard"
 @pytest.fixture(scope="module")
 def place(postgres, template) -> Iterator[Stand]:
     """The season, and a person with a name."""
-    with server.database(postgres, template) as owner:
+    with server.database(postgres, with_story(postgres, template)) as owner:
         ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)
         ledger.today = lambda: date(2024, 12, 20)
         stand = Stand(owner, make_conninfo(owner, user="thidua_app"), ledger)
         try:
-            Story(ledger).tell()
             clerk = Actor(person="p-001", body="PNV", role=Role.STANDING_BODY)
             named = ACTIONS["person.name"].body.model_validate({"name": NAME})
             put(ledger, "person.name", {"council": "HD", "person": "n-007"}, named, by=clerk)

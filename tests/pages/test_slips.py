@@ -9,8 +9,7 @@ from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger
 from tests.pages.axe import violations
-from tests.pages.conftest import application
-from tests.pages.story import Story
+from tests.pages.conftest import application, with_story
 from tests.pages.test_browser import address, browser, open_page
 
 __all__ = ["address", "browser", "open_page"]
@@ -36,12 +35,11 @@ FORMS = [
 @pytest.fixture(scope="module")
 def app(postgres, template):
     """The pages on a season of its own, because these tests record."""
-    with server.database(postgres, template) as owner:
+    with server.database(postgres, with_story(postgres, template)) as owner:
         service = make_conninfo(owner, user="thidua_app")
         ledger = open_ledger(service, pool=8)
         ledger.today = lambda: date(2024, 12, 20)
         try:
-            Story(ledger).tell()
             yield application(ledger)
             Stand(owner, service, ledger).check()
         finally:
