@@ -32,7 +32,7 @@ from ledger.rulebook.eligibility import (
     HEADLINES,
     CaseVerdict,
     EligibilityFinding,
-    Grounds,
+    UnitGrounds,
     condition_name,
     effect_of,
     grade_of,
@@ -346,7 +346,7 @@ def verdict_view(
     verdict: CaseVerdict,
     cost: Mapping[int, tuple[int, ...]] | None = None,
     rules: Regulation | None = None,
-    in_cluster: Grounds | None = None,
+    in_cluster: UnitGrounds | None = None,
 ) -> VerdictView:
     """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown.
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ledger.rulebook.case import Facts
-from ledger.rulebook.eligibility import GradeVerdict, Grounds
+from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
 from ledger.rulebook.placing import AwardPlaces, Placing, has_places
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
@@ -131,7 +131,7 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
         return None
     grounds = placing.grounds[unit]
     if not grounds.admits(code):
-        alone = Grounds(grounds.facts._replace(beyond=()), rules).admits(code)
+        alone = UnitGrounds(grounds.facts._replace(beyond=()), rules).admits(code)
         beyond = [f.says for f in grounds.verdict(code).findings if f.fact == "beyond"]
         return beyond[0] if alone and beyond else None
     down_to = [a for a in rules.awards[: rules.rank[code] + 1] if not a.beside]

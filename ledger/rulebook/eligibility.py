@@ -139,14 +139,14 @@ def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
     >>> assess(at_the_bar._replace(points=Decimal("899.99")), regulation())[:4]
     ('ELIGIBLE', 'CITY_MERIT', 'CITY_MERIT', False)
     """
-    return Grounds(facts, regulation).verdict(facts.requested)
+    return UnitGrounds(facts, regulation).verdict(facts.requested)
 
 
 def assess_each(
     facts: Facts, regulation: Regulation, requests: Iterable[str]
 ) -> Iterator[tuple[str, CaseVerdict]]:
     """Return the verdict on a case for each of these awards; the one in `facts` is ignored."""
-    grounds = Grounds(facts, regulation)
+    grounds = UnitGrounds(facts, regulation)
     for requested in requests:
         yield requested, grounds.verdict(requested)
 
@@ -169,7 +169,7 @@ def assess_level(
     >>> assess_level(one, regulation(), "CITY_FLAG", nominated="CITY_FLAG")[1].award
     'CITY_MERIT'
     """
-    grounds = Grounds(facts, regulation)
+    grounds = UnitGrounds(facts, regulation)
     down_to = regulation.awards[: regulation.rank.get(level, -1) + 1]
     ladder = [award.code for award in down_to if not (award.lowered_only or award.beside)]
     requested = ladder[-1] if ladder and down_to[-1].lowered_only else level
@@ -181,7 +181,7 @@ def assess_level(
 
 def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
     """Return the grade that a unit's own facts give; limits on the number are in `placing`."""
-    return Grounds(facts, regulation).grade()
+    return UnitGrounds(facts, regulation).grade()
 
 
 def to_confirm(regulation: Regulation) -> list[Condition]:
@@ -262,10 +262,10 @@ class _Ground(NamedTuple):
     limits: _Limits
 
 
-_NO_LIMITS = _Limits()
+_NO_LIMITS, _EXCLUDED = _Limits(), _Limits(excluded=True)
 
 
-class Grounds:
+class UnitGrounds:
     """All that speaks against a unit under a regulation, whatever award is requested."""
 
     def __init__(self, facts: Facts, regulation: Regulation) -> None:
@@ -280,12 +280,15 @@ class Grounds:
         self._missing: list[_Ground] = []
         self._deferred = False
         self._limits = self._points()
-        self._shortcomings()
-        self._inspections()
-        self._matters()
+        # Most units have none of these facts, and every question on eligibility passes here.
+        if facts.shortcomings or facts.inspections or facts.matters:
+            self._shortcomings()
+            self._inspections()
+            self._matters()
         self._party()
-        self._disciplines()
-        self._prosecutions()
+        if facts.disciplines or facts.prosecutions:
+            self._disciplines()
+            self._prosecutions()
         if regulation.conditions or facts.confirmed:
             self._conditions()
         for beyond in facts.beyond:
@@ -305,10 +308,11 @@ class Grounds:
             says = "Quy định không có hình thức khen thưởng này"
             unknown = EligibilityFinding(None, None, "AWARD", "UNMET", says, "requested")
             return CaseVerdict("NOT_ELIGIBLE", None, None, False, (unknown,), rules.id, provisional)  # noqa: FBT003 — a field
-        wanted = rules.awards[rung]
         merit, award = self._outcome(rung, limits)
         pending = self._pending(rung, merit) if self._missing else []
-        findings = [*self._too_few_points(rung), *pending, *self._unmet(wanted)]
+        findings = pending[:]
+        if merit != requested:
+            findings = [*self._too_few_points(rung), *pending, *self._unmet(rules.awards[rung])]
         if self._known:
             self._tell_grounds(rung, findings)
 
@@ -415,14 +419,12 @@ class Grounds:
 
     def _reaches(self, rule: AwardRule | GradeRule, points: Decimal) -> bool:
         """Tell whether points reach a threshold, exactly; across scales in proportion."""
-        scale, total = self._scale, self._total
-        if (percent := rule.threshold_percent) and scale and points * 100 < percent * scale:
+        least, percent = rule.threshold, rule.threshold_percent
+        if percent and self._scale and points * 100 < percent * self._scale:
             return False
-        if rule.threshold is None:
-            return True
-        if self._other_scale and scale and total:
-            return points * total >= rule.threshold * scale
-        return points >= rule.threshold
+        if self._other_scale and least and self._scale and self._total:
+            return points * self._total >= least * self._scale
+        return least is None or points >= least
 
     def _lacking(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> list[str]:
         """Return what an award needs and the unit lacks. A higher grade serves for a lower."""
@@ -466,7 +468,9 @@ class Grounds:
         if self._shipped:
             pending = [finding for finding, _ in self._missing]
             if pending[-1].ground == "PARTY_RATING" and rules.awards[rung].party_least:
-                pending[-1] = pending[-1]._replace(rule="R-17", clause=rules.cite(PARTY_CONDITION))
+                pending[-1] = EligibilityFinding(
+                    "R-17", rules.cite(PARTY_CONDITION), *pending[-1][2:]
+                )
             return pending
         if merit is None:
             return []
@@ -478,13 +482,13 @@ class Grounds:
 
     def _tell_grounds(self, rung: int, findings: list[EligibilityFinding]) -> None:
         """Add the grounds that bear on an award: a ceiling if it is lower, a party rating once."""
-        rating_told = any(finding.fact == "party_rating" for finding in findings)
-        beside = self.rules.awards[rung].beside
         for finding, sets in self._known:
             if finding.effect == "UNMET":
-                bears = rung < sets.award and not (rating_told and finding.fact == "party_rating")
+                bears = rung < sets.award and not (
+                    finding.fact == "party_rating" and finding.fact in [f.fact for f in findings]
+                )
             else:
-                bears = not (beside and finding.effect == "LOWERS")
+                bears = finding.effect != "LOWERS" or not self.rules.awards[rung].beside
             if bears:
                 findings.append(finding)
 
@@ -497,9 +501,11 @@ class Grounds:
         if self._scale and (self._other_scale or wanted.threshold_percent):
             says += f" ({viet(per_cent(points, self._scale))} % thang điểm {viet(self._scale)})"
         says += f" chưa đạt {self._asks(wanted)}"
-        lower = [a for a in awards[rung + 1 :] if not (a.beside or a.lowered_only or wanted.beside)]
-        if lower and not any(self._reaches(award, points) for award in lower):
-            says += f", cũng chưa đạt {self._asks(lower[-1])}"
+        for lowest in reversed(() if wanted.beside else awards[rung + 1 :]):
+            if not (lowest.beside or lowest.lowered_only):
+                if not self._reaches(lowest, points):
+                    says += f", cũng chưa đạt {self._asks(lowest)}"
+                break
         return [self._about_points(wanted.clause, "UNMET", says)]
 
     def _asks(self, award: AwardRule) -> str:
@@ -516,7 +522,7 @@ class Grounds:
         facts, rules = self.facts, self.rules
         rating, least = facts.party_rating, wanted.party_least
         if rating is not None and least is not None and rules.party_levels:
-            own = rules.asks_for("party.condition")
+            own = self._shipped or rules.asks_for("party.condition")
             clause = rules.cite(PARTY_CONDITION) if own else wanted.clause
             if _PARTY_RANK[rating] > _PARTY_RANK[least]:
                 has, asked = self._party_name(rating), self._party_name(least)
@@ -549,14 +555,14 @@ class Grounds:
     def _about_points(
         self, clause: str | None, effect: Effect, says: str, fact: str = "points"
     ) -> EligibilityFinding:
-        positions = self.facts.points_positions
-        return self._finding("R-16", clause, "SCORE", effect, says, fact, positions)
+        rule, positions = "R-16" if self._shipped else None, self.facts.points_positions
+        return EligibilityFinding(rule, clause, "SCORE", effect, says, fact, positions)
 
     def _about_party(
         self, rule: str, clause: str | None, effect: Effect, says: str
     ) -> EligibilityFinding:
-        positions = self.facts.party_positions
-        return self._finding(rule, clause, "PARTY_RATING", effect, says, "party_rating", positions)
+        read, at = rule if self._shipped else None, self.facts.party_positions
+        return EligibilityFinding(read, clause, "PARTY_RATING", effect, says, "party_rating", at)
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
@@ -571,7 +577,7 @@ class Grounds:
     def _close(self, finding: EligibilityFinding, ceiling: str | None, *, excludes: bool) -> None:
         """Add a ground that excludes, or else has a ceiling."""
         if excludes:
-            self._add(finding, _Limits(excluded=True))
+            self._add(finding, _EXCLUDED)
         elif ceiling:
             says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
             self._add(finding._replace(effect="UNMET", says=says), self._sets(ceiling))
@@ -653,14 +659,16 @@ class Grounds:
             worst = next((level for level in levels if level.excludes), levels[-1])
             says = "Chưa có kết quả xếp loại tổ chức đảng"
             finding = self._about_party("R-22", worst.clause, "PENDING", says)
-            each = [self._sets(level.ceiling, excludes=level.excludes) for level in levels]
-            sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
+            sets = _EXCLUDED
+            if not worst.excludes:
+                each = [self._sets(level.ceiling) for level in levels]
+                sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
             self._missing.append(_Ground(finding, sets))
             return
         # A rating by the wrong body meets no award's condition.
         rank = len(_PARTY_RANK) if self._other_rater() else _PARTY_RANK[rating]
         if rank:
-            self._limits = self._limits.together(_Limits(party=rank))
+            self._limits = self._limits._replace(party=rank)
         level = rules.party.get(rating)
         if level and (level.excludes or rules.rank.get(level.ceiling or "") != 0):
             says = f"Tổ chức đảng xếp loại «{level.name}»"

@@ -12,7 +12,7 @@ from fractions import Fraction
 from typing import Any, NamedTuple
 
 from ledger.rulebook.case import Beyond, Facts
-from ledger.rulebook.eligibility import GradeVerdict, Grounds
+from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
 from ledger.rulebook.quota import Candidate, TieState, contest, share_of
 from ledger.rulebook.regulation import AwardRule, Regulation, ShareLimit
 
@@ -62,7 +62,7 @@ class Placing(NamedTuple):
     ranks: Mapping[str, int]
     grades: Mapping[str, GradeVerdict]
     awards: Mapping[str, AwardPlaces]
-    grounds: Mapping[str, Grounds]
+    grounds: Mapping[str, UnitGrounds]
     lowered: Mapping[str, str]
     in_per_cent: bool
 
@@ -132,7 +132,7 @@ class _Cluster:
     ) -> None:
         self.rules, self.quotas, self.decided = rules, quotas, decided
         self.entrants = {entrant.unit: entrant for entrant in entrants}
-        self.grounds = {entrant.unit: Grounds(entrant.facts, rules) for entrant in entrants}
+        self.grounds = {entrant.unit: UnitGrounds(entrant.facts, rules) for entrant in entrants}
         self.figures, self.in_per_cent = comparable(
             {
                 e.unit: (e.facts.points if e.ranks_by is None else e.ranks_by, e.facts.scale)
@@ -272,4 +272,4 @@ class _Cluster:
         ]
 
     def _suppose(self, unit: str, **facts: Any) -> None:  # noqa: ANN401 — any fields of Facts
-        self.grounds[unit] = Grounds(self.grounds[unit].facts._replace(**facts), self.rules)
+        self.grounds[unit] = UnitGrounds(self.grounds[unit].facts._replace(**facts), self.rules)
