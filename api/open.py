@@ -17,7 +17,8 @@ from ledger.assessments import AssessmentAnswer, AssessmentRequest, assess_reque
 from ledger.health import ServiceHealth
 from ledger.questions.clauses import ClauseView
 from ledger.questions.clauses import clause as clause_of
-from ledger.rulebook.regulation import DEFAULT
+from ledger.rulebook.regulation import DEFAULT, SHIPPED
+from ledger.rulebook.regulation import regulation as shipped
 from ledger.values import Code, Value
 
 router = APIRouter(route_class=Route)
@@ -102,11 +103,11 @@ def clause(
 )
 def assess(
     body: AssessmentRequest,
-    ledger: Asked,
+    ledger: Asked = None,  # type: ignore[assignment]  # programs call it with the body alone
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
 ) -> AssessmentAnswer:
     """Return the verdict on a case, with every finding and its clause."""
-    rules = ledger.regulations.by_id(regulation)
+    rules = shipped(regulation) if regulation in SHIPPED else ledger.regulations.by_id(regulation)
     try:
         given = body.model_dump(mode="json", exclude_unset=True)
         return assess_request(AssessmentRequest.model_validate(given, context=rules), rules)

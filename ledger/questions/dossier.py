@@ -27,7 +27,7 @@ from ledger.journal.regulations import Regulations
 from ledger.questions.standings import MemberPlace, places
 from ledger.refusals import Unknown
 from ledger.rulebook.deadlines import Due, due_in_season
-from ledger.rulebook.regulation import Deadline, Duty, Regulation, regulation
+from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
 from ledger.topics import clause_about
 
 E = TypeVar("E", bound=Event)
@@ -76,7 +76,9 @@ class AtOnce:
 
     def __init__(self, journal: Journal, season: str, cut: Cut) -> None:
         """Read everything that any dossier of the season asks for."""
-        of_season = [f"{kind}/{season}/" for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria")]
+        of_season = [
+            f"{kind}/{season}/" for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter")
+        ]
         self._known = journal.below(
             "season/", "cluster/", "unit/", "reprimand/", f"guidance/{season}", *of_season,
             until=cut,
@@ -346,12 +348,15 @@ def dossier(
     state = Cluster.folded(own[1], of_cluster)
     members = places(state, year)
     seasons = _of_council(year, [Season.folded(s, h) for s, h in histories.items() if s in every])
+    # Matters concern only places, which no shipped regulation has.
+    issued = any(adopted.regulation not in SHIPPED for adopted in year.regulations)
+    of_units = (*_OF_UNITS, "matter") if issued else _OF_UNITS
     streams = [
         *own,
         f"year/{season}/{cluster}",
         f"guidance/{season}",
         *(f"unit/{m.unit}" for m in members),
-        *(f"{kind}/{season}/{m.unit}" for m in members for kind in _OF_UNITS),
+        *(f"{kind}/{season}/{m.unit}" for m in members for kind in of_units),
         *read.streams(f"criteria/{season}/{cluster}/"),
         *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
         *_batches(read.streams("reprimand/"), year, seasons),

@@ -39,8 +39,8 @@ def inspections(ledger: Ledger, season: str) -> list[InspectionView]:
     deferring = {
         position
         for one in eligibilities(ledger, season, units)
-        for verdict in one.verdicts
-        for finding in verdict.findings
+        for findings in (one.grade_findings, *(verdict.findings for verdict in one.verdicts))
+        for finding in findings
         if finding.effect == "DEFERS"
         for position in finding.positions
     }

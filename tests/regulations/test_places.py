@@ -100,6 +100,9 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
         B: [], C: [], D: [("OUTSIDE_PLACES", "2")],
     }  # fmt: skip
 
+    found = client.get(f"/v1/seasons/{SEASON}/clusters/C1/findings").json()["findings"]
+    assert [one["unit"] for one in found if one["finding"] == "OUTSIDE_PLACES"] == [D]
+
     ward.put(confirm, COUNCIL, applies=["KHONG-DANG-KY"], reason="không có đăng ký", **ward.of(B))
     for cut, headline in ((None, "EXCLUDED"), (before, "ELIGIBLE")):
         rows = [r for r in feed(ledger, "eligibility", as_of=cut).rows if r["unit"] == B]

@@ -19,11 +19,15 @@ from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.events import AnyRecorded
+from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
 from ledger.questions.award_register import case_of_award
 from ledger.questions.dossier import Dossier
+from ledger.questions.entrants import place_cases, streams_on_places
 from ledger.questions.findings.finding import Finding, cured
+from ledger.questions.place_views import outside_places
+from ledger.questions.standings import ranked_cases, scores_of
 from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
-from ledger.rulebook.placing import comparable
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.topics import clause_about
 from ledger.values import viet
 
@@ -91,12 +95,15 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
 
 
 def over_quota(of: Dossier) -> Iterator[Finding]:
-    """More units up for an award than the annual guidance, or else the regulation, gives."""
+    """More units up for an award than guidance or regulation give, and units outside the places."""
     cluster = of.cluster.code(1)
     guided = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
-    stated = {award.code: award.places for award in of.rules.awards if award.places is not None}
-    quotas = {level: n for level, n in (stated | guided).items() if level in of.rules.rank}
+    quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
     histories = _awards(of)
+    if any(histories.values()) and depends_on_cluster(of.rules):
+        placing = _placing(of)
+        quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
+        yield from _outside(of, placing)
     states = {unit: Award(stream=f"award/{of.code}/{unit}") for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.position):
@@ -110,6 +117,30 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
                 yield _over(of, level, quota, first, recorded)
     for level, first in since.items():
         yield _over(of, level, quotas[level], first, None)
+
+
+def _placing(of: Dossier) -> Placing:
+    """Return the grades and awards that the rules give the cluster as things stand."""
+    units = [unit for unit, left_on in of.members if left_on is None]
+    known = {unit: known_in_memory(of.streams, of.code, unit) for unit in units}
+    facts = {unit: case(one or NOTHING_KNOWN).facts for unit, one in known.items()}
+    scores = scores_of((s, h) for s, h in of.streams.items() if s.startswith("scorecard/"))
+    histories = {s: of.streams.get(s, ()) for s in streams_on_places(of.code, units)}
+    cases = ranked_cases(facts, scores, of.rules)
+    return place_cases(of.code, of.cluster.code(1), cases, histories, of.rules)
+
+
+def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
+    """Yield the awards that a unit is up for although its present place does not give them."""
+    for unit, history in _awards(of).items():
+        state = Award.folded(f"award/{of.code}/{unit}", history)
+        for award in of.rules.awards:
+            if _is_up_for(state, award.code) and (
+                says := outside_places(placing, of.rules, unit, award.code)
+            ):
+                since = next(r for r in history if r.facts.level == award.code)
+                outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
+                yield _finding(unit, award.name, outside, since, None)
 
 
 def unequal_ties(of: Dossier) -> Iterator[Finding]:
@@ -180,7 +211,7 @@ def _finding(
 def _over(
     of: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
 ) -> Finding:
-    guided = (of.cluster.code(1), level) in guidance_of(of).quotas
+    guided = guidance_of(of).quotas.get((of.cluster.code(1), level)) == quota
     award = of.rules.awards[of.rules.rank[level]]
     return Finding(
         code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
