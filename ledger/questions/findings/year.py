@@ -120,7 +120,7 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
             ]
         )
         if not of.rules.is_shipped:  # there a cluster may do without a Deputy
-            alone = [r for r in alone if of.cluster.holder("DEPUTY", r.on, of.code)]
+            alone = tuple(r for r in alone if of.cluster.holder("DEPUTY", r.on, of.code))
         if not alone:
             continue
         yield Finding(
