@@ -52,8 +52,8 @@ def test_an_uploaded_file_is_issued_byte_for_byte_and_a_damaged_one_is_refused(c
     review = clerk.send(START, files={"file": ("a.toml", OURS.encode())})
     assert "Quy định không nói về" in review.main.text
     assert "Sổ tính ra: đủ điều kiện" in review.main.text
-    lacking = press(clerk, review, "check", {"document.printed": ""})
-    assert "phải dẫn văn bản" in lacking.main.one("section", class_="faults").text
+    lacking = press(clerk, review, "check", {"document.printed": "", "document.date": ""})
+    assert "còn để trống" in lacking.main.one("section", class_="faults").text
     signed = {"document.printed": "Quyết định số 1/QĐ-UBND"}
     confirm(clerk, press(clerk, lacking, "check", signed, files={"document.upload": PDF}))
     assert clerk.ledger.regulations.by_id("phuong-2026").digest == sha256(OURS.encode()).hexdigest()
@@ -129,3 +129,12 @@ def test_a_correction_names_the_old_version_and_its_adoption_shows_what_moves(of
     change = press(clerk, slip, "check", {"regulation": "thang-100"}).main.text
     assert "1 phiếu đã chấm theo thang 1.000,00 điểm" in change
     assert "Quy định mới không có các khen thưởng" in change
+
+
+def test_a_regulation_that_was_declared_an_error_is_issued_again_under_another_id(office, clerk):
+    first = office.put("regulation.issue", ADMIN, text=OURS, document=PAPER).events[0].position
+    office.put("event.declare-error", ADMIN, position=first, reason="nhầm tệp")
+    review = clerk.send(START, files={"file": ("a.toml", OURS.encode())})
+    signed = {"document.printed": "Quyết định số 1/QĐ-UBND", "document.date": ""}
+    confirm(clerk, press(clerk, review, "check", signed))
+    assert clerk.ledger.regulations.offered()[-1].id == "2026-vi-du-01-phuong-mau"

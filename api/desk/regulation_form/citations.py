@@ -7,9 +7,8 @@ from ledger.values import fold_marks
 
 _PARTS = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b", r"khoản\s*(\d+)", r"điểm\s+(\d+|[a-zđ])\b")
 _NO_PART_OF_ID = frozenset({"muc", "phan", "khoan", "diem", "cua"})
-_ID_LENGTH = 36
 
-_ARTICLE = re.compile(r"(?i)(?P<label>Điều\s+(?P<n>\d+[a-zđ]?)\s*(?:[.:]|$))\s*(?P<text>.*)")
+_ARTICLE = re.compile(r"(?P<label>Đ(?:iều|IỀU)\s+(?P<n>\d+[a-zđ]?)\s*(?:[.:]|$))\s*(?P<text>.*)")
 _SECTION = re.compile(r"(?P<label>(?P<n>[IVX]{1,5})\s*[./-])\s+(?P<text>.*)")
 _PARAGRAPH = re.compile(r"(?P<label>(?P<n>\d{1,2})[.)])(?!\d)\s*(?P<text>.*)")
 _POINT = re.compile(r"(?P<label>(?P<n>[a-zđ])(?:\)|\.\s))\s*(?P<text>.*)")
@@ -32,7 +31,7 @@ def clause_id(citation: str) -> str:
     plain = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", left))
     plain = (word if word.isascii() else fold_marks(word) for word in plain)
     parts += [word for word in plain if word.lower() not in _NO_PART_OF_ID]
-    return ".".join(parts)[:_ID_LENGTH].rstrip(".") or "0"
+    return ".".join(parts) or "0"
 
 
 class PastedClause(NamedTuple):

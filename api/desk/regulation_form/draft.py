@@ -42,6 +42,7 @@ UP = "up:"
 """Begins the value of a button that moves a row up by one."""
 PASTED = "clauses.pasted"
 """The field for a letter's text, until it is split into clauses."""
+MOST_CLAUSES = 2_000
 KEEP = Entry("keep", "Giữ ca này: nó đúng với văn bản của cơ quan", "check")
 """What a case that came with an example needs before it goes into the file."""
 _LISTS = {
@@ -84,6 +85,8 @@ class Draft:
         if tables.get("replaces") not in known:
             tables.pop("replaces", None)
         draft.set("id", tables.pop("id", ""))
+        if "paper" in tables and tables["paper"]["subject"] == tables["title"]:
+            del tables["paper"]["subject"]  # so that it follows the title
         cited = _take_clauses(tables)
         rows = {name: draft._take_rows(topic, tables) for name, topic in TOPICS.items()}
         for name, topic in TOPICS.items():
@@ -310,9 +313,10 @@ class Draft:
     def split_pasted(self) -> None:
         """Replace the wording by the clauses of the text that was pasted, if it has any."""
         letter = split_letter(unicodedata.normalize("NFC", self.value(PASTED)))
-        if letter.clauses:
-            self.set(PASTED)
-            self._drop_rows(LETTER, self.rows(LETTER))
+        if not 0 < len(letter.clauses) <= MOST_CLAUSES:
+            return
+        self.set(PASTED)
+        self._drop_rows(LETTER, self.rows(LETTER))
         for clause in letter.clauses:
             row = self.add_row(LETTER)
             self.set(f"{row}.cited", clause.cited)

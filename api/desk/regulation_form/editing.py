@@ -18,12 +18,13 @@ from api.desk.recording import Id, opened_form, send
 from api.desk.regulation_form.draft import KEEP, PASTED, Draft
 from api.desk.regulation_form.entries import Entry
 from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, Step, Topic
-from api.desk.regulation_form.written import UPLOADED, WrittenDraft
+from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
 from api.desk.sent import SentForm
 from api.desk.sheets import SHEETS, ActSheet, action_for
 from api.pages.regulations import file_of
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.desk import forms, shared, uploads
 from ledger.desk.adoptions import regulations_named
 from ledger.desk.choices import ChoiceGroup, Choices
@@ -167,7 +168,7 @@ def issue(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) ->
     typed = [(name, value) for name, value in form.typed if name.partition(".")[0] not in asked]
     typed += [(name, value) for name, value in sent.typed if name.partition(".")[0] in asked]
     draft = Draft(typed, regulations_named(ledger))
-    _write_text(draft)
+    _write_text(ledger, draft)
     own = {**sent.own, "_form": form.id, "_do": "check"}
     answer = send(request, ledger, hat, ACT, sent._replace(typed=draft.typed, own=own))
     return _to(hat, form, _REVIEW, "#issue") if "_remove" in own else answer
@@ -177,11 +178,11 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     """Return the review page; `filled` has what the act finds wrong."""
     draft, action = Draft(form.typed, regulations_named(ledger)), ACTIONS[ACT]
     written = WrittenDraft(draft)
-    filled.typed.setdefault("document.printed", [_printed(draft)])
+    filled.typed = {n: [says] for n, says in _signed_paper(draft).items()} | filled.typed
     choices = Choices(ledger, hat.actor, action, {})
-    fields = drawn(
-        action.body, filled, choices=choices, only=action.body.model_fields.keys() - {_TEXT}
-    )
+    unasked = {_TEXT} if len(choices.names("council")) > 1 else {_TEXT, "council"}
+    asked = action.body.model_fields.keys() - unasked
+    fields = drawn(action.body, filled, choices=choices, only=asked)
     wrong = [
         (f"#{f.name}", f"{f.label}: {says}") for _, f in wrong_fields(fields) for says in f.faults
     ]
@@ -204,11 +205,14 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )  # fmt: skip
 
 
-def _printed(draft: Draft) -> str:
-    """Return the signed paper as the draft describes it."""
-    number, symbol, day = (draft.value(f"paper.0.paper.{n}") for n in ("number", "symbol", "date"))
+def _signed_paper(draft: Draft) -> dict[str, str]:
+    """Return the act's fields for the signed paper, as the draft describes that."""
+    parts = ("issuer", "number", "symbol", "date")
+    issuer, number, symbol, day = (draft.value(f"paper.0.paper.{part}") for part in parts)
     kind = _PAPERS.get(symbol.partition("-")[0], "Văn bản")
-    return f"{kind} số {number}/{symbol}{f' ngày {day}' if day else ''}" if number else ""
+    printed = f"{kind} số {number}/{symbol}{f' ngày {day}' if day else ''}"
+    given = {"document.printed": printed, "document.issuer": issuer, "document.date": day}
+    return given if number else dict.fromkeys(given, "")
 
 
 @router.get("/{id}/{name}")
@@ -244,7 +248,10 @@ def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Respons
     if form.recorded is not None:
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
     draft, button = Draft(form.typed, regulations_named(ledger)), sent.own.get("_do", "save")
+    paper = _signed_paper(draft)
     draft.take(step, sent.typed)
+    for field in paper if paper != _signed_paper(draft) else ():
+        draft.set(field)  # the review proposes it anew
     splits = button != "save" and bool(draft.value(PASTED)) and _step_with(PASTED) is step
     if splits:
         draft.split_pasted()
@@ -382,14 +389,15 @@ def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word
     return form
 
 
-def _write_text(draft: Draft) -> None:
+def _write_text(ledger: Ledger, draft: Draft) -> None:
     """Give the act its text; a draft with faults has none, so that it cannot be issued."""
+    draft.set(TAKEN, *(s.removeprefix(REGULATIONS) for s in ledger.journal.streams(REGULATIONS)))
     written = WrittenDraft(draft)
     draft.set(_TEXT, "" if written.faults else written.text)
 
 
 def _saved(ledger: Ledger, hat: Hat, draft: Draft, id: str | None = None) -> Form:  # noqa: A002
-    _write_text(draft)
+    _write_text(ledger, draft)
     return forms.keep(ledger, by=hat.actor, act=ACT, place={}, typed=draft.typed, id=id)
 
 

@@ -139,12 +139,15 @@ PAPER = _plain(
     Entry("valid_to", "Đến hết ngày", "day"),
     Entry("paper.legal_bases", "Căn cứ pháp lý", "lines", "Để trống thì sổ lấy ở văn bản dán vào."),
     Entry("paper.subject", "Trích yếu", "area", "Chỉ ghi nếu khác tên quy định.", seldom=True),
+    Entry("paper.author", "Cơ quan soạn thảo", seldom=True),
+    Entry("paper.signer", "Chức vụ người ký", seldom=True),
+    Entry("paper.purpose", "Mục đích", "area", seldom=True),
     Entry(COMMENT, "Ghi chú để ở đầu tệp", "area", seldom=True),
     _one_of("replaces", "Thay thế quy định", "regulations", blank="Không thay thế", seldom=True),
 )  # fmt: skip
 _NAMES = _plain(
     "names", "Tên các cơ quan",
-    Entry("DISTRICT", "Cơ quan quyết định khen thưởng", hint="Như UBND phường …", required=True),
+    Entry("DISTRICT", "Cơ quan mình, nơi tổ chức thi đua", hint="Như UBND phường …", required=True),
     Entry("CITY", "Cơ quan cấp trên", hint="Như UBND thành phố …"),
     Entry("COUNCIL", "Hội đồng", hint="Như Hội đồng TĐKT phường …"),
     Entry("STANDING_BODY", "Cơ quan thường trực", hint="Như Phòng Văn hóa - Xã hội."),
@@ -197,9 +200,9 @@ AWARDS = _rule(
     ),
     Entry("by_place", "Xét theo thứ hạng, từ đơn vị cao điểm nhất trở xuống", "check"),
     Entry("places", "Số lượng", "count", "Của mỗi cụm, khối."),
+    Entry("ballot_percent", "Tỷ lệ phiếu", "count", "% thành viên Hội đồng."),
     *_THRESHOLDS,
     _one_of("party_least", "Tổ chức đảng ít nhất phải", PARTY_LEVELS, blank="Không đòi hỏi"),
-    Entry("ballot_percent", "Hội đồng tán thành từ (%)", "count"),
     Entry(
         "before", "Trước khi khen phải có", "checks",
         choices={

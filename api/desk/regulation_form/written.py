@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import Any
 
 from api.desk.regulation_form.citations import clause_id
-from api.desk.regulation_form.draft import KEEP, PASTED, Draft, free_code
+from api.desk.regulation_form.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
 from api.desk.regulation_form.entries import Entry, Path, Table
 from api.desk.regulation_form.outline import (
     ABOUT,
@@ -27,6 +27,9 @@ from ledger.values import fold_marks
 
 UPLOADED = "uploaded"
 """The field for an uploaded file: what its draft made of it at first, and the file itself."""
+TAKEN = "taken"
+"""The field for the ids that were ever issued, also those declared errors."""
+_ID_LENGTH = 35
 _FOR_FILES = (
     (r"^chưa ghi «\w+».*", "còn để trống"),
     (r" \((?:bảng )?[a-z_]+\)", ""),
@@ -55,7 +58,8 @@ class WrittenDraft:
         for topic in TOPICS.values():
             self._write(topic)
         if draft.value(PASTED):
-            self._fault(PASTED, "chưa tách được điều khoản nào; mỗi điều cần bắt đầu một dòng mới")
+            says = "chưa tách được: mỗi điều cần bắt đầu một dòng mới, như «Điều 1. …»"
+            self._fault(PASTED, f"{says}; tối đa {MOST_CLAUSES} điều, khoản, điểm")
         self._identify()
         self._write_clauses()
         self.tables = _without_empty(self.tables)
@@ -179,8 +183,9 @@ class WrittenDraft:
         paper["year"] = day.year if day else paper.get("year", 2000)
         paper.setdefault("subject", tables.get("title", "?"))
         issuer = re.sub("uy ban nhan dan|ubnd", "", fold_marks(paper.get("issuer", "")))
-        made = free_code(f"{paper['year']} {paper.get('number', '')} {issuer}", [*draft.known])
-        tables["id"] = made if draft.value("id") in {"", *draft.known} else draft.value("id")
+        taken = [*draft.known, *draft.values(TAKEN)]
+        made = free_code(f"{paper['year']} {paper.get('number', '')} {issuer}", taken)
+        tables["id"] = made if draft.value("id") in {"", *taken} else draft.value("id")
         self._fields["paper",] = PAPER.name
 
     def _clause(self, citation: str) -> Table:
@@ -207,7 +212,7 @@ class WrittenDraft:
         return own
 
     def _give_id(self, clause: Table) -> None:
-        wanted = clause_id(clause.get("cited", ""))
+        wanted = clause_id(clause.get("cited", ""))[:_ID_LENGTH]
         clause["id"], n = wanted, 1
         while clause["id"] in self._ids:
             clause["id"] = f"{wanted}_{(n := n + 1)}"

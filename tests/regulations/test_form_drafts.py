@@ -1,0 +1,133 @@
+"""A regulation's file becomes a draft, and the draft a file again."""
+
+import tomllib
+from typing import get_args
+
+import pytest
+
+from api.desk.regulation_form.citations import clause_id, split_letter
+from api.desk.regulation_form.draft import PASTED, Draft
+from api.desk.regulation_form.outline import AWARDS, TOPICS
+from api.desk.regulation_form.written import WrittenDraft
+from ledger.regulation_files.copies import copy_of
+from ledger.rulebook.regulation import Duty, from_text, regulation
+from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
+
+LETTER = """ỦY BAN NHÂN DÂN
+Căn cứ Luật Thi đua, khen thưởng;
+Điều 1. Ban hành kèm theo Quyết định này Quy chế thi đua.
+Nơi nhận:
+- Như Điều 1;
+Chương I
+QUY ĐỊNH CHUNG
+Điều 1. Thang điểm
+Thang điểm là 100.
+Điều 2. Khen thưởng
+1. Mỗi khối được tặng:
+a) 01 Cờ thi đua;
+đ) 02 Giấy khen.
+2. Đơn vị mất đoàn kết thì không xét.
+"""
+
+
+def meaning(text: str) -> dict:
+    """What a file says, with citations for the ids of clauses, and without the order of cases."""
+    rules = from_text(text)
+    said = rules.model_dump(exclude={"digest", "clauses", "cases"})
+    for name, table in said.items():
+        for row in table if isinstance(table, tuple) else [table]:
+            if isinstance(row, dict) and "clause" in row and name != "names":
+                row["clause"] = rules.cited(row["clause"])
+    said["clauses"] = {(c.cited, c.text, c.by_hand, frozenset(c.about)) for c in rules.clauses}
+    return said | {"cases": sorted(rules.cases, key=lambda case: case["says"])}
+
+
+SHIPPED = copy_of(regulation(), None, "chep")
+UNSEEN = WARD.replace(
+    "[paper]", 'tie_sources = { COUNCIL = "Điều 11" }\n[paper]\nnot_found = ["Phụ lục"]'
+)
+
+
+@pytest.mark.parametrize("text", [UNSEEN, PROVINCE, SCHOOLS, SHIPPED], ids=range(4))
+def test_a_draft_loses_nothing_of_its_file(text):
+    written = WrittenDraft(Draft(Draft.of(text, {}).typed, {}))
+    assert written.faults == {}
+    assert meaning(written.text) == meaning(text)
+    assert text.splitlines()[0] in written.text  # a comment
+
+
+@pytest.mark.parametrize("text", [WARD, PROVINCE, SCHOOLS, SHIPPED], ids=range(4))
+def test_of_an_example_each_rule_must_be_cited_and_nothing_invented_stays(text):
+    draft = Draft.of(text, {}, borrowed=True)
+    written = WrittenDraft(draft)
+    cited = {f"{name}.clause" for name, t in TOPICS.items() if t.cited and draft.is_on(t)}
+    assert cited | {"paper.0.title", "names.0.DISTRICT"} <= written.faults.keys()
+    assert {says for faults in written.faults.values() for says in faults} == {"còn để trống"}
+    for invented in ("Mẫu", "Hà Đông", "ví dụ", "example", "Điều", "cases", "CO-TP", "CITY_FLAG"):
+        assert invented not in written.text
+
+
+def test_all_faults_stand_at_their_fields_in_a_clerks_words():
+    draft = Draft.of(WARD, {})
+    flag, merit, local = draft.rows(AWARDS)
+    first, second, *_ = draft.rows(TOPICS["deadlines"])
+    draft.set(f"{flag}.threshold", "850,5")
+    draft.set(f"{first}.day-month", "31/02")
+    draft.set(f"{second}.code", "MODELS")
+    draft.set("quorum.0.present-of", "hai phần ba")
+    draft.set("downgrade.on")
+    draft.press(f"drop:{local}")
+    faults = {name: says for name, (says,) in WrittenDraft(draft).faults.items()}
+    assert "không thấp hơn mốc 850,50 điểm" in faults[f"{merit}.threshold"]
+    assert "không có ngày 31/02" in faults[f"{first}.day-month"]
+    assert faults[f"{second}.code"].startswith("«Đăng ký mô hình")
+    assert "như 2/3" in faults["quorum.0.present-of"]
+    assert "không còn trong quy định" in faults[f"{draft.rows(TOPICS['party_levels'])[2]}.ceiling"]
+    (shortcoming,) = draft.rows(TOPICS["shortcomings"])
+    assert faults[shortcoming] == "chưa ghi hệ quả: hạ mấy mức, không xét hay mức cao nhất"
+
+
+def test_a_row_that_is_moved_or_renamed_keeps_its_code_and_is_still_named_by_others():
+    draft = Draft.of(WARD, {})
+    _, merit, local = draft.rows(AWARDS)
+    draft.set(f"{merit}.name", "Bằng khen")
+    draft.press(f"up:{local}")
+    draft.set(f"{draft.press('add:awards')}.name", "Thư khen")
+    tables = WrittenDraft(draft).tables
+    assert [a["code"] for a in tables["awards"]] == ["CO-TP", "GK-PHUONG", "BK-TP", "THU-KHEN"]
+    assert tables["party_levels"][1]["ceiling"] == "BK-TP"
+
+
+def test_a_letter_is_split_without_its_headings_and_the_decision_that_issues_it():
+    letter = split_letter(LETTER)
+    assert letter.legal_bases == ["Căn cứ Luật Thi đua, khen thưởng;"]
+    assert [(clause_id(c.cited), " ".join(c.lines)) for c in letter.clauses] == [
+        ("1.quyet.dinh", "Ban hành kèm theo Quyết định này Quy chế thi đua."),
+        ("1", "Thang điểm Thang điểm là 100."),
+        ("2", "Khen thưởng"),
+        ("2.1", "Mỗi khối được tặng:"),
+        ("2.1.a", "01 Cờ thi đua;"),
+        ("2.1.dd", "02 Giấy khen."),
+        ("2.2", "Đơn vị mất đoàn kết thì không xét."),
+    ]
+
+
+def test_a_citation_quotes_its_clause_with_the_points_below_it():
+    draft = Draft.of(PROVINCE, {})
+    draft.set(PASTED, LETTER)
+    draft.split_pasted()
+    draft.set("grades.clause", "khoản 1, Điều 2")
+    draft.set("by_hand.on", "1")
+    draft.set(f"{draft.rows(TOPICS['by_hand'])[0]}.clause", "Điều 2 khoản 2")
+    written = WrittenDraft(draft)
+    assert written.faults == {}
+    rules = from_text(written.text)
+    quoted = rules.clause(rules.grades[0].clause).verbatim
+    assert quoted == "1. Mỗi khối được tặng:\na) 01 Cờ thi đua;\nđ) 02 Giấy khen."
+    assert [clause.id for clause in rules.clauses if clause.by_hand] == ["2.2"]
+    assert "Điều 4 khoản 2" in written.unquoted
+    assert tomllib.loads(written.text)["paper"]["legal_bases"] == split_letter(LETTER).legal_bases
+
+
+def test_every_deadline_of_the_format_can_be_chosen():
+    assert {*TOPICS["deadlines"].entries[0].choices} == {*get_args(Duty)}
