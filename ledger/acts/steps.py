@@ -142,7 +142,8 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
     kind = _AT_MEETING.get(act)
     exists = {
         "with_deputy": rules.scoring.review,
-        "post": any(row.who == "CHIEFS" for row in (*rules.discipline_forms, *rules.tariffs)),
+        "post": "CHIEFS"
+        in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "evaluator": rules.is_shipped,
         "meeting": kind is None or has_meeting(rules, kind),
     }

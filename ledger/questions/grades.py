@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import cast
 
 from ledger.aggregates.grade import GradeByRules, GradeDecided, UnitGrade, grade_stream
 from ledger.journal.journal import Cut
@@ -10,6 +11,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.questions.placing import placing_of
 from ledger.questions.standings import standings
+from ledger.terms import Layer
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,7 +55,7 @@ def cluster_grades(
     names = {grade.code: grade.name for grade in rules.grades}
     graded = {}
     for row in ranked.rows:
-        by_rules, why, tied_for = GradeByRules(pending=True), (), None
+        by_rules, why, tied_for = GradeByRules(pending=True), tuple[str, ...](), None
         if verdict := placing.grades.get(row.unit):
             facts = placing.grounds[row.unit].facts
             grade = verdict.highest if verdict.pending else verdict.grade
@@ -62,7 +64,7 @@ def cluster_grades(
                 grade=grade,
                 name=names.get(grade or ""),
                 points=facts.points,
-                layer=row.layer if facts.points is not None else None,
+                layer=cast("Layer", row.layer) if facts.points is not None else None,
                 pending=verdict.pending,
                 positions=tuple(sorted({*facts.points_positions, *grounds})),
             )

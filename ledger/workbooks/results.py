@@ -176,7 +176,7 @@ class _Found(NamedTuple):
                     *(getattr(row, figure) for figure in figures), row.figure,
                     layers.get(row.layer or "", ""),
                     _capital(stages.get(row.stage, row.stage)), _capital(_note(row)),
-                    *([row.grade and row.grade.says] if rules.grades else []),
+                    *([row.grade.says if row.grade else None] if rules.grades else []),
                     *(verdicts.get((row.unit, level)) for level in rules.requestable),
                     row.position,
                 )  # fmt: skip

@@ -29,12 +29,13 @@ def app(ledger):
 
 def board(open_page, by, **looking):
     page = open_page(person=by.person, **looking)
+    page.set_default_timeout(8000)
     page.goto(f"/desk/{by.body}:{by.role}/seasons/{SEASON}/work")
     return page
 
 
 def check(page):
-    page.click("button[value=check]")
+    page.click("button[value=check]:not(.unseen) >> nth=-1")
     assert page.inner_text("h1") == "Kiểm tra trước khi ghi vào sổ", page.inner_text("main")
 
 
@@ -47,11 +48,15 @@ def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
     head = board(open_page, HEAD)
     assert "trừ bị" not in head.inner_text("body")
     head.click(".rooms >> text=Bộ tiêu chí")
+    drop = head.locator("#criteria button[value^='drop:']")
+    for _ in range(drop.count() - 1):  # the sheet begins with the table of 2024
+        drop.last.click()
     row = head.locator("#criteria tbody tr").first
-    for part, value in (("code", "1"), ("name", "Nhiệm vụ được giao"), ("max", "100")):
-        row.locator(f"[name$='.{part}']").fill(value)
+    row.locator("[name$='.name']").fill("Nhiệm vụ được giao")
     row.locator("[name$='.type']").select_option("graded")
     row.locator("[name$='.scored_by']").select_option("SELF")
+    head.click(".bar button[value=save]")
+    row.locator("[name$='.max']").fill("100")
     check(head)
     record(head)
 
