@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple
 
 from ledger.code_names import name_codes
 from ledger.rulebook.case import Beyond, Confirmation, Discipline, Facts, Positions
-from ledger.rulebook.raters import PERMITTED, RATERS
+from ledger.rulebook.raters import ANY_RATERS, PERMITTED, RATERS
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -684,8 +684,9 @@ class UnitGrounds:
         by = self.facts.rated_by
         if by is None or by in PERMITTED or not self.rules.party_committee_rates:
             return None
-        committee = self.rules.name_of("PARTY")
-        return RATERS[by] if self._shipped else f"nơi không phải {committee}"
+        if not self._shipped:
+            return f"nơi không phải {self.rules.name_of('PARTY')}"
+        return (ANY_RATERS if self.rules.construction else RATERS)[by]
 
     def _disciplines(self) -> None:
         """Find what a discipline closes (B.III.1.2-5+2, R-23); any other is a hint."""

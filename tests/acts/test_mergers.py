@@ -116,7 +116,7 @@ def test_the_calendar_of_an_ended_cluster_says_so_and_owes_nothing_after(office)
 @pytest.mark.parametrize(
     ("given", "says"),
     [
-        ({"document": None}, "UBND Thành phố"),
+        ({"document": None}, "quyết định của cơ quan có thẩm quyền"),
         ({"clusters": ["C9"]}, "C9 không phải là cụm, khối khác"),
         ({"clusters": ["C2"]}, "không sáp nhập vào chính mình"),
         ({"clusters": ["C1", "C1"]}, "C1 ghi hai lần"),

@@ -72,7 +72,7 @@ def test_only_a_decision_of_the_city_sets_up_a_cluster():
     ).then(ESTABLISHED)
     cluster().when(
         lambda c: c.establish("Cụm số 1", kind="CUM", council="HD", from_day=START, document=None)
-    ).refused(under="A.I.1", saying="UBND Thành phố")
+    ).refused(under="A.I.1", saying="quyết định của cơ quan có thẩm quyền")
 
 
 def test_no_cluster_takes_the_citys_code():
@@ -80,7 +80,7 @@ def test_no_cluster_takes_the_citys_code():
         lambda c: c.establish(
             "Cụm số 1", kind="CUM", council="HD", from_day=START, document=DECISION
         )
-    ).refused(under="A.I.1", saying="dành riêng cho UBND Thành phố")
+    ).refused(under="A.I.1", saying="dành riêng cho cơ quan cấp trên")
 
 
 def test_a_cluster_s_code_is_never_used_again():
@@ -98,7 +98,7 @@ def test_a_cluster_is_renamed_by_a_document_to_another_name_later():
         renamed
     )
     there.when(lambda c: c.rename("Cụm A", from_day=date(2024, 7, 1), document=None)).refused(
-        under="A.I.1", saying="UBND Thành phố"
+        under="A.I.1", saying="quyết định của cơ quan có thẩm quyền"
     )
     there.when(lambda c: c.rename("Cụm A", from_day=START, document=DECISION)).refused(
         under="A.I.1", saying="muộn hơn"
@@ -115,7 +115,7 @@ def test_a_member_is_admitted_only_by_a_document_of_the_city():
     there = cluster(ESTABLISHED)
     there.when(lambda c: c.admit("PX01", from_day=START, document=DECISION)).then(admitted("PX01"))
     there.when(lambda c: c.admit("PX01", from_day=START, document=None)).refused(
-        under="A.I.1", saying="UBND Thành phố"
+        under="A.I.1", saying="quyết định của cơ quan có thẩm quyền"
     )
 
 
@@ -161,7 +161,7 @@ def test_a_member_leaves_by_a_document_of_the_city_while_it_is_one():
     there = cluster(*THREE)
     there.when(lambda c: c.leave("PX03", to_day=date(2024, 6, 30), document=DECISION)).then(LEFT)
     there.when(lambda c: c.leave("PX03", to_day=date(2024, 6, 30), document=None)).refused(
-        under="A.I.1", saying="UBND Thành phố"
+        under="A.I.1", saying="quyết định của cơ quan có thẩm quyền"
     )
     for unit, day in (("PX09", END), ("PX03", date(2023, 12, 31))):
         there.when(lambda c, u=unit, d=day: c.leave(u, to_day=d, document=DECISION)).refused(
@@ -219,7 +219,7 @@ def test_a_dissolved_cluster_has_no_roster_and_is_dissolved_once():
     there = cluster(*THREE)
     there.when(lambda c: c.dissolve(to_day=END, document=DECISION)).then(dissolved)
     there.when(lambda c: c.dissolve(to_day=END, document=None)).refused(
-        under="A.I.1", saying="UBND Thành phố"
+        under="A.I.1", saying="quyết định của cơ quan có thẩm quyền"
     )
     there.when(lambda c: c.dissolve(to_day=date(2023, 1, 1), document=DECISION)).refused(
         under="A.I.1"

@@ -35,7 +35,7 @@ def test_a_council_is_established_once():
 def test_no_council_takes_the_citys_code():
     given(Council, stream="council/CITY").when(
         lambda c: c.establish("Hội đồng", level="CITY", from_day=date(2024, 1, 1))
-    ).refused(under="A.I.1", saying="dành riêng cho UBND Thành phố")
+    ).refused(under="A.I.1", saying="dành riêng cho cơ quan cấp trên")
 
 
 def test_a_standing_body_is_named_from_a_day_on():

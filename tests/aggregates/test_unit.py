@@ -53,7 +53,7 @@ def test_a_unit_is_registered_once_under_a_code_never_used_again():
 def test_no_unit_takes_the_citys_code():
     given(Unit, stream="unit/CITY").when(
         lambda u: u.register("UBND phường Mẫu 01", from_day=date(2024, 1, 1))
-    ).refused(under="A.I.1", saying="dành riêng cho UBND Thành phố")
+    ).refused(under="A.I.1", saying="dành riêng cho cơ quan cấp trên")
 
 
 def test_what_happened_before_a_renaming_keeps_the_old_name():

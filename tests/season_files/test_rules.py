@@ -270,10 +270,7 @@ def test_what_a_decision_would_refuse_is_told_with_its_place(name, untouched, di
     assert faults(untouched, directory(**changed)) == says.splitlines()
 
 
-CITY = (
-    "mã CITY dành riêng cho UBND Thành phố, là cơ quan quyết định thành lập cụm, khối; "
-    "hãy chọn mã khác (điều khoản A.I.1)"
-)
+CITY = "mã CITY dành riêng cho cơ quan cấp trên; hãy chọn mã khác (điều khoản A.I.1)"
 
 
 def test_the_citys_code_is_taken_by_no_unit_and_no_cluster_of_the_files(untouched, directory):
