@@ -121,10 +121,7 @@ def standings_page(
         graded=bool(rules.grades),
         verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
         lowered={e.unit: e.lowered for e in verdicts},
-        rules=dict.fromkeys(
-            f"{ledger.regulations.by_id(one.regulation).known_as} ({one.regulation_status})"
-            for one in (answer, *verdicts)
-        ),
+        rules=[f"{rules.known_as} ({answer.regulation_status})"],
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
         scale=scale_of(percents, Decimal(100))
         or scale_of(

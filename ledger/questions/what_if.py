@@ -60,7 +60,7 @@ from ledger.questions.standings import (
 )
 from ledger.refusals import Refused, Unknown
 from ledger.rulebook.eligibility import grade_of
-from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import DocumentRef, Points, Value
@@ -374,7 +374,8 @@ def _outcomes(
         if rules.id != of.regulation:  # a grade that was decided belongs to its own regulation
             of = of._replace(facts=of.facts._replace(grade=None))
         cases[unit] = of
-    clusters, placings = {}, {}
+    clusters = {}
+    placings: dict[str, Placing] = {}
     for cluster, members in rosters.items():
         placing = None
         if depends_on_cluster(rules):

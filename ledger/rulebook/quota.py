@@ -25,12 +25,13 @@ TIES: dict[TieState, str] = {
     "OPEN": "ngang nhau ở suất cuối, chưa phân định",
 }
 name_codes(TieState, TIES)
+TieCode = Literal["POINTS", "WOMEN", "BALLOT", "COUNCIL"]
 
 
 class TieStep(Value):
     """One step by which tied units are ordered, and its source."""
 
-    code: Literal["POINTS", "WOMEN", "BALLOT", "COUNCIL"]
+    code: TieCode
     name: Text
     source: Text
     per_cent: int | None = None
@@ -50,6 +51,7 @@ def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
         "BALLOT": "đơn vị được nhiều phiếu hơn xếp trước",
         "COUNCIL": "Hội đồng quyết định thứ tự bằng văn bản",
     }
+    codes: list[TieCode] = ["POINTS", *rules.ties, "COUNCIL"]
     return tuple(
         TieStep(
             code=code,
@@ -57,7 +59,7 @@ def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
             source=rules.tie_sources.get(code, names[code]),
             per_cent=rules.women_percent if code == "WOMEN" else None,
         )
-        for code in dict.fromkeys(("POINTS", *rules.ties, "COUNCIL"))
+        for code in dict.fromkeys(codes)
     )
 
 

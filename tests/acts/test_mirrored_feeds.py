@@ -109,6 +109,7 @@ class Consumer:
                     found[season, cluster, r.unit] = (
                         r.rank, r.stage, points(r.own), points(r.review), points(r.agreed),
                         points(r.council), points(r.figure), r.layer, r.lacking, left_on, points(r.uncut),
+                        points(r.out_of), r.grade.grade if r.grade and r.grade.decided else None,
                     )  # fmt: skip
         return found
 

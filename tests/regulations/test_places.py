@@ -137,6 +137,7 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     assert (merit[A].merit, merit[B].headline) == ("CITY_MERIT", "NOT_ELIGIBLE")
     assert "84,99 % thang điểm 100,00" in merit[B].findings[0].says
 
+    client.cookies.clear()  # the calculator is for programs, which do not sign in
     asked = {"points": "65.00"}
     answer = client.post(f"/v1/assessments?regulation={from_text(PROVINCE).id}", json=asked)
     assert answer.json()["grade"] == "KHA"
