@@ -19,14 +19,16 @@ from ledger.rulebook.scale import Scale
 from ledger.values import viet, viet_day
 
 _Said = Mapping[str, Sequence[str]]
+_Sentence = tuple[tuple[str, bool], ...]
+"""The parts of a sentence between its semicolons, each with whether the other side lacks it."""
 
 
 class SubjectCompared(NamedTuple):
-    """The sentences of two regulations on one subject, each with whether the other lacks it."""
+    """The sentences of two regulations on one subject."""
 
     title: str
-    first: tuple[tuple[str, bool], ...]
-    second: tuple[tuple[str, bool], ...]
+    first: tuple[_Sentence, ...]
+    second: tuple[_Sentence, ...]
 
     @property
     def differs(self) -> bool:
@@ -56,14 +58,18 @@ def _compared(first: _Said, second: _Said, nothing: str) -> list[SubjectCompared
     subjects = []
     for title in {**first, **second}:
         one, other = first.get(title) or [nothing], second.get(title) or [nothing]
-        subjects.append(
-            SubjectCompared(
-                title,
-                tuple((says, says not in other) for says in one),
-                tuple((says, says not in one) for says in other),
-            )
-        )
+        subjects.append(SubjectCompared(title, _marked(one, other), _marked(other, one)))
     return subjects
+
+
+def _marked(lines: Sequence[str], others: Sequence[str]) -> tuple[_Sentence, ...]:
+    """Hold each sentence against the other side's that is about the same, such as one award."""
+    by_subject = {says.partition(":")[0]: says for says in others}
+    marked = []
+    for says in lines:
+        other = says if says in others else by_subject.get(says.partition(":")[0], "")
+        marked.append(tuple((part, part not in other.split("; ")) for part in says.split("; ")))
+    return tuple(marked)
 
 
 class RegulationChange(NamedTuple):

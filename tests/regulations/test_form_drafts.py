@@ -1,6 +1,10 @@
 """A regulation's file becomes a draft, and the draft a file again."""
 
+import json
+import re
 import tomllib
+from itertools import count
+from pathlib import Path
 from typing import get_args
 
 import pytest
@@ -38,17 +42,21 @@ def meaning(text: str) -> dict:
         for row in table if isinstance(table, tuple) else [table]:
             if isinstance(row, dict) and "clause" in row and name != "names":
                 row["clause"] = rules.cited(row["clause"])
-    said["clauses"] = {(c.cited, c.text, c.by_hand, frozenset(c.about)) for c in rules.clauses}
-    return said | {"cases": sorted(rules.cases, key=lambda case: case["says"])}
+    said["clauses"] = {
+        (rules.cited(c.id), c.text, c.by_hand, *sorted(c.about)) for c in rules.clauses
+    }
+    cases = json.dumps({case["says"]: case for case in rules.cases}, default=str)
+    return said | json.loads(re.sub(r'(?:\.00|(\.\d)0)"', r'\1"', cases))  # 95.50 is 95.5
 
 
 SHIPPED = copy_of(regulation(), None, "chep")
+REAL = [file.read_text("utf-8") for file in sorted(Path(__file__).parent.glob("real/*.toml"))]
 UNSEEN = WARD.replace(
     "[paper]", 'tie_sources = { COUNCIL = "Điều 11" }\n[paper]\nnot_found = ["Phụ lục"]'
 )
 
 
-@pytest.mark.parametrize("text", [UNSEEN, PROVINCE, SCHOOLS, SHIPPED], ids=range(4))
+@pytest.mark.parametrize("text", [UNSEEN, PROVINCE, SCHOOLS, SHIPPED, *REAL], ids=count())
 def test_a_draft_loses_nothing_of_its_file(text):
     written = WrittenDraft(Draft(Draft.of(text, {}).typed, {}))
     assert written.faults == {}

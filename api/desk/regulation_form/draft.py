@@ -77,16 +77,8 @@ class Draft:
         Of a `borrowed` one, an example or a shipped one, only the rules that the form shows are
         taken: no paper, names of bodies, citations, wording or codes. Its cases wait to be kept.
         """
-        draft, tables = cls((), known), tomllib.loads(text.removeprefix("\ufeff"))
-        comments = (found[1] for found in _COMMENT.finditer(text) if found[1])
-        tables[COMMENT] = "\n".join(comment.strip() for comment in comments)
-        for name in _OF_ONE_OFFICE if borrowed else ():
-            tables.pop(name, None)
-        if tables.get("replaces") not in known:
-            tables.pop("replaces", None)
+        draft, tables = cls((), known), _tables_of(text, known, borrowed=borrowed)
         draft.set("id", tables.pop("id", ""))
-        if "paper" in tables and tables["paper"]["subject"] == tables["title"]:
-            del tables["paper"]["subject"]  # so that it follows the title
         cited = _take_clauses(tables)
         rows = {name: draft._take_rows(topic, tables) for name, topic in TOPICS.items()}
         for name, topic in TOPICS.items():
@@ -324,6 +316,18 @@ class Draft:
             self.keep_rest(row, {"label": clause.label})
         if not self.value(bases := "paper.0.paper.legal_bases"):
             self.set(bases, "\n".join(letter.legal_bases))
+
+
+def _tables_of(text: str, known: Mapping[str, str], *, borrowed: bool) -> Table:
+    """Return the tables of a file with its comments, as far as a draft takes them."""
+    tables = tomllib.loads(text.removeprefix("\ufeff"))
+    comments = (found[1] for found in _COMMENT.finditer(text) if found[1])
+    tables[COMMENT] = "\n".join(comment.strip() for comment in comments)
+    if tables["paper"]["subject"] == tables["title"]:
+        del tables["paper"]["subject"]  # so that it follows the title
+    if tables.get("replaces") not in known:
+        tables.pop("replaces", None)
+    return {n: table for n, table in tables.items() if not (borrowed and n in _OF_ONE_OFFICE)}
 
 
 def _take_clauses(tables: Table) -> dict[str, str]:

@@ -18,6 +18,7 @@ from ledger.rulebook.regulation import (
     SHORTCOMINGS,
     InspectionStatus,
     MatterKind,
+    ProsecutionOutcome,
 )
 from ledger.topics import topics
 
@@ -106,8 +107,8 @@ _AT_MOST = (
     Entry("at_most.least", "Nhưng ít nhất", "count", "Số đơn vị.", seldom=True),
     Entry("at_most.with_higher", "Tỷ lệ tính chung với các mức cao hơn", "check", seldom=True),
 )  # fmt: skip
-_CEILING = _one_of("ceiling", "Cao nhất chỉ được", "outcomes", blank="Không giới hạn")
-_EFFECT = (Entry("excludes", "Không xét khen thưởng", "check"), _CEILING)
+_CEILING = _one_of("ceiling", "Cao nhất chỉ được", "outcomes")
+_EFFECT = (_CEILING, Entry("excludes", "Hoặc không xét khen thưởng", "check"))
 _WHO = _one_of(
     "who", "Người bị kỷ luật",
     {"CHIEFS": "Chỉ người đứng đầu và cấp phó", "ANYONE": "Bất kỳ ai trong đơn vị"},
@@ -253,7 +254,7 @@ _DISCIPLINE = _rule(
 _PROSECUTION = _rule(
     "prosecution", "Có người bị khởi tố, truy tố",
     replace(_CEILING, blank="Không xét khen thưởng"),
-    Entry("lifted_by", "Lại được xét khi", "checks", choices=PROSECUTION_ENDINGS),
+    Entry("lifted_by", "Lại được xét khi", "checks", choices=names_of(ProsecutionOutcome)),
     about="conduct.exclude", given={"stages": PROSECUTIONS, "outcomes": PROSECUTION_ENDINGS},
 )  # fmt: skip
 _SHORTCOMINGS = _rule(

@@ -50,6 +50,8 @@ class WrittenDraft:
         self._unread: dict[str, list[str]] = {}
         self._fields: dict[Path, str] = {}
         self._clauses: dict[str, Table] = {}
+        self._wording: dict[str, str] = {}
+        """Each clause as it was pasted; one that is cited gains the wording of those below it."""
         self.cases: dict[str, str] = {}
         """What each case of the file says, by the name of its row."""
         self.unquoted: list[str] = []
@@ -132,7 +134,10 @@ class WrittenDraft:
                     self.cases[row] = table.get("says", "")
         if topic is LETTER:
             for clause in self.tables.get("clauses", ()):
-                self._clauses.setdefault(clause_id(clause.get("cited", "")).lower(), clause)
+                key = clause_id(clause.get("cited", "")).lower()
+                self._clauses.setdefault(key, clause)
+                verbatim = f"{clause.get('label', '')} {clause.get('text', '')}"
+                self._wording.setdefault(key, verbatim.strip())
 
     def _write_row(self, topic: Topic, row: str, table: Table, at: Path) -> None:
         draft = self._draft
@@ -199,17 +204,10 @@ class WrittenDraft:
             clauses.append(self._clauses[key])
         clause = self._clauses[key]
         if "id" not in clause:
-            below = (c for name, c in self._clauses.items() if name.startswith(f"{key}."))
-            lines = (f"{c.get('label', '')} {self._own_text(c)}".strip() for c in below)
-            clause["text"] = "\n".join(filter(None, [self._own_text(clause), *lines])) or None
+            below = [line for name, line in self._wording.items() if name.startswith(f"{key}.")]
+            clause["text"] = "\n".join(filter(None, [clause.get("text"), *below])) or None
             self._give_id(clause)
         return clause
-
-    @staticmethod
-    def _own_text(clause: Table) -> str:
-        """Return a clause's text without that of the clauses below it, which citing it adds."""
-        own: str = clause.setdefault("_own", clause.get("text") or "")
-        return own
 
     def _give_id(self, clause: Table) -> None:
         wanted = clause_id(clause.get("cited", ""))[:_ID_LENGTH]
@@ -240,7 +238,6 @@ class WrittenDraft:
                 self._fault(f"{row}.text", "chưa dán nguyên văn điều này thì phải ghi nội dung")
                 clause["text"] = "?"
         for clause in tables.get("clauses", ()):
-            clause.pop("_own", None)
             if "id" not in clause:
                 self._give_id(clause)
         for last in ("clauses", "cases"):
