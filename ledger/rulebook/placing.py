@@ -115,7 +115,9 @@ def fill_places(
             lowered[unit], falls_to[unit] = code, after
         elif code is None and grounds.lowers:
             falls_to[unit] = None
-    awards |= cluster.fill(ladder, falls_to) if falls_to else on_merit
+    for code, places in (cluster.fill(ladder, falls_to) if falls_to else on_merit).items():
+        # A tie that is open before lowering may decide how far a unit falls.
+        awards[code] = places._replace(settled=places.settled and on_merit[code].settled)
     in_order = {award.code: awards[award.code] for award in rules.awards}
     return Placing(cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent)
 

@@ -279,6 +279,8 @@ def test_a_lowered_unit_falls_from_the_award_that_its_place_gave():
     assert (winners(second), second.lowered) == ({"CO": "A", "BK": "C", "GK": "B"}, {"B": "BK"})
     last = fill_places(units("90", "80", "70", "60", C=FLAWED), under)
     assert winners(last) == {"CO": "A", "BK": "B", "GK": "D"}
+    assert last.awards["BK"].settled
+    assert not fill_places(units("90", "90", "70", B=FLAWED), under).awards["BK"].settled
 
 
 def test_a_free_place_goes_to_no_unit_without_the_grade():
