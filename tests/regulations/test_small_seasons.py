@@ -16,6 +16,7 @@ from ledger.questions.dispute_list import disputes
 from ledger.questions.grades import cluster_grades
 from ledger.questions.turns import turns
 from ledger.refusals import NotAllowed, Refused
+from ledger.season_files.recording import season_load
 from ledger.workbooks.results import cluster_results
 from tests.acts.conftest import (
     ADMIN,
@@ -311,3 +312,20 @@ def test_a_regulation_that_asks_for_the_committee_is_told_of_any_other_rater(sta
         ).events[0].facts.evaluator  # fmt: skip
 
     assert (evaluator(A, "QU"), evaluator(B, "VP")) == (None, "OTHER")
+
+
+def test_season_files_found_an_office_s_own_block_without_a_head(office, tmp_path):
+    office.put("regulation.issue", ADMIN, text=CAN_THO, document=PAPER)
+    for name, text in {
+        "season.toml": 'id = "2026"\nkind = "CALENDAR"\nstarts_on = 2026-01-01\nends_on = 2026-12-31\n'
+        'council = "HD"\nregulation = "can-tho-2579-2025"\n',
+        "clusters.csv": "cluster,kind,name,decision\nK,KHOI,Khối các sở,Quyết định số 1/QĐ-UBND\n",
+        "units.csv": "unit,name,cluster,from,to\nS1,Sở Mẫu,K,2026-01-01,\n",
+        "criteria.csv": "cluster,code,parent,name,max,type,scored_by\nK,1,,Dân vận,100,graded,S1\n",
+        "leaders.csv": "cluster,unit,role,from,to\n",
+        "self_scores.csv": "unit,code,points\n",
+    }.items():
+        (tmp_path / name).write_text(text, "utf-8")
+    loaded = season_load(office.stand.ledger, tmp_path, by=STANDING, on=date(2026, 2, 1))
+    own = [e for e in loaded.events if e.stream.startswith(("cluster/", "criteria/"))]
+    assert [event.on_behalf_of for event in own] == [None, None, None]
