@@ -16,7 +16,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
 from api.desk.regulation_form.citations import split_letter
-from api.desk.regulation_form.entries import Entry, Table
+from api.desk.regulation_form.entries import RuleEntry, Table
 from api.desk.regulation_form.outline import (
     ABOUT,
     AWARDS,
@@ -28,8 +28,8 @@ from api.desk.regulation_form.outline import (
     NAME,
     OWN_CITATION,
     TOPICS,
+    FormTopic,
     Step,
-    Topic,
     winners,
 )
 from api.desk.rows import ADD, DROP
@@ -43,7 +43,7 @@ UP = "up:"
 PASTED = "clauses.pasted"
 """The field for a letter's text, until it is split into clauses."""
 MOST_CLAUSES = 2_000
-KEEP = Entry("keep", "Giữ ca này: nó đúng với văn bản của cơ quan", "check")
+KEEP = RuleEntry("keep", "Giữ ca này: nó đúng với văn bản của cơ quan", "check")
 """What a case that came with an example needs before it goes into the file."""
 _LISTS = {
     "awards": (AWARDS,),
@@ -96,12 +96,12 @@ class Draft:
             draft._settle_topics()
         return draft
 
-    def _begin_rows(self, topic: Topic) -> None:
+    def _begin_rows(self, topic: FormTopic) -> None:
         """Give a topic that does not apply the rows with which it begins once it does."""
         for code in PARTY_LEVELS if topic.name == "party_levels" else [""]:
             self.set(f"{self.add_row(topic)}.code", code)
 
-    def _take_rows(self, topic: Topic, tables: Table) -> dict[str, Table]:
+    def _take_rows(self, topic: FormTopic, tables: Table) -> dict[str, Table]:
         """Remove a topic's tables from those of a file, and give each a row."""
         if not topic.table:
             return {f"{topic.name}.0": tables}
@@ -117,7 +117,7 @@ class Draft:
             self.set(f"{name}.code", row.pop("code"))
         return rows
 
-    def _fill(self, topic: Topic, rows: Mapping[str, Table], cited: Mapping[str, str]) -> None:
+    def _fill(self, topic: FormTopic, rows: Mapping[str, Table], cited: Mapping[str, str]) -> None:
         """Move what the rows of a file say into their fields."""
         for row in rows.values():
             if "clause" in row and topic is not BY_HAND:
@@ -140,7 +140,7 @@ class Draft:
             if NAME in topic.entries and self.value(f"{name}.name") == self.usual_name(topic, name):
                 self.set(f"{name}.name")
 
-    def _forget_origin(self, topic: Topic, row: str) -> None:
+    def _forget_origin(self, topic: FormTopic, row: str) -> None:
         if topic.marked_by:
             self.set(f"{row}.borrowed", "1")
         if NAME in topic.entries:
@@ -183,16 +183,16 @@ class Draft:
         """Keep what the form cannot edit."""
         self.set(f"{row}.rest", to_toml(rest))
 
-    def is_on(self, topic: Topic) -> bool:
+    def is_on(self, topic: FormTopic) -> bool:
         """Tell whether a topic applies."""
         return not topic.optional or bool(self.value(f"{topic.name}.on"))
 
-    def rows(self, topic: Topic) -> list[str]:
+    def rows(self, topic: FormTopic) -> list[str]:
         """Return the names of a topic's rows, in order."""
         numbers = self.values(f"{topic.name}.order") if topic.row else ["0"]
         return [f"{topic.name}.{number}" for number in numbers]
 
-    def filled_rows(self, topic: Topic) -> list[str]:
+    def filled_rows(self, topic: FormTopic) -> list[str]:
         """Return the rows that count: of a topic that applies, and not left empty."""
         return [
             row
@@ -200,7 +200,7 @@ class Draft:
             if not topic.row or any(self.value(f"{row}.{entry.name}") for entry in topic.entries)
         ]
 
-    def entries(self, topic: Topic, row: str) -> list[Entry]:
+    def entries(self, topic: FormTopic, row: str) -> list[RuleEntry]:
         """Return the fields of a row."""
         entries = [*topic.entries]
         if topic.marked_by == "units":
@@ -233,12 +233,12 @@ class Draft:
                 codes[row] = free_code(name, [*codes.values(), "CLUSTER"]).upper()
         return codes
 
-    def usual_name(self, topic: Topic, row: str) -> str:
+    def usual_name(self, topic: FormTopic, row: str) -> str:
         """Return the name of what was chosen in a row's first entry."""
         first = topic.entries[0]
         return self.choices(first.choices).get(self.value(f"{row}.{first.name}"), "")
 
-    def citation(self, topic: Topic, row: str) -> str:
+    def citation(self, topic: FormTopic, row: str) -> str:
         """Return the citation of a row: its own, or that of its topic."""
         return self.value(f"{row}.clause") or self.value(f"{topic.name}.clause")
 
@@ -252,7 +252,7 @@ class Draft:
                     implied.setdefault(about, citation)
         return implied
 
-    def add_row(self, topic: Topic) -> str:
+    def add_row(self, topic: FormTopic) -> str:
         """Add an empty row below a topic's others, and return its name."""
         number = str(int(self.value("rows") or 0) + 1)
         self.set("rows", number)
@@ -292,7 +292,7 @@ class Draft:
             return name
         return topic.name
 
-    def _drop_rows(self, topic: Topic, rows: Sequence[str]) -> None:
+    def _drop_rows(self, topic: FormTopic, rows: Sequence[str]) -> None:
         gone = {*rows}
         left = (row.partition(".")[2] for row in self.rows(topic) if row not in gone)
         self.set(f"{topic.name}.order", *left)

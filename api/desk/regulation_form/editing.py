@@ -16,8 +16,8 @@ from api.desk.fields import Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
 from api.desk.recording import Id, opened_form, send
 from api.desk.regulation_form.draft import KEEP, PASTED, Draft
-from api.desk.regulation_form.entries import Entry
-from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, Step, Topic
+from api.desk.regulation_form.entries import RuleEntry
+from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, FormTopic, Step
 from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
 from api.desk.sent import SentForm
 from api.desk.sheets import SHEETS, ActSheet, action_for
@@ -70,7 +70,7 @@ class DrawnRow(NamedTuple):
 class DrawnTopic(NamedTuple):
     """A topic as a page shows it."""
 
-    topic: Topic
+    topic: FormTopic
     is_on: bool
     citation: FormField | None
     rows: Sequence[DrawnRow]
@@ -270,13 +270,13 @@ def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Respons
 def _drawn(
     draft: Draft,
     written: WrittenDraft,
-    topic: Topic,
+    topic: FormTopic,
     faults: Mapping[str, Sequence[str]],
     outcomes: Mapping[str, CaseOutcome],
 ) -> DrawnTopic:
     """Return a topic with its fields, their values and faults."""
 
-    def field(within: str, entry: Entry) -> FormField:
+    def field(within: str, entry: RuleEntry) -> FormField:
         name = f"{within}.{entry.name}"
         groups, hint = _offered(draft, entry, draft.values(name)), entry.hint
         if entry.at == CITATION.at and (wording := written.quoted(draft.value(name))):
@@ -307,7 +307,7 @@ def _drawn(
     return DrawnTopic(topic, draft.is_on(topic), citation, rows, faults.get(topic.name, ()))
 
 
-def _offered(draft: Draft, entry: Entry, chosen: Sequence[str]) -> tuple[ChoiceGroup, ...]:
+def _offered(draft: Draft, entry: RuleEntry, chosen: Sequence[str]) -> tuple[ChoiceGroup, ...]:
     """Return what can be chosen; what was chosen and is gone stays until somebody chooses again."""
     names = {**draft.choices(entry.choices or {})}
     names |= {code: "(mục đã bỏ)" for code in chosen if entry.choices and code not in names}
@@ -316,7 +316,7 @@ def _offered(draft: Draft, entry: Entry, chosen: Sequence[str]) -> tuple[ChoiceG
     return (ChoiceGroup("", names),) if names else ()
 
 
-def _title(draft: Draft, topic: Topic, row: str) -> str:
+def _title(draft: Draft, topic: FormTopic, row: str) -> str:
     """Return what a row is called: by its first entry, or else by its place."""
     first = topic.entries[0]
     said = draft.usual_name(topic, row) if first.choices else draft.value(f"{row}.{first.name}")

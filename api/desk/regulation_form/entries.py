@@ -26,7 +26,7 @@ _UNIT = re.compile(r"(.+?)[\s:]+([\d.,]+)")
 
 
 @dataclass(frozen=True)
-class Entry:
+class RuleEntry:
     """A field. `at` is its place in a row of the file, with dots; two numbers have two places.
 
     `choices` are names by code, or the name of a list that the draft makes (`Draft.choices`).

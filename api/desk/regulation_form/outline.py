@@ -1,13 +1,13 @@
 """The outline of the regulation form: its pages, their topics, and every label and hint.
 
-A field that the file format gains needs one `Entry` here. Until then a draft keeps it unseen.
+A field that the file format gains needs one `RuleEntry` here. Until then a draft keeps it unseen.
 """
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from api.desk.regulation_form.entries import NOBODY, Entry
+from api.desk.regulation_form.entries import NOBODY, RuleEntry
 from ledger.code_names import names_of
 from ledger.rulebook.eligibility import HEADLINES
 from ledger.rulebook.regulation import (
@@ -24,7 +24,7 @@ from ledger.topics import topics
 
 
 @dataclass(frozen=True, kw_only=True)
-class Topic:
+class FormTopic:
     """A table of the file, or a list of them, as the form asks for it.
 
     `row` is what one row is called; without it there is a single table. `table` is its name in
@@ -34,7 +34,7 @@ class Topic:
 
     name: str
     title: str
-    entries: tuple[Entry, ...]
+    entries: tuple[RuleEntry, ...]
     table: str
     hint: str = ""
     row: str = ""
@@ -60,61 +60,61 @@ class Step(NamedTuple):
 
     name: str
     title: str
-    topics: tuple[Topic, ...]
+    topics: tuple[FormTopic, ...]
 
 
-def _rule(table: str, title: str, *entries: Entry, about: Any = "", **more: Any) -> Topic:  # noqa: ANN401
+def _rule(table: str, title: str, *entries: RuleEntry, about: Any = "", **more: Any) -> FormTopic:  # noqa: ANN401
     by_code = about if isinstance(about, dict) else {"": about}
     name = more.pop("name", table)
-    return Topic(name=name, table=table, title=title, entries=entries, about=by_code, **more)
+    return FormTopic(name=name, table=table, title=title, entries=entries, about=by_code, **more)
 
 
-def _plain(name: str, title: str, *entries: Entry, table: str = "", **more: Any) -> Topic:  # noqa: ANN401
+def _plain(name: str, title: str, *entries: RuleEntry, table: str = "", **more: Any) -> FormTopic:  # noqa: ANN401
     """Return a topic that is always there, and has no clause."""
     return _rule(table, title, *entries, name=name, optional=False, cited=False, **more)
 
 
-def _one_of(at: str, label: str, choices: Any, **more: Any) -> Entry:  # noqa: ANN401
-    return Entry(at, label, "select", choices=choices, **more)
+def _one_of(at: str, label: str, choices: Any, **more: Any) -> RuleEntry:  # noqa: ANN401
+    return RuleEntry(at, label, "select", choices=choices, **more)
 
 
-def _citing(topic: str, label: str, hint: str = "") -> Entry:
+def _citing(topic: str, label: str, hint: str = "") -> RuleEntry:
     """Return the field for the clause about a topic of `ledger/topics.toml`."""
-    return Entry(f"{ABOUT}.{topic.replace('.', ':')}", label, hint=hint)
+    return RuleEntry(f"{ABOUT}.{topic.replace('.', ':')}", label, hint=hint)
 
 
 ABOUT = "about"
 """The table in which a draft gathers citations by topic; the file has them on its clauses."""
 COMMENT = "comment"
 """Where a draft has the comments of a file."""
-CITATION = Entry("clause", "Theo điều khoản", hint="Như Điều 7 khoản 2.", required=True)
-OWN_CITATION = Entry("clause", "Điều khoản riêng của dòng này", seldom=True)
-NAME = Entry("name", "Tên gọi trong văn bản", hint="Chỉ ghi nếu gọi khác.", seldom=True)
+CITATION = RuleEntry("clause", "Theo điều khoản", hint="Như Điều 7 khoản 2.", required=True)
+OWN_CITATION = RuleEntry("clause", "Điều khoản riêng của dòng này", seldom=True)
+NAME = RuleEntry("name", "Tên gọi trong văn bản", hint="Chỉ ghi nếu gọi khác.", seldom=True)
 """The name of a row whose first entry is a choice; left empty, it is the name of that choice."""
 
 _UNLESS = {"1": None, "": False}
 """A box for what holds unless the file denies it."""
 _THRESHOLDS = (
-    Entry("threshold", "Mốc điểm", "points", "Từ số điểm này trở lên."),
-    Entry("threshold_percent", "Hoặc mốc theo %", "points", "% của tổng điểm."),
+    RuleEntry("threshold", "Mốc điểm", "points", "Từ số điểm này trở lên."),
+    RuleEntry("threshold_percent", "Hoặc mốc theo %", "points", "% của tổng điểm."),
 )
 _AT_MOST = (
-    Entry("at_most.share", "Tỷ lệ tối đa", hint="Như 1/3 hoặc 20/100.", seldom=True),
+    RuleEntry("at_most.share", "Tỷ lệ tối đa", hint="Như 1/3 hoặc 20/100.", seldom=True),
     _one_of(
         "at_most.of", "Tỷ lệ tính trên", "outcomes", blank="Số đơn vị của cụm, khối",
         means={"": "CLUSTER"}, beside="at_most.share", seldom=True,
     ),
-    Entry("at_most.least", "Nhưng ít nhất", "count", "Số đơn vị.", seldom=True),
-    Entry("at_most.with_higher", "Tỷ lệ tính chung với các mức cao hơn", "check", seldom=True),
+    RuleEntry("at_most.least", "Nhưng ít nhất", "count", "Số đơn vị.", seldom=True),
+    RuleEntry("at_most.with_higher", "Tỷ lệ tính chung với các mức cao hơn", "check", seldom=True),
 )  # fmt: skip
 _CEILING = _one_of("ceiling", "Cao nhất chỉ được", "outcomes")
-_EFFECT = (_CEILING, Entry("excludes", "Hoặc không xét khen thưởng", "check"))
+_EFFECT = (_CEILING, RuleEntry("excludes", "Hoặc không xét khen thưởng", "check"))
 _WHO = _one_of(
     "who", "Người bị kỷ luật",
     {"CHIEFS": "Chỉ người đứng đầu và cấp phó", "ANYONE": "Bất kỳ ai trong đơn vị"},
     blank="Người lãnh đạo, quản lý", means={"": "LEADERS"},
 )  # fmt: skip
-_SHARE = Entry("present of", "Phải dự ít nhất", "fraction", "Như 2/3.", required=True)
+_SHARE = RuleEntry("present of", "Phải dự ít nhất", "fraction", "Như 2/3.", required=True)
 _DUTIES = {
     "MODELS": "Đăng ký mô hình, chuyên đề thi đua",
     "SIGNING": "Hội nghị ký giao ước thi đua",
@@ -131,50 +131,54 @@ _LEADS = {"NOTICE": "Thông báo kết quả rà soát", "PREPARATORY": "Họp t
 
 PAPER = _plain(
     "paper", "Văn bản ban hành",
-    Entry("title", "Tên quy định", "line", "Như Quy chế thi đua năm 2026.", required=True),
-    Entry("paper.issuer", "Cơ quan ban hành", hint="Ghi đầy đủ tên.", required=True),
-    Entry("paper.number", "Số", hint="Như 12."),
-    Entry("paper.symbol", "Ký hiệu", hint="Như QĐ-UBND.", required=True),
-    Entry("paper.date", "Ngày ký", "day"),
-    Entry("valid_from", "Áp dụng từ ngày", "day", required=True),
-    Entry("valid_to", "Đến hết ngày", "day"),
-    Entry("paper.legal_bases", "Căn cứ pháp lý", "lines", "Để trống thì sổ lấy ở văn bản dán vào."),
-    Entry("paper.subject", "Trích yếu", "area", "Chỉ ghi nếu khác tên quy định.", seldom=True),
-    Entry("paper.author", "Cơ quan soạn thảo", seldom=True),
-    Entry("paper.signer", "Chức vụ người ký", seldom=True),
-    Entry("paper.purpose", "Mục đích", "area", seldom=True),
-    Entry(COMMENT, "Ghi chú để ở đầu tệp", "area", seldom=True),
+    RuleEntry("title", "Tên quy định", "line", "Như Quy chế thi đua năm 2026.", required=True),
+    RuleEntry("paper.issuer", "Cơ quan ban hành", hint="Ghi đầy đủ tên.", required=True),
+    RuleEntry("paper.number", "Số", hint="Như 12."),
+    RuleEntry("paper.symbol", "Ký hiệu", hint="Như QĐ-UBND.", required=True),
+    RuleEntry("paper.date", "Ngày ký", "day"),
+    RuleEntry("valid_from", "Áp dụng từ ngày", "day", required=True),
+    RuleEntry("valid_to", "Đến hết ngày", "day"),
+    RuleEntry(
+        "paper.legal_bases", "Căn cứ pháp lý", "lines", "Để trống thì sổ lấy ở văn bản dán vào.",
+    ),
+    RuleEntry("paper.subject", "Trích yếu", "area", "Chỉ ghi nếu khác tên quy định.", seldom=True),
+    RuleEntry("paper.author", "Cơ quan soạn thảo", seldom=True),
+    RuleEntry("paper.signer", "Chức vụ người ký", seldom=True),
+    RuleEntry("paper.purpose", "Mục đích", "area", seldom=True),
+    RuleEntry(COMMENT, "Ghi chú để ở đầu tệp", "area", seldom=True),
     _one_of("replaces", "Thay thế quy định", "regulations", blank="Không thay thế", seldom=True),
 )  # fmt: skip
 _NAMES = _plain(
     "names", "Tên các cơ quan",
-    Entry("DISTRICT", "Cơ quan mình, nơi tổ chức thi đua", hint="Như UBND phường …", required=True),
-    Entry("CITY", "Cơ quan cấp trên", hint="Như UBND thành phố …"),
-    Entry("COUNCIL", "Hội đồng", hint="Như Hội đồng TĐKT phường …"),
-    Entry("STANDING_BODY", "Cơ quan thường trực", hint="Như Phòng Văn hóa - Xã hội."),
-    Entry("PARTY", "Cấp ủy xếp loại tổ chức đảng", hint="Như Đảng ủy phường …"),
-    Entry("OFFICE", "Nơi chuyển văn bản phê bình, nhắc nhở", seldom=True),
-    Entry("FINANCE", "Cơ quan tài chính", seldom=True),
+    RuleEntry(
+        "DISTRICT", "Cơ quan mình, nơi tổ chức thi đua", hint="Như UBND phường …", required=True,
+    ),
+    RuleEntry("CITY", "Cơ quan cấp trên", hint="Như UBND thành phố …"),
+    RuleEntry("COUNCIL", "Hội đồng", hint="Như Hội đồng TĐKT phường …"),
+    RuleEntry("STANDING_BODY", "Cơ quan thường trực", hint="Như Phòng Văn hóa - Xã hội."),
+    RuleEntry("PARTY", "Cấp ủy xếp loại tổ chức đảng", hint="Như Đảng ủy phường …"),
+    RuleEntry("OFFICE", "Nơi chuyển văn bản phê bình, nhắc nhở", seldom=True),
+    RuleEntry("FINANCE", "Cơ quan tài chính", seldom=True),
     table="names", hint="Các trang và văn bản của sổ sẽ gọi đúng như ghi ở đây.",
 )  # fmt: skip
 LETTER = _plain(
     "clauses", "Các điều khoản đã tách",
-    Entry("cited", "Điều khoản", required=True), Entry("text", "Nguyên văn", "area"),
+    RuleEntry("cited", "Điều khoản", required=True), RuleEntry("text", "Nguyên văn", "area"),
     table="clauses", row="điều khoản", folded=True,
 )  # fmt: skip
 SCALE = _rule(
     "scale", "Thang điểm",
-    Entry(
+    RuleEntry(
         "total", "Không có thang chung: mỗi bộ tiêu chí có tổng điểm riêng", "check",
         means={"1": "CRITERIA"}, called="of_criteria",
     ),
-    Entry("total", "Thang điểm", "points", "Như 100 hoặc 1000."),
-    Entry("highest", "Tổng điểm cao nhất", "points", "Sau khi cộng, trừ."),
-    Entry("bonus_highest", "Điểm thưởng tối đa", "points"),
-    Entry("penalty_highest", "Điểm trừ tối đa", "points"),
-    Entry("bonus_inside", "Điểm thưởng nằm trong thang điểm", "check", means=_UNLESS),
-    Entry("surplus_highest", "Thưởng vượt kế hoạch tối đa", "points", seldom=True),
-    Entry(
+    RuleEntry("total", "Thang điểm", "points", "Như 100 hoặc 1000."),
+    RuleEntry("highest", "Tổng điểm cao nhất", "points", "Sau khi cộng, trừ."),
+    RuleEntry("bonus_highest", "Điểm thưởng tối đa", "points"),
+    RuleEntry("penalty_highest", "Điểm trừ tối đa", "points"),
+    RuleEntry("bonus_inside", "Điểm thưởng nằm trong thang điểm", "check", means=_UNLESS),
+    RuleEntry("surplus_highest", "Thưởng vượt kế hoạch tối đa", "points", seldom=True),
+    RuleEntry(
         "ranked", "Xếp hạng theo tổng điểm đã chặn ở mức cao nhất", "check",
         means={"1": "CAPPED"}, seldom=True,
     ),
@@ -182,9 +186,9 @@ SCALE = _rule(
 )  # fmt: skip
 _SCORING = _plain(
     "scoring", "Các bước chấm điểm",
-    Entry("scoring.self", "Đơn vị tự chấm điểm", "check", means=_UNLESS),
-    Entry("scoring.review", "Cụm trưởng, khối trưởng rà soát", "check", means=_UNLESS),
-    Entry("scoring.agreed", "Cụm, khối họp thống nhất điểm", "check", means=_UNLESS),
+    RuleEntry("scoring.self", "Đơn vị tự chấm điểm", "check", means=_UNLESS),
+    RuleEntry("scoring.review", "Cụm trưởng, khối trưởng rà soát", "check", means=_UNLESS),
+    RuleEntry("scoring.agreed", "Cụm, khối họp thống nhất điểm", "check", means=_UNLESS),
     _citing("score.self", "Điều khoản về tự chấm"),
     _citing("score.review", "Điều khoản về rà soát"),
     _citing("score.agree", "Điều khoản về họp thống nhất"),
@@ -193,50 +197,50 @@ _SCORING = _plain(
 )  # fmt: skip
 AWARDS = _rule(
     "awards", "Danh hiệu, hình thức khen thưởng",
-    Entry("name", "Tên danh hiệu, hình thức", required=True),
+    RuleEntry("name", "Tên danh hiệu, hình thức", required=True),
     _one_of(
         "granted_by", "Ai quyết định",
         {"CITY": "Cơ quan cấp trên", "PRIME_MINISTER": "Thủ tướng Chính phủ"},
         blank="Cơ quan mình", means={"": "DISTRICT"},
     ),
-    Entry("by_place", "Xét theo thứ hạng, từ đơn vị cao điểm nhất trở xuống", "check"),
-    Entry("places", "Số lượng", "count", "Của mỗi cụm, khối."),
-    Entry("ballot_percent", "Tỷ lệ phiếu", "count", "% thành viên Hội đồng."),
+    RuleEntry("by_place", "Xét theo thứ hạng, từ đơn vị cao điểm nhất trở xuống", "check"),
+    RuleEntry("places", "Số lượng", "count", "Của mỗi cụm, khối."),
+    RuleEntry("ballot_percent", "Tỷ lệ phiếu", "count", "% thành viên Hội đồng."),
     *_THRESHOLDS,
     _one_of("party_least", "Tổ chức đảng ít nhất phải", PARTY_LEVELS, blank="Không đòi hỏi"),
-    Entry(
+    RuleEntry(
         "before", "Trước khi khen phải có", "checks",
         choices={
             "NOMINATED": "Cụm, khối suy tôn", "PROPOSED": "Hội đồng đề nghị",
             "STANDARDS": "Xét tiêu chuẩn", "BALLOT": "Hội đồng bỏ phiếu", "PUBLISHED": "Công khai",
         },
     ),
-    Entry("short", "Tên ngắn", hint="Dùng ở đầu cột.", seldom=True),
-    Entry("cluster_ballot_percent", "Cụm, khối tán thành từ (%)", "count", seldom=True),
-    Entry("ballot_law", "Căn cứ của việc bỏ phiếu", seldom=True),
-    Entry("publication_law", "Căn cứ của việc công khai", seldom=True),
+    RuleEntry("short", "Tên ngắn", hint="Dùng ở đầu cột.", seldom=True),
+    RuleEntry("cluster_ballot_percent", "Cụm, khối tán thành từ (%)", "count", seldom=True),
+    RuleEntry("ballot_law", "Căn cứ của việc bỏ phiếu", seldom=True),
+    RuleEntry("publication_law", "Căn cứ của việc công khai", seldom=True),
     *_AT_MOST,
-    Entry("needs", "Trong cùng năm phải đạt", "checks", choices="outcomes", seldom=True),
-    Entry("beside", "Là danh hiệu được nhận cùng với khen thưởng khác", "check", seldom=True),
-    Entry("lowered_only", "Chỉ dành cho đơn vị bị hạ mức", "check", seldom=True),
+    RuleEntry("needs", "Trong cùng năm phải đạt", "checks", choices="outcomes", seldom=True),
+    RuleEntry("beside", "Là danh hiệu được nhận cùng với khen thưởng khác", "check", seldom=True),
+    RuleEntry("lowered_only", "Chỉ dành cho đơn vị bị hạ mức", "check", seldom=True),
     row="khen thưởng", coded=True, ordered=True, about="award",
     hint="Ghi từ cao xuống thấp. Không ghi mốc điểm thì không đòi mốc nào.",
 )  # fmt: skip
 _TIES = _plain(
     "ties", "Khi các đơn vị bằng điểm",
-    Entry(
+    RuleEntry(
         "ties", "Thứ tự xét", "ordered", "Không nêu thì Hội đồng quyết định.",
         choices={
             "WOMEN": "Ưu tiên tập thể có nhiều nữ", "BALLOT": "Theo số phiếu của cụm, khối",
             "COUNCIL": "Hội đồng quyết định",
         },
     ),
-    Entry("women_percent", "Nhiều nữ là từ (%)", "count"),
+    RuleEntry("women_percent", "Nhiều nữ là từ (%)", "count"),
 )  # fmt: skip
 GRADES = _rule(
     "grades", "Xếp loại đơn vị",
-    Entry("name", "Tên loại", required=True), *_THRESHOLDS,
-    Entry("no_zero", "Không được có tiêu chí nào 0 điểm", "check"), *_AT_MOST,
+    RuleEntry("name", "Tên loại", required=True), *_THRESHOLDS,
+    RuleEntry("no_zero", "Không được có tiêu chí nào 0 điểm", "check"), *_AT_MOST,
     row="loại", coded=True, ordered=True, about="award",
     hint="Ghi từ cao xuống thấp; loại cuối có mốc 0 điểm.",
 )  # fmt: skip
@@ -254,7 +258,7 @@ _DISCIPLINE = _rule(
 _PROSECUTION = _rule(
     "prosecution", "Có người bị khởi tố, truy tố",
     replace(_CEILING, blank="Không xét khen thưởng"),
-    Entry("lifted_by", "Lại được xét khi", "checks", choices=names_of(ProsecutionOutcome)),
+    RuleEntry("lifted_by", "Lại được xét khi", "checks", choices=names_of(ProsecutionOutcome)),
     about="conduct.exclude", given={"stages": PROSECUTIONS, "outcomes": PROSECUTION_ENDINGS},
 )  # fmt: skip
 _SHORTCOMINGS = _rule(
@@ -264,12 +268,13 @@ _SHORTCOMINGS = _rule(
 )  # fmt: skip
 _DOWNGRADE = _rule(
     "downgrade", "Hạ mức khen thưởng",
-    Entry("steps", "Hạ mấy mức", "count", "Dù có mấy vụ việc.", required=True), about="award.lower",
+    RuleEntry("steps", "Hạ mấy mức", "count", "Dù có mấy vụ việc.", required=True),
+    about="award.lower",
 )  # fmt: skip
 DEFERRALS = _rule(
     "deferrals", "Chưa xét vì thanh tra, kiểm tra",
     _one_of("status", "Cuộc thanh tra, kiểm tra", names_of(InspectionStatus), required=True),
-    Entry("with_signs_only", "Chỉ khi có dấu hiệu vi phạm", "check"), NAME,
+    RuleEntry("with_signs_only", "Chỉ khi có dấu hiệu vi phạm", "check"), NAME,
     row="trường hợp", about="award.defer",
 )  # fmt: skip
 _MATTERS = _rule(
@@ -279,20 +284,20 @@ _MATTERS = _rule(
 )  # fmt: skip
 CONDITIONS = _rule(
     "conditions", "Điều kiện khác",
-    Entry("name", "Trường hợp", hint="Như: không đăng ký thi đua.", required=True),
+    RuleEntry("name", "Trường hợp", hint="Như: không đăng ký thi đua.", required=True),
     _one_of(
         "fact", "Ai xác định", {"NO_SELF_SCORE": "Sổ tự biết: đơn vị không tự chấm"},
         blank="Người phụ trách xác nhận",
     ),
     *_EFFECT,
-    Entry("steps", "Hoặc hạ mấy mức", "count"),
-    Entry("count", "Từ mấy lần trở lên", "count", seldom=True),
-    Entry("years", "Trong mấy năm liền", "count", seldom=True),
+    RuleEntry("steps", "Hoặc hạ mấy mức", "count"),
+    RuleEntry("count", "Từ mấy lần trở lên", "count", seldom=True),
+    RuleEntry("years", "Trong mấy năm liền", "count", seldom=True),
     row="điều kiện", coded=True, about="award.conditions",
 )  # fmt: skip
 _YEAR = _plain(
     "year", "Cách hiểu ngày, tháng",
-    Entry(
+    RuleEntry(
         "days", "Ngày, tháng đúng như trên lịch, kể cả khi tính theo năm học", "check",
         "Bỏ đánh dấu thì «tháng 1» là tháng đầu của năm học.", means={"1": "AS_PRINTED"},
     ),
@@ -301,13 +306,15 @@ _YEAR = _plain(
 _DEADLINES = _rule(
     "deadlines", "Thời hạn trong năm",
     _one_of("code", "Việc", _DUTIES, required=True),
-    Entry("day month", "Hạn", "day_of_year", "Ngày/tháng, như 20/12.", required=True),
-    Entry("inclusive", "Văn bản ghi «trước ngày» đó, không phải «chậm nhất»", "check",
+    RuleEntry("day month", "Hạn", "day_of_year", "Ngày/tháng, như 20/12.", required=True),
+    RuleEntry("inclusive", "Văn bản ghi «trước ngày» đó, không phải «chậm nhất»", "check",
           means={"1": False}),
-    Entry("after_season", "Là ngày của năm sau", "check"),
+    RuleEntry("after_season", "Là ngày của năm sau", "check"),
     NAME,
-    Entry("from.day from.month", "Sớm nhất từ ngày", "day_of_year", seldom=True),
-    Entry("special.day special.month", "Hạn của trường hợp đặc biệt", "day_of_year", seldom=True),
+    RuleEntry("from.day from.month", "Sớm nhất từ ngày", "day_of_year", seldom=True),
+    RuleEntry(
+        "special.day special.month", "Hạn của trường hợp đặc biệt", "day_of_year", seldom=True,
+    ),
     _one_of(
         "applies_to", "Chỉ dùng cho", {"CALENDAR": "Năm công tác", "SCHOOL": "Năm học"},
         blank="Mọi năm thi đua", seldom=True,
@@ -322,15 +329,15 @@ _DEADLINES = _rule(
 _LEAD_TIMES = _rule(
     "leads", "Việc phải xong trước hội nghị tổng kết",
     _one_of("code", "Việc", _LEADS, required=True),
-    Entry("days", "Trước mấy ngày", "count", required=True),
-    Entry("working_days", "Tính ngày làm việc", "check"),
-    Entry("clear_days", "Phải đủ từng ấy ngày trọn ở giữa", "check"), NAME,
+    RuleEntry("days", "Trước mấy ngày", "count", required=True),
+    RuleEntry("working_days", "Tính ngày làm việc", "check"),
+    RuleEntry("clear_days", "Phải đủ từng ấy ngày trọn ở giữa", "check"), NAME,
     row="việc", about={"NOTICE": "score.notice", "PREPARATORY": "score.agree"},
 )  # fmt: skip
 _WINDOWS = _rule(
     "windows", "Chuyển văn bản phê bình, nhắc nhở hằng tháng",
-    Entry("first_day", "Từ ngày", "count", "Ngày trong tháng.", required=True),
-    Entry("last_day", "Đến hết ngày", "count", "Ngày trong tháng.", required=True),
+    RuleEntry("first_day", "Từ ngày", "count", "Ngày trong tháng.", required=True),
+    RuleEntry("last_day", "Đến hết ngày", "count", "Ngày trong tháng.", required=True),
     row="đợt", about="reprimand.batch",
     given={"code": "REPRIMANDS", "name": "Chuyển văn bản phê bình, nhắc nhở hằng tháng"},
 )  # fmt: skip
@@ -339,11 +346,11 @@ _MEETINGS = (
     _rule("council", "Số thành viên phải dự họp Hội đồng", _SHARE, name="council_quorum"),
     _rule(
         "sessions", "Số hội nghị của cụm, khối",
-        Entry("per_year", "Mỗi năm họp mấy lần", "count", required=True), about="meeting",
+        RuleEntry("per_year", "Mỗi năm họp mấy lần", "count", required=True), about="meeting",
     ),
     _rule(
         "leadership", "Nhiệm kỳ cụm trưởng, khối trưởng",
-        Entry("term_years", "Mấy năm", "count", required=True), about="cluster.leadership",
+        RuleEntry("term_years", "Mấy năm", "count", required=True), about="cluster.leadership",
     ),
 )  # fmt: skip
 _TARIFFS = _rule(
@@ -356,14 +363,14 @@ _TARIFFS = _rule(
         },
         required=True,
     ),
-    Entry("points", "Số điểm trừ", "minus", "Mỗi lần.", required=True),
-    Entry("from_days", "Báo cáo chậm từ mấy ngày", "count"),
+    RuleEntry("points", "Số điểm trừ", "minus", "Mỗi lần.", required=True),
+    RuleEntry("from_days", "Báo cáo chậm từ mấy ngày", "count"),
     _one_of("form", "Hình thức kỷ luật", DISCIPLINES), _WHO,
     row="mức trừ", hint="Sổ đề nghị số điểm trừ; người chấm quyết định.",
 )  # fmt: skip
 BY_HAND = _rule(
     "by_hand", "Quy định do người phụ trách xác nhận",
-    CITATION, Entry("text", "Nội dung", "area", "Không cần ghi nếu đã có trong văn bản dán vào."),
+    CITATION, RuleEntry("text", "Nội dung", "area", "Không cần ghi nếu đã có trong văn bản dán vào."),
     row="quy định", cited=False,
     hint="Điều mà các trang trước không ghi được: sổ trích lại và hỏi người phụ trách khi xét.",
 )  # fmt: skip
@@ -393,8 +400,8 @@ _OTHER_CLAUSES = tuple(
 )  # fmt: skip
 
 
-def _cases(marked_by: str, title: str, *entries: Entry) -> Topic:
-    says = Entry("says", "Nói bằng lời", "line", required=True)
+def _cases(marked_by: str, title: str, *entries: RuleEntry) -> FormTopic:
+    says = RuleEntry("says", "Nói bằng lời", "line", required=True)
     return _plain(
         f"cases_{marked_by}", title, says, *entries, table="cases", row="ca", marked_by=marked_by
     )
@@ -407,7 +414,7 @@ _CHOSEN = {"1": True, "0": False}
 _CASES = (
     _cases(
         "facts", "Một đơn vị được xét thế nào",
-        Entry("facts.points", "Tổng điểm", "points", required=True),
+        RuleEntry("facts.points", "Tổng điểm", "points", required=True),
         _one_of("facts.requested", "Đề nghị xét", "awards"),
         _one_of("facts.party_rating", "Tổ chức đảng", PARTY_LEVELS, blank="Chưa xếp loại"),
         _one_of("expect.headline", "Phải ra: kết luận", HEADLINES),
@@ -416,11 +423,11 @@ _CASES = (
         *(
             replace(entry, seldom=True)
             for entry in (
-                Entry("facts.scale", "Thang điểm của phiếu", "points"),
+                RuleEntry("facts.scale", "Thang điểm của phiếu", "points"),
                 _one_of("facts.shortcomings.0.kind", "Hạn chế, khuyết điểm", SHORTCOMINGS),
                 _one_of("facts.prosecutions.0.stage", "Có người bị", PROSECUTIONS),
                 _one_of(_DISCIPLINED, "Có người bị kỷ luật", DISCIPLINES),
-                Entry(
+                RuleEntry(
                     "facts.disciplines.0.leader", "Người đó là lãnh đạo, quản lý", "check",
                     means=_YES_OR_NO, beside=_DISCIPLINED,
                 ),
@@ -429,38 +436,38 @@ _CASES = (
                     {"1": "Đúng", "0": "Không"}, means=_CHOSEN, beside=_DISCIPLINED,
                 ),
                 _one_of(_INSPECTED, "Thanh tra, kiểm tra", names_of(InspectionStatus)),
-                Entry(
+                RuleEntry(
                     "facts.inspections.0.signs_of_violation", "Có dấu hiệu vi phạm", "check",
                     means=_YES_OR_NO, beside=_INSPECTED,
                 ),
-                Entry("facts.zero", "Có tiêu chí 0 điểm", "check"),
-                Entry("facts.no_self_score", "Không tự chấm điểm", "check"),
-                Entry("facts.conditions", "Thuộc trường hợp", "checks", choices="conditions"),
+                RuleEntry("facts.zero", "Có tiêu chí 0 điểm", "check"),
+                RuleEntry("facts.no_self_score", "Không tự chấm điểm", "check"),
+                RuleEntry("facts.conditions", "Thuộc trường hợp", "checks", choices="conditions"),
             )
         ),
     ),
     _cases(
         "units", "Nhiều đơn vị: ai được gì",
-        Entry("units", "Các đơn vị và điểm", "units", "Như A: 96,5", required=True),
+        RuleEntry("units", "Các đơn vị và điểm", "units", "Như A: 96,5", required=True),
     ),
     _cases(
         "figures", "Cộng điểm",
-        Entry("figures.base", "Điểm các tiêu chí", "points"),
-        Entry("figures.bonus", "Điểm thưởng", "points"),
-        Entry("figures.penalty", "Điểm trừ", "minus"),
-        Entry("expect.total", "Phải ra: tổng điểm", "points"),
+        RuleEntry("figures.base", "Điểm các tiêu chí", "points"),
+        RuleEntry("figures.bonus", "Điểm thưởng", "points"),
+        RuleEntry("figures.penalty", "Điểm trừ", "minus"),
+        RuleEntry("expect.total", "Phải ra: tổng điểm", "points"),
         _GRADE,
-        Entry("figures.scale", "Thang điểm của phiếu", "points", seldom=True),
-        Entry("figures.reach", "Chỉ áp dụng mấy điểm tiêu chí", "points", seldom=True),
+        RuleEntry("figures.scale", "Thang điểm của phiếu", "points", seldom=True),
+        RuleEntry("figures.reach", "Chỉ áp dụng mấy điểm tiêu chí", "points", seldom=True),
     ),
     _cases(
         "due", "Thời hạn",
         _one_of("due", "Việc", _DUTIES | _LEADS | {"REPRIMANDS": _WINDOWS.title}, required=True),
-        Entry("season.starts_on", "Năm thi đua từ ngày", "day"),
-        Entry("season.ends_on", "Đến ngày", "day"),
-        Entry("conference", "Ngày hội nghị tổng kết", "day"),
-        Entry("done_on", "Ngày đã làm", "day"),
-        Entry("expect.last", "Phải ra: ngày cuối còn hạn", "day"),
+        RuleEntry("season.starts_on", "Năm thi đua từ ngày", "day"),
+        RuleEntry("season.ends_on", "Đến ngày", "day"),
+        RuleEntry("conference", "Ngày hội nghị tổng kết", "day"),
+        RuleEntry("done_on", "Ngày đã làm", "day"),
+        RuleEntry("expect.last", "Phải ra: ngày cuối còn hạn", "day"),
         _one_of(
             "expect.timing", "Phải ra: việc đã làm",
             {
@@ -468,45 +475,45 @@ _CASES = (
                 "TOO_EARLY": "Quá sớm", "SPECIAL": "Chỉ còn hạn đặc biệt", "LATE": "Chậm",
             },
         ),
-        Entry("expect.days", "Phải ra: chậm mấy ngày", "count"),
+        RuleEntry("expect.days", "Phải ra: chậm mấy ngày", "count"),
     ),
     _cases(
         "meeting", "Số đơn vị dự họp",
-        Entry("meeting.members", "Số thành viên", "count", required=True),
-        Entry("meeting.present", "Số có mặt", "count", required=True),
+        RuleEntry("meeting.members", "Số thành viên", "count", required=True),
+        RuleEntry("meeting.present", "Số có mặt", "count", required=True),
         _one_of(
             "expect.quorate", "Phải ra", {"1": "Đủ số", "0": "Không đủ số"},
             means=_CHOSEN, required=True,
         ),
-        Entry("meeting.council", "Là cuộc họp của Hội đồng", "check"),
+        RuleEntry("meeting.council", "Là cuộc họp của Hội đồng", "check"),
     ),
     _cases(
         "ballot", "Bỏ phiếu",
         _one_of("ballot.award", "Bỏ phiếu về", "awards", required=True),
-        Entry("ballot.members", "Số thành viên", "count", required=True),
-        Entry("ballot.votes", "Số phiếu tán thành", "count", required=True),
+        RuleEntry("ballot.members", "Số thành viên", "count", required=True),
+        RuleEntry("ballot.votes", "Số phiếu tán thành", "count", required=True),
         _one_of(
             "expect.passed", "Phải ra", {"1": "Đủ phiếu", "0": "Thiếu phiếu"}, means=_CHOSEN,
             required=True,
         ),
-        Entry("ballot.cluster", "Là phiếu của cụm, khối", "check"),
+        RuleEntry("ballot.cluster", "Là phiếu của cụm, khối", "check"),
     ),
     _cases(
         "tariff", "Trừ điểm",
         replace(_TARIFFS.entries[0], at="tariff.on"),
-        Entry("tariff.days", "Báo cáo chậm mấy ngày", "count"),
+        RuleEntry("tariff.days", "Báo cáo chậm mấy ngày", "count"),
         _one_of("tariff.form", "Hình thức kỷ luật", DISCIPLINES),
-        Entry("expect.penalty", "Phải ra: điểm trừ", "minus", required=True),
-        Entry("tariff.leader", "Người bị kỷ luật là lãnh đạo, quản lý", "check"),
-        Entry("tariff.chief", "Là người đứng đầu hoặc cấp phó", "check"),
+        RuleEntry("expect.penalty", "Phải ra: điểm trừ", "minus", required=True),
+        RuleEntry("tariff.leader", "Người bị kỷ luật là lãnh đạo, quản lý", "check"),
+        RuleEntry("tariff.chief", "Là người đứng đầu hoặc cấp phó", "check"),
     ),
 )  # fmt: skip
 
 
-def winners(row: str, code: str, name: str) -> Entry:
+def winners(row: str, code: str, name: str) -> RuleEntry:
     """Return the field in which a case of several units says who gets an award or a grade."""
     hint = f"Như A, B; hoặc «{NOBODY}»."
-    return Entry("expect", f"Phải ra: {name}", "unit_list", hint, called=f"of.{row}", key=code)
+    return RuleEntry("expect", f"Phải ra: {name}", "unit_list", hint, called=f"of.{row}", key=code)
 
 
 STEPS = (

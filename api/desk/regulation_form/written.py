@@ -7,7 +7,7 @@ from typing import Any
 
 from api.desk.regulation_form.citations import clause_id
 from api.desk.regulation_form.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
-from api.desk.regulation_form.entries import Entry, Path, Table
+from api.desk.regulation_form.entries import Path, RuleEntry, Table
 from api.desk.regulation_form.outline import (
     ABOUT,
     BY_HAND,
@@ -18,7 +18,7 @@ from api.desk.regulation_form.outline import (
     PAPER,
     SCALE,
     TOPICS,
-    Topic,
+    FormTopic,
 )
 from ledger.refusals import Invalid
 from ledger.regulation_files.check import CheckedRegulation, check
@@ -111,7 +111,7 @@ class WrittenDraft:
     def _fault(self, name: str, says: str) -> None:
         self._unread.setdefault(name, [says])
 
-    def _write(self, topic: Topic) -> None:
+    def _write(self, topic: FormTopic) -> None:
         rows = self._draft.filled_rows(topic)
         self._fields.setdefault((topic.table,), topic.name)
         if topic.optional and self._draft.is_on(topic) and not rows:
@@ -139,7 +139,7 @@ class WrittenDraft:
                 verbatim = f"{clause.get('label', '')} {clause.get('text', '')}"
                 self._wording.setdefault(key, verbatim.strip())
 
-    def _write_row(self, topic: Topic, row: str, table: Table, at: Path) -> None:
+    def _write_row(self, topic: FormTopic, row: str, table: Table, at: Path) -> None:
         draft = self._draft
         if topic.coded:
             table["code"] = self._codes.get(row, "X")
@@ -155,7 +155,7 @@ class WrittenDraft:
                 self._fault(name, invalid.says)
         self._complete(topic, row, table)
 
-    def _complete(self, topic: Topic, row: str, table: Table) -> None:
+    def _complete(self, topic: FormTopic, row: str, table: Table) -> None:
         """Add to a row what the file needs and nobody typed."""
         draft = self._draft
         if NAME in topic.entries:
@@ -172,7 +172,7 @@ class WrittenDraft:
                 self._fault(f"{topic.name}.clause", "còn để trống")
             table["clause"] = self._clause(draft.citation(topic, row))["id"]
 
-    def _chosen(self, entry: Entry, typed: list[str]) -> list[str]:
+    def _chosen(self, entry: RuleEntry, typed: list[str]) -> list[str]:
         """Return what was typed, with codes for the rows that it names."""
         if not entry.choices or not isinstance(entry.choices, str):
             return typed
