@@ -1,12 +1,18 @@
 """Events and refusals cite the clauses of the regulation in force, or none where it is silent."""
 
 import pytest
+from starlette.testclient import TestClient
 
+from api.problems import of_answer
+from ledger.cli.opening import refusal_lines
+from ledger.desk import sessions
+from ledger.questions.clauses import cite_refusal
 from ledger.refusals import Refused
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.topics import clause_about
 from tests.acts.conftest import HEAD, A, lines, member
-from tests.regulations.ward import PROVINCE, SCHOOLS, WARD, under
+from tests.pages.conftest import Visit, application
+from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 
 
 @pytest.mark.parametrize(
@@ -30,3 +36,29 @@ def test_an_event_and_a_refusal_carry_the_clause_of_the_issued_regulation(stand)
     assert (refusal.regulation, refusal.under) == ("vi-du-phuong-2026", "7.2")
     sent = ward.put("scorecard.submit", member(A), lines=lines(), **ward.of(A)).events[-1]
     assert (sent.regulation, sent.clause) == ("vi-du-phuong-2026", "7.1")
+
+
+def test_pages_and_problems_name_a_clause_as_the_regulation_cites_it(stand):
+    ward = under(stand, WARD)
+    sent = ward.put("scorecard.submit", member(A), lines=lines(), **ward.of(A)).position
+    app = application(stand.ledger)
+    visit = Visit(stand.ledger, app, TestClient(app))
+    visit.client.cookies.set("thidua-session", sessions.begin(stand.ledger, HEAD.person))
+
+    link = visit.read(f"/events/{sent}").main.all("a", class_="clause")[0]
+    assert link.text == "Điều 7 khoản 1"
+    assert "Đơn vị tự chấm điểm, gửi Cụm trưởng" in visit.read(link.attributes["href"]).main.text
+    # The first event is of 2024, when the office worked under the default regulation.
+    assert visit.read("/events/1").main.all("a", class_="clause")[0].text == "điều khoản A.I.1"
+
+    outside_an_act = Refused("chưa rà soát", under=clause_about("score.review"))
+    cite_refusal(stand.ledger, outside_an_act, SEASON)
+    cited = of_answer(outside_an_act).clause
+    assert (cited.id, cited.cited) == ("7.2", "Điều 7 khoản 2")
+    assert [*refusal_lines(outside_an_act)] == ["chưa rà soát (Điều 7 khoản 2)"]
+    silent = Refused("đã chuyển", under=clause_about("reprimand.batch"))
+    cite_refusal(stand.ledger, silent, SEASON)
+    assert (of_answer(silent).clause, [*refusal_lines(silent)]) == (None, ["đã chuyển"])
+    assert (
+        from_text(WARD).cited(clause_about("reprimand.batch")) == "Quy định không nói về việc này"
+    )

@@ -59,11 +59,14 @@ def whole_season(season: Federation, thidua) -> dict[str, str]:
 def found(pattern: re.Pattern[str], read: dict[str, str], quoted: Sequence[str] = ()) -> list[str]:
     """Return each different passage with the pattern, and one place at which it stands.
 
-    The shipped regulations may be named where they can be chosen, listed or compared.
+    Other regulations may be named where they can be chosen, listed, compared or copied.
     """
     passages = {}
     for where, whole in read.items():
-        if where.endswith(("/regulations", "/compare")) and "/regulations" in where:
+        if (
+            re.search(r"/regulations(/[^/]+/compare)?$|regulation\.issue", where)
+            and "refusal" not in where
+        ):
             continue
         text = whole
         for allowed in (*(regulation(id_).title for id_ in SHIPPED), *quoted):
