@@ -15,6 +15,7 @@ from typing import Any, Literal, NamedTuple
 from pydantic.fields import FieldInfo
 
 from ledger.aggregates.award import AUTHORITIES
+from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.scorecard import SCORERS
 from ledger.code_names import names_of
@@ -22,14 +23,21 @@ from ledger.events import TOPICS, Event, viet_stream
 from ledger.fields import EVENT, FOR_PROGRAMS, STREAM, Codes, fields_with, label_of, marks_of
 from ledger.questions.award_words import RATINGS
 from ledger.rulebook.formulas import LeafType
-from ledger.rulebook.regulation import AWARDS, BODIES
+from ledger.rulebook.regulation import AWARDS
 from ledger.values import DocumentRef, Value, viet, viet_day
 
 Kind = Literal["text", "stream", "number", "code", "event", "paper", "rows", "table", "list"]
 
 _DIGEST = re.compile(r"[0-9a-f]{64}")
 
-_OPEN_NAMES = {**AWARDS, **RATINGS, **SCORERS, **AUTHORITIES, **BODIES, **names_of(LeafType)}
+_OPEN_NAMES = {
+    **AWARDS,
+    **RATINGS,
+    **SCORERS,
+    **AUTHORITIES,
+    **names_of(Authority),
+    **names_of(LeafType),
+}
 """Names of codes in fields whose type has no list of codes, and of awards and party ratings."""
 
 SHOWN_APART = frozenset({"reason", "document", "documents"})

@@ -33,6 +33,7 @@ from api.sign_in.guard import SAFE
 from api.sign_in.identity import Caller
 from ledger.actors import Role
 from ledger.aggregates.award import AUTHORITIES
+from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
 from ledger.ledger import Ledger
@@ -44,7 +45,7 @@ from ledger.questions.explanation import Explanation
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
-from ledger.rulebook.regulation import BODIES, DEFAULT, SILENT, Regulation, regulation
+from ledger.rulebook.regulation import DEFAULT, SILENT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under
 from ledger.rulebook.validity import out_of_date
 from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
@@ -332,8 +333,7 @@ def _authority(code: str) -> str:
     """Return the name of a code that stands for a body which is not registered, such as CITY."""
     if code not in AUTHORITIES:
         return code
-    own = rules_of().names if _DRAWN.get(None) else {}
-    return {**AUTHORITIES, **BODIES, **own}[code]
+    return body_name(code, rules_of()) if _DRAWN.get(None) else AUTHORITIES[code]
 
 
 def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
