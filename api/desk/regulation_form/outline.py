@@ -370,7 +370,7 @@ _TARIFFS = _rule(
 )  # fmt: skip
 BY_HAND = _rule(
     "by_hand", "Quy định do người phụ trách xác nhận",
-    CITATION, RuleEntry("text", "Nội dung", "area", "Không cần ghi nếu đã có trong văn bản dán vào."),
+    CITATION, RuleEntry("text", "Nội dung", "area", "Không cần ghi nếu đã dán nguyên văn."),
     row="quy định", cited=False,
     hint="Điều mà các trang trước không ghi được: sổ trích lại và hỏi người phụ trách khi xét.",
 )  # fmt: skip
