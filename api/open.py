@@ -2,19 +2,20 @@
 
 from typing import Annotated, Literal
 
-from fastapi import APIRouter, Path, Query
+from fastapi import APIRouter, Depends, Path, Query
 from fastapi.exceptions import RequestValidationError
 from pydantic import Field, ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked
+from api.asking import Asked, ledger_of
 from api.bodies import Route
 from api.contract import errors
 from api.monitoring import may_see_parts
 from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond
 from ledger.assessments import AssessmentAnswer, AssessmentRequest, assess_request
 from ledger.health import ServiceHealth
+from ledger.ledger import Ledger
 from ledger.questions.clauses import ClauseView
 from ledger.questions.clauses import clause as clause_of
 from ledger.rulebook.regulation import DEFAULT, SHIPPED
@@ -85,13 +86,13 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
 )
 def clause(
     response: Response,
-    ledger: Asked,
     id: Annotated[str, Path(min_length=1, max_length=40, examples=["B.III.1.2-1"])],  # noqa: A002
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
+    ledger: Annotated[Ledger | None, Depends(ledger_of)] = None,
 ) -> ClauseView:
-    """Return a clause of a regulation."""
+    """Return a clause of a regulation; without a ledger, only of a shipped one."""
     response.headers["Cache-Control"] = "public, max-age=3600"
-    return clause_of(id, ledger.regulations.by_id(regulation))
+    return clause_of(id, ledger.regulations.by_id(regulation) if ledger else regulation)
 
 
 @router.post(

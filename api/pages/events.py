@@ -6,7 +6,7 @@ from fastapi import APIRouter, Depends, Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, reader
+from api.asking import Asked, Sees, ledger_of, reader
 from api.pages.facts import SHOWN_APART, event_of
 from api.pages.rendering import CutAsked, Page, render
 from ledger.events import viet_stream
@@ -59,7 +59,6 @@ def event_page(
 @router.get("/clauses/{id}")
 def clause_page(
     request: Request,
-    ledger: Asked,
     id: Annotated[str, Path(min_length=1, max_length=40)],  # noqa: A002 — the word that fits
     under: Annotated[Code, Query(alias="regulation")] = DEFAULT,
     reading: str = "",
@@ -68,7 +67,7 @@ def clause_page(
 
     `reading` is the number of one that whoever follows the link wants to see too.
     """
-    rules = ledger.regulations.by_id(under)
+    rules = ledger_of(request).regulations.by_id(under)
     rule = clause_of(id, rules)
     covered = coverage(rules.id) if rules.is_shipped else _NO_COVERAGE
     title = f"Điều khoản {id}" if rules.is_shipped else rules.cited(id)

@@ -30,7 +30,7 @@ _WORDS = (
     r"\bcờ\b", "Bằng khen", "Giấy khen", "Hướng dẫn năm", "Quang Trung", r"\bPNV\b", "UBNDQ",
     r"\b(98/2023|152/2025)", "Luật (TĐKT|Thi đua)", "ha-dong", "GOV_FLAG|CITY_FLAG|CITY_MERIT",
 )  # fmt: skip
-_CLAUSES = r"(?<![\w.])(?-i:[AB]\.I{1,3}|C\.[1-4]|R-\d\d)\b"
+_CLAUSES = r"(?<![\w.])(?-i:[AB]\.I{1,3}|C\.[1-4N]|R-\d\d)\b"
 _FIGURES = (
     *(viet(award.threshold) for award in HA_DONG.awards if award.threshold),
     *(f"{day.day:02d}/{day.month:02d}/2026" for day in HA_DONG.deadlines),
@@ -78,7 +78,8 @@ def found(pattern: re.Pattern[str], read: dict[str, str], quoted: Sequence[str] 
 
 
 def test_the_search_would_find_each_clause_award_and_body_of_ha_dong():
-    own = (*(c.id for c in HA_DONG.clauses), *(a.name for a in HA_DONG.awards), HA_DONG.known_as)
+    clauses = [c.id for c in HA_DONG.clauses if "." in c.id]  # not the letters of its three parts
+    own = (*clauses, *(a.name for a in HA_DONG.awards), HA_DONG.known_as)
     assert [text for text in (*own, "R-17", "900,00") if not OF_HA_DONG.search(text)] == []
 
 
