@@ -269,8 +269,7 @@ def standard_in_words(desk: Desk, standard: str, *path: str | int) -> None:
     """Refuse a code where a standard is cited as the law has it."""
     desk.faults.check(
         not is_code(standard),
-        f"không có tiêu chuẩn {standard}; ghi tiêu chuẩn như luật nêu, ví dụ "
-        "«Luật Thi đua, khen thưởng, Điều 26»",
+        f"không có tiêu chuẩn {standard}; ghi tiêu chuẩn như luật nêu, với tên văn bản và điều",
         under=STANDARD,
         path=path,
     )
