@@ -35,6 +35,7 @@ from ledger.aggregates.scorecard.stages import after_determination
 from ledger.events import AnyRecorded, Event
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table
 from ledger.rulebook.leaf import OUTSIDE_BASE
+from ledger.rulebook.scale import NOTHING as _NO_POINTS
 from ledger.rulebook.scale import Summing
 
 SCORE_LINE = Table(
@@ -128,7 +129,7 @@ class CardDraft(RowBuilder):
         self.lines.clear()
         for before in (self.moved, self.settled, self.determined):
             before.clear()
-        self.summing = e.summing()
+        self.summing = e.totalling()
         self.computed = {line.criterion for line in e.lines if line.computed is not None}
         for ordinal, line in enumerate(e.lines):
             key = self.season, self.unit, line.criterion
@@ -260,15 +261,21 @@ class CardDraft(RowBuilder):
             figures = [row[_SELF + n] for row in self.lines.values()]
             lacking = len([f for f in figures if f is None])  # `count` would ask each if it equals
             if figures and not lacking:
-                summed = self.summing.uncut(dict(zip(self.summing.leaves, figures, strict=True)))
+                summed = self._sum(figures)
                 totals[n] = self.summing.scale.cut(summed)
                 whole = layer, summed
         return totals, lacking, whole
 
+    def _sum(self, figures: list[Decimal]) -> Decimal:
+        if self.summing.is_plain:
+            return sum(figures, _NO_POINTS)
+        return self.summing.uncut(dict(zip(self.summing.leaves, figures, strict=True)))
+
     def has_zero(self) -> bool:
         """Tell whether a criterion, bonus and deductions aside, has 0 in the layer that stands."""
         at = _SELF + max(self.reached - 1, 0)
-        return any(row[at] == 0 and row[_TYPE] not in OUTSIDE_BASE for row in self.lines.values())
+        without_points = [row for row in self.lines.values() if not row[at]]
+        return any(row[at] is not None and row[_TYPE] not in OUTSIDE_BASE for row in without_points)
 
     def standing(self, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
         """Return the card's current total and its layer."""

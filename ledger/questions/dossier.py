@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from ledger.aggregates.cluster import Cluster
@@ -174,8 +174,10 @@ class Dossier:
 
     def asked(self, *topics: str) -> str | None:
         """Return the clause that names the first of these topics; None: no clause names any."""
-        named = (topic for topic in topics if self.rules.asks_for(topic))
-        return next((self.rules.cite(clause_about(topic)) for topic in named), None)
+        for topic in topics:
+            if self.rules.asks_for(topic):
+                return self.rules.cite(clause_about(topic))
+        return None
 
     def deadline(self, duty: Duty) -> Deadline | None:
         """Return the regulation's day of the year for this kind of season; None: it sets none."""
@@ -204,10 +206,7 @@ class Dossier:
 
     def due(self, duty: Duty) -> Due | None:
         """Return the due date in the season; None if the season has no such day."""
-        school = self.season.kind == "SCHOOL"
-        return due_in_season(
-            duty, self.starts_on, self.ends_on, school=school, regulation=self.rules
-        )
+        return _due(duty, self.starts_on, self.ends_on, self.season.kind == "SCHOOL", self.rules)
 
     def of(self, kind: type[E] | tuple[type[E], ...], *streams: str) -> Iterator[Recorded[E]]:
         """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
@@ -312,6 +311,12 @@ class Dossier:
         for stream, history in self.streams.items():
             kinds[stream.partition("/")[0]].append((stream, history))
         return kinds
+
+
+@lru_cache(maxsize=1_024)
+def _due(duty: Duty, first: date, last: date, school: bool, rules: Regulation) -> Due | None:  # noqa: FBT001
+    """Return the same, worked out once for all clusters of a season."""
+    return due_in_season(duty, first, last, school=school, regulation=rules)
 
 
 def _classed(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:

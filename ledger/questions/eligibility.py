@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import NamedTuple
+from functools import cached_property
 
 from pydantic import Field
 
@@ -45,7 +45,8 @@ from ledger.rulebook.validity import status_on
 from ledger.values import Points, Value, viet_day
 
 
-@dataclass(frozen=True, kw_only=True)
+# These two are not frozen, which makes them three times quicker to build; an answer has many.
+@dataclass(kw_only=True, unsafe_hash=True)
 class EligibilityFindingView:
     """A ground, an unmet condition, a cited exception or a hint, with the events it rests on."""
 
@@ -59,7 +60,7 @@ class EligibilityFindingView:
     """Where a reprimand that the finding is drawn from had cost points already (R-20)."""
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(kw_only=True, unsafe_hash=True)
 class VerdictView:
     """The verdict on one award."""
 
@@ -190,7 +191,7 @@ def eligibility(
         if not ledger.journal.history(f"season/{season}", Cut(at.position, valid_on)):
             raise unknown_season(ledger, season)
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
-    return _judged(ledger, season, unit, known, _around(ledger, season, at, valid_on))
+    return _judged(ledger, season, unit, known, _Around(ledger, season, at, valid_on))
 
 
 def eligibilities(
@@ -213,7 +214,7 @@ def eligibilities(
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
         known, at = now.known, AsOf(now.position, now.recorded_at)
-    around = _around(ledger, season, at, valid_on)
+    around = _Around(ledger, season, at, valid_on)
     return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
 
 
@@ -241,24 +242,27 @@ def _known_at(ledger: Ledger, season: str, unit: str, cut: Cut) -> KnownFacts | 
     return known_in_memory(ledger.journal.histories(streams, cut), season, unit)
 
 
-class _Around(NamedTuple):
+class _Around:
     """What several units of a season share at a point in time; each part is read when needed."""
 
-    at: AsOf
-    bases: PartyBases
-    placings: Placings
+    def __init__(self, ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> None:
+        self._ledger, self._season = ledger, season
+        self.at, self.cut = at, Cut(at.position, valid_on)
 
+    @cached_property
+    def bases(self) -> PartyBases:
+        return PartyBases(self._ledger, self._season, self.cut)
 
-def _around(ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> _Around:
-    cut = Cut(at.position, valid_on)
-    return _Around(at, PartyBases(ledger, season, cut), Placings(ledger, season, cut))
+    @cached_property
+    def placings(self) -> Placings:
+        return Placings(self._ledger, self._season, self.cut)
 
 
 def _judged(
     ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
 ) -> Eligibility:
     """Return the verdicts on what is known of a unit."""
-    cut = around.bases.cut
+    cut = around.cut
     of = case(known, cut.valid_on)
     rules = ledger.regulations.by_id(of.regulation)
     found = tuple(verdicts(of, rules))

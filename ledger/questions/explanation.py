@@ -237,7 +237,8 @@ def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
     summing = Summing()
     for facts, event, moves in counted:
         if isinstance(facts, SelfScoreSubmitted):
-            summing = facts.summing()
+            summing = facts.totalling()
+            plain, cut = summing.is_plain, summing.scale.cut
             lines = {m.criterion: m.after for m in moves}
             exact = sum(lines.values(), NOTHING)
             was, shown = shown, summing.total(lines)
@@ -248,10 +249,7 @@ def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
         for layer, criterion, _, after, _ in moves:
             exact += after - lines.get(criterion, NOTHING)
             lines[criterion] = after
-            was, shown = (
-                shown,
-                summing.scale.cut(exact) if summing.is_plain else summing.total(lines),
-            )
+            was, shown = shown, cut(exact) if plain else summing.total(lines)
             yield _step(event, criterion, layer, was, shown)
 
 

@@ -24,7 +24,7 @@ from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.scale import NOTHING, SHIPPED_SCALE, Rescaling, Scale, Summing, Tally
+from ledger.rulebook.scale import NOTHING, Rescaling, Scale, Summing, Tally
 from ledger.values import Points, Value, viet, viet_day, viet_moment
 
 LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
@@ -136,7 +136,13 @@ class CardHistory(NamedTuple):
     issued: CriteriaSetIssued | None
     rescaling: Rescaling | None = None
     evidence: tuple[AnyRecorded, ...] = ()
-    summing: Summing = Summing()
+    sent: SelfScoreSubmitted | None = None
+    """The last valid self-score."""
+
+    @property
+    def summing(self) -> Summing:
+        """Return how the card's lines become its total."""
+        return self.sent.summing() if self.sent else Summing()
 
 
 def card(
@@ -173,10 +179,7 @@ def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
         if isinstance(facts, SelfScoreSubmitted) and recorded.position not in gone:
             issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
             return of._replace(
-                criteria=facts.criteria,
-                issued=issued,
-                rescaling=facts.rescaling,
-                summing=facts.summing(),
+                criteria=facts.criteria, issued=issued, rescaling=facts.rescaling, sent=facts
             )
     return of
 
@@ -242,8 +245,9 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
             agreed=agreed, council=council, position=position, name=name, parent=parent,
             heading=False, due=due.get(code),
         )  # fmt: skip
-    limited = of.summing.scale.limits_parts and any(
-        _limits(of.summing.tally(figures)) for figures in _whole_layers(lines).values()
+    summing = of.sent.totalling() if of.sent else Summing()
+    limited = summing.scale.limits_parts and any(
+        _limits(summing.tally(figures)) for figures in _whole_layers(lines).values()
     )
     return ScorecardView(
         season=season,
@@ -257,12 +261,12 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
         totals=LayerPoints(own=sums[0], review=sums[1], agreed=sums[2], council=sums[3]),
         reach=of.rescaling.reach if of.rescaling else None,
         sums=_sums(lines, Summing()) if of.rescaling or limited else None,
-        uncut=_uncut(lines, of.summing, sums),
+        uncut=_uncut(lines, summing, sums),
         figure=figure,
         layer=layer,
         lacking=_lacking(lines, layer),
-        card_scale=of.summing.scale if lines else None,
-        parts=_parts(lines, of.summing),
+        card_scale=summing.scale if lines else None,
+        parts=_parts(lines, of.sent) if of.sent else None,
         as_of=cut_view(of.at),
         valid_on=valid_on,
     )
@@ -308,14 +312,14 @@ def _limits(tally: Tally) -> tuple[str, ...]:
     return tuple(limit.says for limit in tally.limits if limit.of != "TOTAL")
 
 
-def _parts(lines: dict[str, LineView], summing: Summing) -> TotalParts | None:
+def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts | None:
     """Return the parts of the last complete layer's total; None on the shipped scale."""
-    if summing.scale == SHIPPED_SCALE and not summing.gives_surplus:
+    if sent.scale is None and not sent.gives_surplus:
         return None
     if not (whole := _whole_layers(lines)):
         return None
     layer, figures = whole.popitem()
-    tally = summing.tally(figures)
+    tally = sent.summing().tally(figures)
     counted = (
         f"Điểm các tiêu chí {viet(tally.base)}, điểm thưởng {viet(tally.bonus)}, "
         f"điểm trừ {viet(abs(tally.penalty))}"

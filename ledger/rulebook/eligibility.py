@@ -25,7 +25,6 @@ from ledger.rulebook.regulation import (
     Condition,
     DisciplineRung,
     GradeRule,
-    PartyLevel,
     Regulation,
 )
 from ledger.topics import clause_about
@@ -279,6 +278,7 @@ class UnitGrounds:
         self._known: list[_Ground] = []
         self._missing: list[_Ground] = []
         self._deferred = False
+        self._rater: str | None = None
         self._limits = self._points()
         # Most units have none of these facts, and every question on eligibility passes here.
         if facts.shortcomings or facts.inspections or facts.matters:
@@ -312,7 +312,7 @@ class UnitGrounds:
         pending = self._pending(rung, merit) if self._missing else []
         findings = pending[:]
         if merit != requested:
-            findings = [*self._too_few_points(rung), *pending, *self._unmet(rules.awards[rung])]
+            findings = self._too_few_points(rung) + pending + self._unmet(rules.awards[rung])
         if self._known:
             self._tell_grounds(rung, findings)
 
@@ -501,11 +501,9 @@ class UnitGrounds:
         if self._scale and (self._other_scale or wanted.threshold_percent):
             says += f" ({viet(per_cent(points, self._scale))} % thang điểm {viet(self._scale)})"
         says += f" chưa đạt {self._asks(wanted)}"
-        for lowest in reversed(() if wanted.beside else awards[rung + 1 :]):
-            if not (lowest.beside or lowest.lowered_only):
-                if not self._reaches(lowest, points):
-                    says += f", cũng chưa đạt {self._asks(lowest)}"
-                break
+        lowest = awards[last := self.rules.last_rung]
+        if last > rung and not wanted.beside and not self._reaches(lowest, points):
+            says += f", cũng chưa đạt {self._asks(lowest)}"
         return [self._about_points(wanted.clause, "UNMET", says)]
 
     def _asks(self, award: AwardRule) -> str:
@@ -517,21 +515,27 @@ class UnitGrounds:
             asked.append(f"{viet(award.threshold)} điểm{of}")
         return f"{' và '.join(asked)} của {award.name}"
 
-    def _unmet(self, wanted: AwardRule) -> Iterator[EligibilityFinding]:
+    def _unmet(self, wanted: AwardRule) -> list[EligibilityFinding]:
         """Find that the party rating, its rater, a grade or a title is not what is asked (R-17)."""
-        facts, rules = self.facts, self.rules
-        rating, least = facts.party_rating, wanted.party_least
+        rules, rating, least = self.rules, self.facts.party_rating, wanted.party_least
+        found = []
         if rating is not None and least is not None and rules.party_levels:
             own = self._shipped or rules.asks_for("party.condition")
             clause = rules.cite(PARTY_CONDITION) if own else wanted.clause
             if _PARTY_RANK[rating] > _PARTY_RANK[least]:
-                has, asked = self._party_name(rating), self._party_name(least)
+                has, asked = rules.party_names[rating], rules.party_names[least]
                 says = f"Tổ chức đảng xếp loại «{has}»; {wanted.name} đòi hỏi «{asked}»"
-                yield self._about_party("R-17", clause, "UNMET", says)
-            if rater := self._other_rater():
-                says = f"Tổ chức đảng do {rater} xếp loại"
-                yield self._about_party("R-17", clause, "UNMET", says)._replace(fact="rated_by")
-        for code in self._lacking(wanted, self._limits) if wanted.needs else ():
+                found.append(self._about_party("R-17", clause, "UNMET", says))
+            if self._rater:
+                says = f"Tổ chức đảng do {self._rater} xếp loại"
+                finding = self._about_party("R-17", clause, "UNMET", says)
+                found.append(finding._replace(fact="rated_by"))
+        return [*found, *self._needed(wanted)] if wanted.needs else found
+
+    def _needed(self, wanted: AwardRule) -> Iterator[EligibilityFinding]:
+        """Find the grade and the titles that an award needs and the unit lacks."""
+        facts, rules = self.facts, self.rules
+        for code in self._lacking(wanted, self._limits):
             if code in rules.rank:
                 says = f"{wanted.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
                 yield EligibilityFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
@@ -666,18 +670,14 @@ class UnitGrounds:
             self._missing.append(_Ground(finding, sets))
             return
         # A rating by the wrong body meets no award's condition.
-        rank = len(_PARTY_RANK) if self._other_rater() else _PARTY_RANK[rating]
+        self._rater = self._other_rater()
+        rank = len(_PARTY_RANK) if self._rater else _PARTY_RANK[rating]
         if rank:
             self._limits = self._limits._replace(party=rank)
-        level = rules.party.get(rating)
-        if level and (level.excludes or rules.rank.get(level.ceiling or "") != 0):
+        if level := rules.closing_party.get(rating):
             says = f"Tổ chức đảng xếp loại «{level.name}»"
             finding = self._about_party("R-22", level.clause, "EXCLUDES", says)
             self._close(finding, level.ceiling, excludes=level.excludes)
-
-    def _party_name(self, level: PartyLevel) -> str:
-        named = self.rules.party.get(level)
-        return named.name if named else PARTY_LEVELS[level]
 
     def _other_rater(self) -> str | None:
         """Return who rated, if the regulation asks for the rating of another (B.III.1.2-2)."""

@@ -549,6 +549,10 @@ class Regulation(Value):
                 raise ValueError(f"bản dựng không nêu nguồn: {', '.join(sorted(strange))}")
         return self
 
+    def __hash__(self) -> int:
+        """Return the hash of the digest, since tables cannot be hashed."""
+        return hash(self.digest)
+
     @property
     def is_shipped(self) -> bool:
         """Whether it comes with the program; otherwise an office issued it."""
@@ -666,6 +670,11 @@ class Regulation(Value):
         return {award.code: place for place, award in enumerate(self.awards)}
 
     @cached_property
+    def last_rung(self) -> int:
+        """The place of the lowest award that can be requested, titles aside; 0 if there is none."""
+        return max((self.rank[code] for code in {*self.requestable} - self.titles), default=0)
+
+    @cached_property
     def grade_rank(self) -> Mapping[str, int]:
         """Each grade's place; 0 is the highest."""
         return {grade.code: place for place, grade in enumerate(self.grades)}
@@ -679,6 +688,24 @@ class Regulation(Value):
     def party(self) -> Mapping[str, PartyRung]:
         """Each party rating's rung by its code."""
         return {level.code: level for level in self.party_levels}
+
+    @cached_property
+    def closing_party(self) -> Mapping[str, PartyRung]:
+        """The party ratings that close more than the awards' own `party_least` does."""
+
+        def closes(level: PartyRung) -> bool:
+            if level.excludes or level.ceiling not in self.rank:
+                return level.excludes or level.ceiling is not None
+            *above, highest = self.awards[: self.rank[level.ceiling] + 1]
+            better = [*PARTY_LEVELS][: [*PARTY_LEVELS].index(level.code)]
+            return any(a.party_least not in better or highest.lowered_only for a in above)
+
+        return {level.code: level for level in self.party_levels if closes(level)}
+
+    @cached_property
+    def party_names(self) -> Mapping[PartyLevel, str]:
+        """What each party rating is called, also those that the regulation does not list."""
+        return PARTY_LEVELS | {level.code: level.name for level in self.party_levels}
 
     @cached_property
     def party_rank(self) -> Mapping[str, int]:

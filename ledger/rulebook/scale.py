@@ -215,11 +215,6 @@ class Summing(NamedTuple):
         """Return whether the total is the sum of the lines, until that is cut to the scale."""
         return self.rescaling is None and not self.scale.limits_parts
 
-    @property
-    def gives_surplus(self) -> bool:
-        """Return whether a leaf gives bonus for exceeding its plan."""
-        return any(leaf.span()[1] > leaf.max for leaf in self.leaves.values())
-
     def is_sum(self, total: Decimal | None) -> bool:
         """Tell whether a total is certainly the exact sum of the lines, and can be added to."""
         return total is not None and NOTHING < total < self.scale.top and self.is_plain

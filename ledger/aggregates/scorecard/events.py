@@ -27,7 +27,7 @@ from ledger.aggregates.scorecard.terms import (
 from ledger.code_names import name_codes
 from ledger.events import ERASABLE, Event, StatedText
 from ledger.fields import STATED, Called, CodeOf, Link
-from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule
+from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule, highest_points
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.terms import (
@@ -151,6 +151,17 @@ class SelfScoreSubmitted(
             for line in self.lines
         }
         return Summing(self.scale or SHIPPED_SCALE, self.rescaling, leaves)
+
+    @property
+    def gives_surplus(self) -> bool:
+        """Return whether a line gives bonus for exceeding its plan."""
+        computed = [line for line in self.lines if line.rule]
+        return any(highest_points(line.max, line.rule) > line.max for line in computed)
+
+    def totalling(self) -> Summing:
+        """Return `summing` for working out totals only: a plain sum needs no leaves."""
+        bare = Summing(self.scale or SHIPPED_SCALE, self.rescaling)
+        return bare if bare.is_plain else self.summing()
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
