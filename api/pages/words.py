@@ -11,7 +11,7 @@ from ledger.questions.award_words import AWARDS, RATINGS
 from ledger.questions.eligibility import fits_lowered, verdict_words
 from ledger.questions.reprimand_states import STATES, TURNS
 from ledger.questions.scorecard import LAYER_FIELDS
-from ledger.rulebook.eligibility import EFFECTS
+from ledger.rulebook.eligibility import EFFECTS, effects_under
 from ledger.rulebook.steps import first_points, layer_names, layers_under
 from ledger.terms import Conflict
 
@@ -24,6 +24,7 @@ __all__ = [
     "RATINGS",
     "SCORERS",
     "TURNS",
+    "effects_under",
     "first_points",
     "fits_lowered",
     "layer_names",

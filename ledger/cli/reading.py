@@ -46,7 +46,7 @@ from ledger.questions.scorecard import scorecard
 from ledger.questions.standings import Standing, standings
 from ledger.questions.what_if import Supposition, what_if
 from ledger.questions.year import LISTS, MeetingView, year
-from ledger.rulebook.eligibility import EFFECTS
+from ledger.rulebook.eligibility import effects_under
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
 from ledger.values import viet, viet_day
 
@@ -291,7 +291,7 @@ def _say_findings(findings: Sequence[EligibilityFindingView], rules: Regulation)
     for found in findings:
         where = ", ".join(map(str, found.positions)) or "—"
         source = f"{rules.cited(found.clause)}; sự kiện {where}"
-        say(f"    {EFFECTS[found.effect].capitalize()}: {found.says} ({source})")
+        say(f"    {effects_under(rules)[found.effect].capitalize()}: {found.says} ({source})")
         if found.double_effect:
             cost = ", ".join(map(str, found.double_effect))
             reading = " (R-20)" if rules.is_shipped else ""

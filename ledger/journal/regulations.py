@@ -1,5 +1,6 @@
 """The regulations that a ledger knows: those shipped with the program, and those issued in it."""
 
+from collections.abc import Mapping, Sequence
 from datetime import date
 from importlib.resources import files
 from typing import NamedTuple
@@ -11,11 +12,14 @@ from ledger.aggregates.issued_regulation import (
     regulation_stream,
 )
 from ledger.aggregates.season import RegulationAdopted, Season
-from ledger.journal.journal import Journal
+from ledger.events import AnyRecorded
+from ledger.journal.journal import Cut, Journal
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
-from ledger.rulebook.validity import Ended, ending
+from ledger.rulebook.validity import Ended, ending, status_on
 from ledger.values import DocumentRef
+
+Histories = Mapping[str, Sequence[AnyRecorded]]
 
 
 class Adoptable(NamedTuple):
@@ -38,6 +42,11 @@ class Adoptable(NamedTuple):
             ended=self.ended,
             title=None if self.rules.is_shipped else self.rules.title,
         )
+
+
+def _standing(histories: Histories) -> list[IssuedRegulation]:
+    states = [IssuedRegulation.folded(stream, past) for stream, past in histories.items()]
+    return sorted((s for s in states if s.issued), key=lambda s: s.past[0].position)
 
 
 class Regulations:
@@ -86,13 +95,28 @@ class Regulations:
         ended = ending(rules, self.successor(rules, council))
         return Adoptable(rules, ended, {state.stream: state.version})
 
-    def successor(self, rules: Regulation, council: str | None) -> Regulation | None:
+    def successor(
+        self, rules: Regulation, council: str | None, cut: Cut | None = None
+    ) -> Regulation | None:
         """Return the regulation that replaces an issued one for a council, if there is one."""
-        for state in () if rules.is_shipped else reversed(self.issued()):
-            replaces = state.issued and state.issued.replaces
-            if replaces == rules.id and state.council in {None, council}:
-                return self.by_id(state.code(1))
-        return None
+        if rules.is_shipped:
+            return None
+        return self.successors(self._journal.below(REGULATIONS, until=cut), council).get(rules.id)
+
+    def successors(self, histories: Histories, council: str | None) -> dict[str, Regulation]:
+        """Return by id what replaces issued regulations for a council, given all their streams."""
+        return {
+            state.issued.replaces: self.by_id(state.code(1))
+            for state in _standing(histories)
+            if state.issued
+            and state.issued.replaces
+            and state.issued.replaces not in SHIPPED
+            and state.council in {None, council}
+        }
+
+    def status(self, rules: Regulation, season: Season, day: date, cut: Cut | None = None) -> str:
+        """Return the status of a season's regulation on the season's day nearest to a day."""
+        return status_on(rules, season.within(day), self.successor(rules, season.council, cut))
 
     def adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits
         """Return the seasons that have adopted a regulation."""
@@ -106,9 +130,7 @@ class Regulations:
 
     def issued(self) -> list[IssuedRegulation]:
         """Return the issued regulations that were not declared errors, the earliest first."""
-        histories = self._journal.below(REGULATIONS)
-        states = [IssuedRegulation.folded(stream, past) for stream, past in histories.items()]
-        return sorted((s for s in states if s.issued), key=lambda s: s.past[0].position)
+        return _standing(self._journal.below(REGULATIONS))
 
     def of(self, season: Season, day: date) -> Regulation:
         """Return a season's regulation on a day; the default regulation if it adopted none."""

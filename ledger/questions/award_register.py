@@ -41,7 +41,6 @@ from ledger.rulebook.awarding import AwardCase, contradictions, steps_asked
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.quota import TIES, Candidate, over, places
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.validity import status_on
 from ledger.values import DocumentRef, Points, Value
 
 AwardStatus = Literal[
@@ -243,7 +242,7 @@ def award_register(
         valid_on=valid_on,
         season=season,
         regulation=known.rules.id,
-        regulation_status=status_on(known.rules, known.season.within(day)),
+        regulation_status=ledger.regulations.status(known.rules, known.season, day, cut),
         guidance=_guidance(known.guidance),
         structure=tuple(structure[key][0] for key in structure),
         awards=tuple(

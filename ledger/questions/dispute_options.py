@@ -15,7 +15,7 @@ from ledger.questions.eligibility import EligibilityFindingView
 from ledger.questions.scenario import Scenario, SetLine
 from ledger.questions.what_if import UnitOutcome, UnitSupposed, what_if
 from ledger.refusals import LedgerError
-from ledger.rulebook.eligibility import HEADLINES
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
 from ledger.values import Points, Value
 
 _HINDERS = frozenset({"EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS"})
@@ -120,7 +120,7 @@ def _reached(outcome: UnitOutcome) -> tuple[str | None, str]:
     if not outcome.verdicts:
         return None, f"xếp loại: {outcome.grade.says}" if outcome.grade else ""
     highest = outcome.verdicts[0]
-    return highest.award, HEADLINES[highest.headline]
+    return highest.award, (ANY_HEADLINES if highest.says else HEADLINES)[highest.headline]
 
 
 def _hindrances(cases: Sequence[UnitSupposed]) -> tuple[EligibilityFindingView, ...]:

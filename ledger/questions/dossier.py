@@ -13,6 +13,7 @@ from functools import cached_property, lru_cache
 from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.meeting import (
     CouncilConcurrenceGiven,
     MeetingHeld,
@@ -80,8 +81,8 @@ class AtOnce:
             f"{kind}/{season}/" for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter")
         ]
         self._known = journal.below(
-            "season/", "cluster/", "unit/", "reprimand/", f"guidance/{season}", *of_season,
-            until=cut,
+            "season/", "cluster/", "unit/", "reprimand/", REGULATIONS, f"guidance/{season}",
+            *of_season, until=cut,
         )  # fmt: skip
         self._by_kind: dict[str, list[str]] = defaultdict(list)
         for stream in self._known:
@@ -150,6 +151,8 @@ class Dossier:
     """The events of each stream that was asked for, by their class."""
     by_id: Callable[[str], Regulation] = regulation
     """Finds the regulations that the season adopted."""
+    successors: Mapping[str, Regulation] = field(default_factory=dict)
+    """What replaces issued regulations, by their ids."""
 
     @property
     def starts_on(self) -> date:
@@ -370,6 +373,8 @@ def dossier(
     others = [s for s in read.streams("cluster/") if s != own[1]] if ended else []
     found = read.histories([*streams, *others])
     elsewhere = [r for s in others for r in standing(found[s])]
+    regulations = regulations or regulations_in(read)
+    texts = read.histories(read.streams(REGULATIONS)) if issued else {}
     return Dossier(
         season=year,
         seasons=seasons,
@@ -380,7 +385,8 @@ def dossier(
         elsewhere=elsewhere,
         void=frozenset().union(*map(voided, found.values())),
         by_class={} if by_class is None else by_class,
-        by_id=(regulations or regulations_in(read)).by_id,
+        by_id=regulations.by_id,
+        successors=regulations.successors(texts, year.council),
     )
 
 

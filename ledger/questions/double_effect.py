@@ -18,6 +18,7 @@ from ledger.questions.reprimands import double_effects, reprimands
 from ledger.questions.scenario import FindShortcoming, Scenario
 from ledger.questions.what_if import UnitOutcome, what_if
 from ledger.refusals import Unknown
+from ledger.rulebook.regulation import SHIPPED
 from ledger.values import Points, viet
 
 Shortcoming = Literal["LIMITATION", "PUBLIC_INDIGNATION"]
@@ -111,6 +112,7 @@ def _says(
         for was, would in zip(before.verdicts, after.verdicts, strict=True)
         if was.award != would.award
     ]
-    lowers = "hạ thêm một mức khen thưởng" if lost else "hạ một mức khen thưởng"
+    far = "một mức" if after.regulation in SHIPPED else "mức"
+    lowers = f"hạ thêm {far} khen thưởng" if lost else f"hạ {far} khen thưởng"
     then = lowers if moved else "không hạ thêm mức nào so với hiện nay"
     return f"{cost}; kết luận {kind} sẽ {then}"

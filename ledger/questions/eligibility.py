@@ -9,6 +9,8 @@ from pydantic import Field
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
+from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.eligibility import (
@@ -257,6 +259,14 @@ class _Around:
     def placings(self) -> Placings:
         return Placings(self._ledger, self._season, self.cut)
 
+    @cached_property
+    def successors(self) -> Mapping[str, Regulation]:
+        stream = f"season/{self._season}"
+        histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
+        council = Season.folded(stream, histories.get(stream, ())).council
+        issued = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
+        return self._ledger.regulations.successors(issued, council)
+
 
 def _judged(
     ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
@@ -267,7 +277,11 @@ def _judged(
     rules = ledger.regulations.by_id(of.regulation)
     found = tuple(verdicts(of, rules))
     cost = _cost(ledger, season, unit, found, cut)
-    placing = around.placings.of_unit(unit) if depends_on_cluster(rules) else None
+    placing = successor = None
+    confirmations: tuple[ConfirmationView, ...] = ()
+    if not rules.is_shipped:
+        placing = around.placings.of_unit(unit) if depends_on_cluster(rules) else None
+        successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
     in_cluster = placing.grounds[unit] if placing else None
     unrated = rules.party_levels and not of.facts.party_rating
     grade = grade_findings = None
@@ -286,7 +300,7 @@ def _judged(
         party_basis=around.bases.of(unit, rules) if unrated else None,
         regulation=of.regulation,
         regulation_since=of.since,
-        regulation_status=status_on(rules, of.day),
+        regulation_status=status_on(rules, of.day, successor),
         position=of.position,
         verdicts=tuple([verdict_view(code, v, cost, rules, in_cluster) for code, v in found]),
         under_previous=_under_previous(ledger, of, found) if of.previous else None,
@@ -295,7 +309,7 @@ def _judged(
         place=places_of_units(placing, rules, [unit]).get(unit) if placing else None,
         grade=grade,
         grade_findings=grade_findings or (),
-        confirmations=() if rules.is_shipped else _confirmations(of.facts, rules),
+        confirmations=confirmations,
     )
 
 

@@ -1,6 +1,6 @@
 """Which regulation applies to a season, and is it still in force on the season's days?"""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from datetime import date, timedelta
 from typing import NamedTuple
 
@@ -36,7 +36,9 @@ class Stretch(NamedTuple):
 
 
 def out_of_date_in(
-    season: Season, by_id: Callable[[str], Regulation] = regulation
+    season: Season,
+    by_id: Callable[[str], Regulation] = regulation,
+    successors: Mapping[str, Regulation] | None = None,
 ) -> Iterator[Stretch]:
     """Yield the periods of a season in which its regulation is not in force, in order."""
     if season.starts_on is None or season.ends_on is None:
@@ -47,5 +49,6 @@ def out_of_date_in(
         from_day = max(adopted.from_day, season.starts_on)
         if from_day > to_day:
             continue
-        if late := out_of_date(by_id(adopted.regulation), to_day):
+        successor = successors.get(adopted.regulation) if successors else None
+        if late := out_of_date(by_id(adopted.regulation), to_day, successor):
             yield Stretch(adopted.from_day, max(late.since, from_day), late)

@@ -41,7 +41,6 @@ from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import per_cent
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.validity import status_on
 from ledger.values import Points, total
 
 
@@ -189,7 +188,7 @@ def standings(
         cluster=cluster,
         name=state.names.on(day),
         regulation=rules.id,
-        regulation_status=status_on(rules, day),
+        regulation_status=ledger.regulations.status(rules, year, day, Cut(at.position, valid_on)),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
         rows=rows,
         places=places_of_awards(placing, rules) if placing else (),

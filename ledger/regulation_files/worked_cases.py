@@ -27,7 +27,7 @@ from ledger.rulebook.deadlines import (
     reprimand_window,
     timeliness,
 )
-from ledger.rulebook.eligibility import HEADLINES, Headline, assess, grade_of, to_confirm
+from ledger.rulebook.eligibility import ANY_HEADLINES, Headline, assess, grade_of, to_confirm
 from ledger.rulebook.formulas import Counted, Measure, Measured, Quantitative
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.placing import Entrant, fill_places
@@ -484,6 +484,6 @@ def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN
         case "":
             says = "không được hình thức nào" if key == "award" else "chưa xếp loại được"
         case _:
-            names = {"headline": HEADLINES, "timing": _TIMINGS}
+            names = {"headline": ANY_HEADLINES, "timing": _TIMINGS}
             says = names[key][value] if key in names else level_name(rules, value)
     return says

@@ -48,6 +48,8 @@ HEADLINES: dict[str, str] = {
     "ELIGIBLE": "đủ điều kiện",
 }
 name_codes(Headline, HEADLINES)
+ANY_HEADLINES = HEADLINES | {"DOWNGRADED": "hạ mức"}
+"""The same under an office's own regulation, which may lower by several steps."""
 
 Effect = Literal["EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS", "EXCEPTED", "HINT"]
 """What a finding does to the case; EXCEPTED and HINT do nothing, but are to be read."""
@@ -61,6 +63,7 @@ EFFECTS: dict[str, str] = {
     "HINT": "lưu ý",
 }
 name_codes(Effect, EFFECTS)
+ANY_EFFECTS = EFFECTS | {"LOWERS": "hạ mức"}
 
 Ground = Literal[
     "SCORE",
@@ -204,6 +207,11 @@ def effect_of(rule: Condition, regulation: Regulation) -> str:
         return "không xét khen thưởng" if regulation.awards else "không xếp loại"
     effects = [_at_most(rule.ceiling, regulation)] if rule.ceiling else []
     return ", ".join([*effects, *([lowered_by(rule.steps)] if rule.steps else [])])
+
+
+def effects_under(regulation: Regulation) -> dict[str, str]:
+    """Return the names of the effects."""
+    return EFFECTS if regulation.is_shipped else ANY_EFFECTS
 
 
 def lowered_by(steps: int) -> str:

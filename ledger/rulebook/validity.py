@@ -33,7 +33,8 @@ class _Endings(Value):
 class OutOfDate(NamedTuple):
     """A regulation that is out of force: since which day, and why.
 
-    `instead` is the regulation in force now; None if none is known.
+    `instead` is the regulation in force now; None if none is known. Shipped regulations are named
+    by their ids, issued ones by their titles.
     """
 
     regulation: str
@@ -101,7 +102,13 @@ def out_of_date(
     if ended is None or day <= ended.last_day:
         return None
     since = ended.last_day + timedelta(days=1)
-    return OutOfDate(rules.id, since, ended.because, ended.instead)
+    if rules.is_shipped:
+        return OutOfDate(rules.id, since, ended.because, ended.instead)
+    instead = ended.instead
+    if successor:
+        instead = f"«{successor.title}»"
+        instead += f", bản {successor.id}" if successor.title == rules.title else ""
+    return OutOfDate(f"«{rules.title}»", since, ended.because, instead)
 
 
 def status_on(rules: Regulation, day: date | None, successor: Regulation | None = None) -> str:

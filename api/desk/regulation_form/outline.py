@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from api.desk.regulation_form.entries import NOBODY, RuleEntry
 from ledger.code_names import names_of
-from ledger.rulebook.eligibility import HEADLINES
+from ledger.rulebook.eligibility import ANY_HEADLINES
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -417,7 +417,7 @@ _CASES = (
         RuleEntry("facts.points", "Tổng điểm", "points", required=True),
         _one_of("facts.requested", "Đề nghị xét", "awards"),
         _one_of("facts.party_rating", "Tổ chức đảng", PARTY_LEVELS, blank="Chưa xếp loại"),
-        _one_of("expect.headline", "Phải ra: kết luận", HEADLINES),
+        _one_of("expect.headline", "Phải ra: kết luận", ANY_HEADLINES),
         _one_of("expect.award", "Phải ra: được", "awards or nothing", means={"-": ""}),
         _GRADE,
         *(

@@ -20,7 +20,7 @@ from ledger.aggregates.award.terms import (
 from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
 from ledger.events import StatedText
 from ledger.fields import Called
-from ledger.rulebook.eligibility import HEADLINES, Headline
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
 from ledger.rulebook.regulation import AWARDS, AwardLevel
 from ledger.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
 from ledger.topics import clause_about
@@ -50,7 +50,7 @@ class Verdict(Value):
     def words(self, said: Wording = SHIPPED_WORDING) -> str:
         """Return the verdict in plain Vietnamese."""
         award = f", được xét {said.award(self.award)}" if self.award else ""
-        headline = HEADLINES[self.headline]
+        headline = (HEADLINES if said is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
         if self.headline == "ELIGIBLE" and self.award and said.above(self.requested, self.award):
             headline = f"chưa đủ điều kiện xét {said.award(self.requested)}"
             award = f", chỉ được xét {said.award(self.award)}"
