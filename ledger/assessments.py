@@ -19,7 +19,6 @@ from pydantic import (
     ValidationInfo,
     WithJsonSchema,
     field_validator,
-    model_validator,
 )
 from pydantic_core import PydanticCustomError
 
@@ -66,6 +65,7 @@ from ledger.values import MOST_POINTS, Code, Text, Value
 _LINES = (".jsonl", ".ndjson")
 _POINTS = re.compile(r"(0|[1-9][0-9]*)(\.[0-9]+)?")
 _TWO_DECIMALS = 2
+_MISSING = "thiếu, đây là trường bắt buộc"
 
 
 def _points(given: object) -> Decimal:
@@ -197,6 +197,7 @@ class AssessmentRequest(Value):
     scale: Annotated[
         AssessedPoints | None,
         Called("Thang điểm", "Thang điểm của phiếu; bỏ trống là thang của quy định.", "1000.00"),
+        Field(validate_default=True),
     ] = None
     points: Annotated[
         AssessedPoints,
@@ -209,7 +210,7 @@ class AssessmentRequest(Value):
             "Danh hiệu, hình thức khen thưởng được đề nghị; bỏ trống nếu chỉ hỏi xếp loại.",
             "CITY_FLAG",
         ),
-    ] = None
+    ] = Field(default_factory=str, validate_default=True)  # left out is told apart from null
     party_rating: Annotated[
         PartyLevel | None,
         Called("Xếp loại tổ chức đảng", "Mức xếp loại trong năm; bỏ trống nếu chưa có."),
@@ -258,40 +259,37 @@ class AssessmentRequest(Value):
         Code | None, Called("Xếp loại đã quyết định", "Bỏ trống thì tính theo quy định.", "TOT")
     ] = None
 
-    @model_validator(mode="before")
+    @field_validator("requested", mode="before")
     @classmethod
-    def _with_what_is_needed(cls, given: object, info: ValidationInfo) -> object:
-        """Mark the fields that the regulation needs, so that their absence is one of the faults."""
+    def _an_award_of_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+        """Take only an award that can be requested; where there are grades, also none."""
         rules = info.context
-        if not (isinstance(rules, Regulation) and isinstance(given, dict)):
-            return given
-        needed = {"requested": not rules.grades, "scale": rules.scale.total == "CRITERIA"}
-        return {name: ... for name, so in needed.items() if so} | given
+        if isinstance(rules, Regulation) and not (rules.grades and given in ("", None)):
+            if given == "":
+                raise _invalid(_MISSING)
+            _one_of(given, {code: rules.award_name(code) for code in rules.requestable})
+        return None if given == "" else given
 
-    @field_validator("scale", "points", "requested", "conditions", "grade", mode="before")
+    @field_validator("scale", "points", "conditions", "grade")
     @classmethod
     def _under_the_regulation(cls, given: object, info: ValidationInfo) -> object:
         rules = info.context
         if not isinstance(rules, Regulation):
             return given
-        if given is ...:
-            raise _invalid("thiếu, đây là trường bắt buộc")
-        match info.field_name:
-            case "scale" if given is not None and not _points(given):
+        match info.field_name, given:
+            case "scale", None if rules.scale.total == "CRITERIA":
+                raise _invalid(_MISSING)
+            case "scale", 0:
                 raise _invalid("thang điểm phải lớn hơn 0")
-            case "points":
+            case "points", Decimal() as points:
                 of_card = info.data.get("scale")
                 top = max(of_card or 0, rules.scale.highest or 0) or rules.scale.total
-                if isinstance(top, Decimal) and _points(given) > top:
-                    raise _invalid(
-                        f"«{shown(given)}» nằm ngoài khoảng từ 0 đến {top.normalize():f}"
-                    )
-            case "requested" if given is not None or not rules.grades:
-                _one_of(given, {code: rules.award_name(code) for code in rules.requestable})
-            case "grade" if given is not None:
+                if isinstance(top, Decimal) and points > top:
+                    raise _invalid(f"«{points}» nằm ngoài khoảng từ 0 đến {top.normalize():f}")
+            case "grade", str():
                 _one_of(given, {grade.code: grade.name for grade in rules.grades})
-            case "conditions" if isinstance(given, list):
-                for code in given:
+            case "conditions", tuple() as codes:
+                for code in codes:
                     _one_of(code, {one.code: one.name for one in to_confirm(rules)})
             case _:
                 pass

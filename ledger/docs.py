@@ -98,7 +98,8 @@ def _front(rules: Regulation) -> Iterator[str]:
         yield from _constructed(rules.construction)
     until = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
     yield f"- Áp dụng từ ngày {viet_day(rules.valid_from)}{until}"
-    yield f"- Đối chiếu với {_compared(rules)} lần cuối ngày {viet_day(rules.checked_on)}"
+    if rules.checked_on:
+        yield f"- Đối chiếu với {_compared(rules)} lần cuối ngày {viet_day(rules.checked_on)}"
     yield f"- SHA-256 của tệp dữ liệu: `{rules.digest}`"
     if rules.paper:
         yield from (f"- {base}" for base in rules.paper.legal_bases)

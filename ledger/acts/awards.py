@@ -77,7 +77,7 @@ def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None
         says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
     listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
     hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức nào như vậy"
-    raise Refused(f"{says}; {hint}", under=clause_about("award.general"), field="level")
+    raise Refused(f"{says}; {hint}", under=clause_about("award.threshold"), field="level")
 
 
 def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:

@@ -20,8 +20,7 @@ title = "Quy chế thi đua năm 2026"
 valid_from = 2026-01-01
 paper = { issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế thi đua" }
 scale = { clause = "1", total = "100.00" }
-clauses = [{ id = "1", cited = "Điều 1" }]
-"""
+clauses = [{ id = "1", cited = "Điều 1" }]"""
 
 
 @act(

@@ -16,7 +16,7 @@ from ledger.fields import FOR_PROGRAMS, Called
 from ledger.refusals import Faults
 from ledger.rulebook.regulation import SHIPPED, Regulation
 from ledger.terms import CouncilCode, Document
-from ledger.values import Code, DocumentRef
+from ledger.values import Code, DocumentRef, Text
 
 REGULATIONS = "regulation/"
 """The prefix of the streams of all issued regulations."""
@@ -33,7 +33,7 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     Without a `council`, the seasons of any council can adopt it.
     """
 
-    title: Annotated[str, Called("Tên quy định")]
+    title: Annotated[Text, Called("Tên quy định")]
     text: Annotated[str, Called("Tệp quy định"), FOR_PROGRAMS]
     digest: Annotated[str, Field(pattern="^[0-9a-f]{64}$"), Called("Mã kiểm SHA-256")]
     replaces: Annotated[Code | None, Called("Thay thế quy định")] = None

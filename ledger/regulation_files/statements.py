@@ -6,6 +6,7 @@ left out, so that the rest of the file is still checked.
 
 import re
 import tomllib
+import unicodedata
 from collections import Counter
 from collections.abc import Collection, Iterator
 from contextlib import suppress
@@ -51,6 +52,7 @@ class ReadFile(NamedTuple):
 def read(text: str, lists: Collection[str], faults: FaultList) -> ReadFile:
     """Return what can be read of a text. `lists` are the tables that have rows."""
     reader, values = _Reader(lists, faults), 0
+    text = unicodedata.normalize("NFC", text)
     for line, statement in _statements(text):
         in_brackets = statement.partition("=")[2].lstrip().startswith(("[", "{"))
         values += 1 + in_brackets * statement.count(",")

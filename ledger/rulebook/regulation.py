@@ -7,6 +7,7 @@ the digest of its regulation.
 """
 
 import tomllib
+import unicodedata
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 from decimal import Decimal
@@ -792,7 +793,7 @@ def _complete(tables: dict[str, Any], companion: Mapping[str, Any]) -> None:
 @lru_cache(maxsize=64)
 def from_text(text: str) -> Regulation:
     """Return the regulation that a file states, which must have been checked."""
-    tables = tomllib.loads(text.removeprefix("\ufeff"))
+    tables = tomllib.loads(unicodedata.normalize("NFC", text.removeprefix("\ufeff")))
     return Regulation(**tables, digest=sha256(text.encode()).hexdigest())
 
 

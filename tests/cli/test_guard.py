@@ -4,6 +4,7 @@ import shutil
 import socket
 import time
 from contextlib import ExitStack
+from importlib.resources import files
 
 import pytest
 from psycopg.conninfo import make_conninfo
@@ -26,6 +27,7 @@ from tests.opening import open_ledger
 
 INSPECTOR = ("--as", "p-thanhtra:TT:INSPECTOR")
 ADMIN = ("--as", "p-quantri:TT:ADMIN")
+EXAMPLE = files("ledger.rulebook").joinpath("examples", "phuong-ha-noi-2026.toml")
 RECORDING = {
     "account invite": ("account", "invite", "p-pho", *ADMIN),
     "act": ("act", "role.grant", "-", *ADMIN, "--in", "person=p-moi"),
@@ -37,6 +39,7 @@ RECORDING = {
     "log begin": ("log", "begin", *ADMIN),
     "person link": ("person", "link", "p-pho", "pho@don-vi.vn", *ADMIN, "--issuer", "https://x"),
     "person unlink": ("person", "unlink", "p-pho", *ADMIN),
+    "regulation issue": ("regulation", "issue", EXAMPLE, *ADMIN, "--document", "05/QĐ"),
     "role appoint-admin": ("role", "appoint-admin", "p-moi:TT", "--reason", "đã nghỉ việc"),
     "role end": ("role", "end", "p-pho", "PX02", "DEPUTY", *ADMIN, "--to", "2024-12-01"),
     "role grant": ("role", "grant", "p-moi", "PX02", "MEMBER", *ADMIN, "--from", "2024-12-01"),
@@ -50,10 +53,12 @@ READING = {
     "history": ("history", "2024", "PX03"),
     "policy": ("policy",),
     "proof": ("proof", "1"),
+    "regulation list": ("regulation", "list"),
+    "regulation show": ("regulation", "show", "ha-dong-2024"),
     "scorecard": ("scorecard", "2024", "PX03"),
 }
 NOTHING_RECORDED = {
-    "meeting-papers", "paper", "results", "season compare", "self-score-form",
+    "meeting-papers", "paper", "regulation check", "regulation copy", "results", "season compare", "self-score-form",
     *READING, "assess", "awards", "backup", "calendar", "compare-criteria", "complaint", "consistency",
     "dispute", "double-effect", "eligibility", "erasure reapply", "feed", "findings",
     "hearing-file", "keys new", "keys prepare", "keys show", "leadership", "lineage", "log rebuild", "log run",

@@ -36,7 +36,10 @@ def test_every_event_that_can_be_is_read_as_it_was_written_and_written_as_it_was
     assert again == recorded
     assert again.facts == event
     assert canonical(json.loads(row.state)) == row.state
-    assert unicodedata.is_normalized("NFC", row.state.decode())
+    stored = json.loads(row.state)
+    if topic == "regulation.issued.v1":
+        del stored["facts"]["text"]  # a file keeps its bytes, for its digest
+    assert unicodedata.is_normalized("NFC", canonical(stored).decode())
     for body in (row.state, row.erasable or b"{}"):
         told = json.loads(body, parse_float=lambda number: pytest.fail(f"a float: {number}"))
         assert canonical(told) == body

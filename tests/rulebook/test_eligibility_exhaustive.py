@@ -80,6 +80,8 @@ def test_code_and_oracle_agree_on_every_case():
     assert judged > 150_000
 
 
+OF_ISSUED_REGULATIONS = Facts._fields[Facts._fields.index("scale") :]
+"""Facts that the guidance, and so its oracle, does not know."""
 facts = st.builds(
     Facts,
     requested=st.sampled_from(REQUESTS),
@@ -91,6 +93,7 @@ facts = st.builds(
     prosecutions=st.lists(st.sampled_from(PROSECUTIONS), max_size=2).map(tuple),
     rated_by=st.sampled_from(RATERS),
     matters=st.lists(st.sampled_from(MATTERS), max_size=2).map(tuple),
+    **{name: st.just(Facts._field_defaults[name]) for name in OF_ISSUED_REGULATIONS},
 )
 grounds = (
     st.sampled_from(SHORTCOMINGS).map(lambda g: ("shortcomings", g))
