@@ -5,6 +5,7 @@ the journal up to the position before the report, and compared by its SHA-256. I
 procedure are those of the cluster's year, up to the position and day that they name.
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from datetime import date
@@ -60,6 +61,7 @@ Read = Callable[[Sequence[str]], Histories]
 Readings = Callable[[Cut], DossierSources]
 """Where the journal is read up to a cut."""
 
+_DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
 _BEFORE_REVIEW = frozenset(
     {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}
 )
@@ -134,9 +136,23 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
     if part is not None and part.at >= frozen.escalated:
         return None  # nothing of a file may be known from after its report
     if part is not None and part.reading == READING:
-        part = procedure_heard(stream, readings, part.cluster, part.at, part.on)
+        found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
+        part = found and _with_frozen_names(found, part)
     again = prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
     return again and _with_frozen_stage(again, frozen.file.card)
+
+
+def _with_frozen_names(again: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
+    """Accept «UBND quận» and «Hội đồng TĐKT quận» where a finding has the shorter names.
+
+    Files that earlier versions froze call the two bodies so.
+    """
+    as_frozen = {_DISTRICTS.sub(r"\1", one.says): one.says for one in frozen.findings}
+    named = (
+        one.model_copy(update={"says": as_frozen.get(_DISTRICTS.sub(r"\1", one.says), one.says)})
+        for one in again.findings
+    )
+    return again.model_copy(update={"findings": tuple(named)})
 
 
 def _with_frozen_stage(again: Prepared, frozen: CardHeard | None) -> Prepared:

@@ -10,7 +10,7 @@ from ledger.questions import dispute as questions
 from ledger.questions.calendar import findings_of_cluster
 from ledger.questions.findings import READING
 from ledger.questions.hearing import digest, prepared
-from tests.acts.conftest import HEAD, PAPER, STANDING, UNITS, A, Office
+from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, Office
 from tests.acts.test_disputes import OF
 from tests.acts.test_hearing import REPORT, STREAM, disputed, heard, tampered
 from tests.opening import check_ledger
@@ -117,6 +117,28 @@ def test_findings_of_another_reading_stand_as_they_were_and_the_answer_says_so(o
     assert told.reproduced
     assert told.says == questions.REPRODUCED + questions.OTHER_READING
     assert check_ledger(office.stand.owner) == []
+
+
+def test_a_file_that_calls_the_council_the_districts_is_reproduced(office):
+    early = date(2024, 12, 1)
+    office.put(
+        "conduct.record-discipline", STANDING, early, code="KL1", form="DISMISSAL", leader=True,
+        person="p-1", document=PAPER, on_behalf_of="UBQ", **office.of(A),
+    )  # fmt: skip
+    office.put("award.propose", COUNCIL, early, level="CITY_FLAG", document=PAPER, **office.of(A))
+    at = reported(office).frozen.position
+
+    def calling_it(name: str):
+        def edited(entry):
+            findings = entry["facts"]["file"]["procedure"]["findings"]
+            (against,) = [f for f in findings if f["code"] == "AGAINST_RULES"]
+            against["says"] = f"{name} đề nghị{against['says'].partition(' đề nghị')[2]}"
+            entry["facts"]["sha256"] = digest(HearingFileFrozen.model_validate(entry["facts"]).file)
+
+        return edited
+
+    assert tampered(office, at, calling_it("Hội đồng TĐKT quận")) == set()
+    assert tampered(office, at, calling_it("UBND quận"))
 
 
 @pytest.mark.parametrize(
