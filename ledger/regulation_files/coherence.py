@@ -26,6 +26,8 @@ _MANY = 10_000
 _LEAP_YEAR = 2028
 _HUNDRED = 100
 _LONGEST_LEAD = 180
+_LONGEST_CONDITION = 40
+"""The answer on a condition stores its code as it stores the id of a clause."""
 _ONCE_BY = {
     "clauses": ("id",),
     "party_levels": ("code",),
@@ -151,6 +153,8 @@ def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
     for path, row in _rows(tables, "conditions"):
         if not is_code(code := row.get("code", "A")):
             faults.add(f"mã {quoted(code)} không dùng được; {_CODE}", *path, "code")
+        elif len(code) > _LONGEST_CONDITION:
+            faults.add(f"mã này dài quá {_LONGEST_CONDITION} ký tự", *path, "code")
     return names
 
 
@@ -194,6 +198,11 @@ def _scale(tables: Table, faults: FaultList) -> None:
             if kind is not None and kind not in KINDS:
                 says = f"không có loại tiêu chí {quoted(kind)}; {choices(kind, KINDS)}"
                 faults.add(says, "scale", key, n)
+    outside = {*scale.get("outside", ["penalty"])}
+    allowed = {"penalty"} if scale.get("bonus_inside", True) else {"penalty", "bonus"}
+    if not faults.touches("scale", "outside") and not {"penalty"} <= outside <= allowed:
+        says = 'chỉ ghi ["penalty"]; muốn điểm thưởng nằm ngoài thang thì ghi bonus_inside = false'
+        faults.add(says, "scale", "outside")
 
 
 def _thresholds(tables: Table, name: str, faults: FaultList) -> None:
@@ -275,11 +284,14 @@ def _grounds(tables: Table, faults: FaultList) -> None:
     if party and None not in party and party != [*PARTY_LEVELS]:
         listed = ", ".join(f"{code} ({name})" for code, name in PARTY_LEVELS.items())
         faults.add(f"ghi đủ bốn mức xếp loại đảng, từ cao xuống thấp: {listed}", "party_levels")
+    if tables.get("prosecution", {}).get("stages") == {}:
+        says = "chưa ghi tính từ giai đoạn nào: INVESTIGATION (khởi tố) hay PROSECUTED (truy tố)"
+        faults.add(says, "prosecution", "stages")
     awards = {row.get("code") for _, row in _rows(tables, "awards")} - {None}
     for path, row in _rows(
         tables, "party_levels", "discipline_forms", "shortcomings", "conditions"
     ):
-        if row.get("excludes") and row.get("ceiling") in awards:
+        if row.get("excludes") and "ceiling" in row and (row["ceiling"] in awards or not awards):
             says = "đã không xét khen thưởng thì không còn hình thức cao nhất nào; chỉ giữ một"
             faults.add(says, *path, "ceiling")
         if row.get("excludes") or "ceiling" in row or "steps" in row or faults.touches(*path):

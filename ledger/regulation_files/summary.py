@@ -7,10 +7,13 @@ from collections.abc import Callable, Iterable, Iterator
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.regulation_files.idle_rules import idle_rules
+from ledger.rulebook.eligibility import exclusion
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
+    PROSECUTION_ENDINGS,
     AwardRule,
     Condition,
     DayOfYear,
@@ -174,7 +177,7 @@ def _scale(rules: Regulation) -> _Lines:
         yield f"Chỉ dùng các loại tiêu chí: {kinds}", scale.clause
     if scale.outside != ("penalty",):
         kinds = _listed((KINDS[kind] for kind in scale.outside), ", ")
-        yield f"Loại tiêu chí không tính vào thang điểm: {kinds or 'không có'}", scale.clause
+        yield f"Loại tiêu chí không tính vào thang điểm: {kinds}", scale.clause
 
 
 def _scoring(rules: Regulation) -> _Lines:
@@ -211,11 +214,30 @@ def _share(rules: Regulation, share: ShareLimit | None) -> str | None:
     )
 
 
+def _needs(rules: Regulation, award: AwardRule) -> Iterator[str]:
+    """Yield the titles that an award needs, and of its grades the lowest, which is enough."""
+    grades = [grade.code for grade in rules.grades if grade.code in award.needs]
+    if grades:
+        above = " trở lên" if rules.grade_rank[grades[-1]] else ""
+        yield f"phải đạt {level_name(rules, grades[-1])}{above}"
+    yield from (f"phải đạt {level_name(rules, c)}" for c in award.needs if c not in grades)
+
+
+def _ballot(award: AwardRule) -> str | None:
+    """Return the share of votes, and whether the council must vote at all."""
+    must, percent = "BALLOT" in award.before, award.ballot_percent
+    if not (must or percent):
+        return None
+    share = f"từ {_percent(percent)}" if percent else "quá nửa"
+    law = f" ({award.ballot_law})" if award.ballot_law else ""
+    says = f"Hội đồng bỏ phiếu {share} tổng số thành viên{law}"
+    return says if must else f"{says}, nhưng không bắt buộc bỏ phiếu"
+
+
 def _awards(rules: Regulation) -> _Lines:
     for award in rules.awards:
         party = award.party_least and PARTY_LEVELS[award.party_least].lower()
-        ballot, of_cluster = award.ballot_percent, award.cluster_ballot_percent
-        law = f" ({award.ballot_law})" if award.ballot_law else ""
+        of_cluster = award.cluster_ballot_percent
         body = award.granted_by
         grantor = "Thủ tướng Chính phủ" if body == "PRIME_MINISTER" else rules.name_of(body)
         parts = [
@@ -225,10 +247,11 @@ def _awards(rules: Regulation) -> _Lines:
             _threshold(award) or (not award.lowered_only and "không đòi mốc điểm"),
             award.places and f"mỗi cụm, khối {award.places} đơn vị",
             _share(rules, award.at_most),
-            *(f"phải đạt {level_name(rules, code)}" for code in award.needs),
+            award.by_place and not award.is_limited and "số lượng theo hướng dẫn hằng năm",
+            *_needs(rules, award),
             party and f"tổ chức đảng từ mức {party}",
             of_cluster and f"cụm, khối bỏ phiếu từ {_percent(of_cluster)}",
-            ballot and f"Hội đồng bỏ phiếu từ {_percent(ballot)} tổng số thành viên{law}",
+            _ballot(award),
             f"do {grantor} quyết định",
             award.publication_law and f"công khai theo {award.publication_law}",
             award.before and f"trước đó: {_listed((_STEPS[s] for s in award.before), ', ')}",
@@ -263,7 +286,7 @@ def _effect(
 ) -> str:
     return _listed(
         [
-            row.excludes and "không xét khen thưởng",
+            row.excludes and exclusion(rules),
             row.ceiling and f"cao nhất là {level_name(rules, row.ceiling)}",
             isinstance(row, Condition) and row.steps and f"hạ {row.steps} mức",
         ]
@@ -287,11 +310,12 @@ def _discipline(rules: Regulation) -> _Lines:
 
 def _prosecution(rules: Regulation) -> _Lines:
     if rule := rules.prosecution:
-        effect = "không xét khen thưởng"
+        effect = exclusion(rules)
         if rule.ceiling:
             effect = f"cao nhất là {level_name(rules, rule.ceiling)}"
         yield f"Có người bị {_listed(rule.stages.values(), ', ')}: {effect}", rule.clause
-        for outcome, name in rule.outcomes.items():
+        lifting = {outcome: PROSECUTION_ENDINGS[outcome] for outcome in rule.lifted_by}
+        for outcome, name in {**lifting, **rule.outcomes}.items():
             yield (
                 f"Khi {name}: {'không còn' if outcome in rule.lifted_by else 'vẫn'} tính",
                 rule.clause,
@@ -299,8 +323,9 @@ def _prosecution(rules: Regulation) -> _Lines:
 
 
 def _lowering(rules: Regulation) -> _Lines:
+    lowers = "hạ mức khen thưởng" if rules.awards else "hạ bậc xếp loại"
     for kind in rules.shortcomings:
-        yield f"Có {kind.name}: {_effect(rules, kind) or 'hạ mức khen thưởng'}", kind.clause
+        yield f"Có {kind.name}: {_effect(rules, kind) or lowers}", kind.clause
     if rule := rules.downgrade:
         yield f"Hạ {rule.steps} mức, một lần, dù có mấy vụ việc", rule.clause
 
@@ -428,6 +453,7 @@ _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ..
     ("deadlines", "Thời hạn trong năm", _deadlines, "Không việc nào bị tính là chậm."),
     ("leads", "Thời hạn trước hội nghị tổng kết", _leads, "Không có hạn thông báo, họp trước."),
     ("windows", "Thời hạn hằng tháng", _windows, "Không có hạn chuyển văn bản phê bình."),
+    ("idle", "Có ghi nhưng không có tác dụng", idle_rules, None),
     ("by_hand", "Điều khoản do người phụ trách xác nhận", _by_hand, None),
     ("topics", "Việc có điều khoản nói riêng", _named_topics, None),
     ("uncited", "Việc không có điều khoản: sổ vẫn ghi được, không viện dẫn gì", _uncited, None),

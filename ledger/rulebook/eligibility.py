@@ -203,15 +203,21 @@ def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
 
 def effect_of(rule: Condition, regulation: Regulation) -> str:
     """Return in Vietnamese what a condition does to a unit that it applies to; empty: nothing."""
-    if rule.excludes:
-        return "không xét khen thưởng" if regulation.awards else "không xếp loại"
     effects = [_at_most(rule.ceiling, regulation)] if rule.ceiling else []
+    if rule.excludes:
+        return ", ".join([exclusion(regulation), *effects])
     return ", ".join([*effects, *([lowered_by(rule.steps)] if rule.steps else [])])
 
 
 def effects_under(regulation: Regulation) -> dict[str, str]:
     """Return the names of the effects."""
     return EFFECTS if regulation.is_shipped else ANY_EFFECTS
+
+
+def exclusion(regulation: Regulation) -> str:
+    """Return in Vietnamese what an excluded unit loses: awards, or where there are none, grades."""
+    only_grades = regulation.grades and not regulation.awards
+    return "không xếp loại" if only_grades else "không xét khen thưởng"
 
 
 def lowered_by(steps: int) -> str:
@@ -587,12 +593,13 @@ class UnitGrounds:
             self._limits = self._limits.together(sets)
 
     def _close(self, finding: EligibilityFinding, ceiling: str | None, *, excludes: bool) -> None:
-        """Add a ground that excludes, or else has a ceiling."""
-        if excludes:
-            self._add(finding, _EXCLUDED)
-        elif ceiling:
+        """Add a ground that excludes, or has a ceiling, or excludes and caps the grade."""
+        if ceiling and (not excludes or ceiling in self.rules.grade_rank):
             says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
-            self._add(finding._replace(effect="UNMET", says=says), self._sets(ceiling))
+            capped = finding._replace(effect="EXCLUDES" if excludes else "UNMET", says=says)
+            self._add(capped, self._sets(ceiling, excludes=excludes))
+        elif excludes:
+            self._add(finding, _EXCLUDED)
 
     def _hint(self, ground: Ground, says: str, fact: str, positions: Positions) -> None:
         """Add what the council may find a shortcoming in, where shortcomings count (R-20)."""
@@ -672,8 +679,8 @@ class UnitGrounds:
             says = "Chưa có kết quả xếp loại tổ chức đảng"
             finding = self._about_party("R-22", worst.clause, "PENDING", says)
             sets = _EXCLUDED
-            if not worst.excludes:
-                each = [self._sets(level.ceiling) for level in levels]
+            if rules.grades or not worst.excludes:
+                each = [self._sets(level.ceiling, excludes=level.excludes) for level in levels]
                 sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
             self._missing.append(_Ground(finding, sets))
             return

@@ -6,6 +6,8 @@ regulation that applies, or None where the matter costs nothing.
 
 from ledger.rulebook.regulation import DISCIPLINES, DisciplineForm, Regulation, Tariff
 
+REPORTS = frozenset({"MODELS", "SELF_SCORE", "REPORT_HALF_YEAR", "REPORT_YEAR"})
+"""The duties whose lateness is that of a report."""
 _WEIGHT = {None: -1} | {form: weight for weight, form in enumerate(DISCIPLINES)}
 
 

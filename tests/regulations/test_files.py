@@ -78,6 +78,7 @@ DAMAGED = [
     (PROVINCE, 'total = "103.25"', 'total = "103.00"', "ghi là: tổng 103,00; loại Xuất sắc; theo quy định thì: tổng 103,25"),
     (SCHOOLS, "last = 2027-01-30", "last = 2027-01-31", "theo quy định thì: hạn cuối ngày 30/01/2027"),
     (SCHOOLS, 'points = "108.00", scale = "120.00"', 'points = "108.00"', 'ghi thêm như scale = "120.00"'),
+    (WARD, 'total = "1000.00"', 'outside = ["lookup"]\ntotal = "1000.00"', "bonus_inside = false"),
     (HUNG_YEN, 'points = "-10.00"', 'points = "10.00"', "số âm"),
     (HUNG_YEN, 'CO = ["B", "C"]', 'CO = ["A", "B"]', "theo quy định thì: Cờ thi đua của UBND tỉnh: B, C"),
 ]  # fmt: skip
@@ -219,6 +220,36 @@ def test_the_summary_says_the_rules_in_words_and_what_follows_from_silence():
     assert (ward["awards"].silent, province["awards"].silent) == (None, "Sổ không xét khen thưởng.")
     by_hand = next(s for s in summary(from_text(HUNG_YEN)) if s.key == "by_hand")
     assert [line.clause for line in by_hand.lines] == ["B.1"]
+
+
+def with_tables(text: str, **tables) -> str:
+    return to_toml(tomllib.loads(text) | tables | {"cases": []})
+
+
+def said(text: str, key: str) -> list[str]:
+    checked = check(text)
+    assert checked.faults == ()
+    return [line.says for s in summary(checked.rules) if s.key == key for line in s.lines]
+
+
+def test_the_summary_names_the_rules_that_do_nothing():
+    assert [said(text, "idle") for text in SOUND.values()] == [[]] * len(SOUND)
+    headless = with_tables(WARD, scoring={"review": False}, ties=["COUNCIL"], women_percent=70)
+    idle = [says.partition(":")[0] for says in said(headless, "idle")]
+    assert idle == ["Tỷ lệ nữ", "Nhiệm kỳ", from_text(WARD).lead("NOTICE").name]
+
+
+def test_the_summary_says_whether_the_council_must_vote():
+    flag, *others = tomllib.loads(WARD)["awards"]
+    optional = with_tables(WARD, awards=[flag | {"before": []}, *others])
+    assert "80 % tổng số thành viên, nhưng không bắt buộc bỏ phiếu" in said(optional, "awards")[0]
+
+
+def test_a_ground_that_could_never_be_applied_is_a_fault():
+    condition = {"clause": "4.2", "code": "K" * 41, "name": "không đăng ký", "excludes": True}
+    prosecution = {"clause": "4.2", "stages": {}, "outcomes": {}}
+    faults = check(with_tables(WARD, conditions=[condition], prosecution=prosecution)).faults
+    assert {f.path for f in faults} == {("conditions", 0, "code"), ("prosecution", "stages")}
 
 
 def test_the_summary_and_the_manual_leave_out_no_field_of_the_format():

@@ -356,3 +356,20 @@ def test_cards_of_different_scales_are_ranked_in_per_cent(points, winner):
     schools = units("108", points, A={"scale": Decimal(120)}, B={"scale": Decimal(150)})
     placing = fill_places(schools, by_place(1, total="CRITERIA"))
     assert (winners(placing), placing.in_per_cent) == ({"CO": winner}, True)
+
+
+def test_a_ground_that_excludes_from_awards_caps_the_grade_too():
+    both = rules(
+        awards=LADDER,
+        grades=GRADES,
+        shortcomings=[{"code": "LIMITATION", "excludes": True, "ceiling": "HT"}],
+    )
+    assert outcome(both, "96", **FLAWED) == ("EXCLUDED", None)
+    assert grade_of(facts("96", **FLAWED), both).grade == "HT"
+
+
+def test_a_grade_waits_for_a_party_rating_that_could_cap_it_although_another_excludes():
+    levels = [{"code": "COMPLETED", "ceiling": "HT"}, {"code": "NOT_COMPLETED", "excludes": True}]
+    both = rules(awards=LADDER, grades=GRADES, party_levels=levels)
+    assert grade_of(facts("96"), both)[:3] == (None, "XS", True)
+    assert grade_of(facts("76"), both)[:3] == ("HT", "HT", False)

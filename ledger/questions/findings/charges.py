@@ -29,11 +29,9 @@ from ledger.questions.findings.reprimands import papers_of
 from ledger.questions.reprimand_deductions import deductions
 from ledger.questions.reprimand_states import LineMoved, ReprimandApplication, ReprimandView
 from ledger.rulebook.regulation import DISCIPLINES
-from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
+from ledger.rulebook.tariffs import REPORTS, for_discipline, for_late_report, for_reprimand
 from ledger.values import Points, viet, viet_day
 
-_REPORTS = frozenset({"MODELS", "SELF_SCORE", "REPORT_HALF_YEAR", "REPORT_YEAR"})
-"""The duties whose lateness is that of a report."""
 _PAST_REVIEW = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
 _ENDS_REVIEW = (ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined)
 _NOTHING = Decimal("0.00")
@@ -145,7 +143,7 @@ def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
     if not any(tariff.on == "LATE_REPORT" for tariff in of.rules.tariffs):
         return
     for duty in duties(of):
-        late = duty.code in _REPORTS and duty.state in {"LATE", "MISSING"}
+        late = duty.code in REPORTS and duty.state in {"LATE", "MISSING"}
         tariff = for_late_report(of.rules, duty.days) if late else None
         if tariff and duty.unit and duty.owed.role is Role.MEMBER:
             how = "gửi muộn" if duty.done_on else "chưa gửi, quá hạn"
