@@ -45,7 +45,8 @@ class Role(StrEnum):
 
         The roles of the council and of its standing body are called the same everywhere.
         """
-        own = None if self in {Role.COUNCIL, Role.STANDING_BODY} else names.get(self.value)
+        body = "PARTY" if self is Role.PARTY_COMMITTEE else self.value
+        own = None if self in {Role.COUNCIL, Role.STANDING_BODY} else names.get(body)
         return own or _VIET[self]
 
 

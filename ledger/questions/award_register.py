@@ -284,7 +284,7 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
     guided = f"guidance/{season}"
     guidance = Guidance.folded(guided, journal.history(guided, cut))
     rules = ledger.regulations.of(state, day)
-    placings = Placings(ledger, season, cut, rules)
+    placings = Placings(ledger, season, cut)
     placed = sorted({*of_unit.values()}) if rules.awards and depends_on_cluster(rules) else ()
     votes: dict[str, Mapping[str, Fraction]] = {}
     for code in clusters if "BALLOT" in rules.ties else ():
@@ -292,7 +292,7 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
             {s: h for s, h in histories.items() if of_unit.get(s.split("/")[2]) == code}
         )
     return _Known(
-        placings={code: placings.of_cluster(code) for code in placed},
+        placings={code: placings.of_cluster(code, rules) for code in placed},
         votes=votes,
         season=state,
         guidance=guidance,

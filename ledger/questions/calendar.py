@@ -187,7 +187,7 @@ def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
         regulation_status=status_on(of.rules, of.season.within(of.on)),
         conference_on=of.conference.day if of.conference else None,
         conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
-        ended_on=of.cluster.to_day, duties=tuple(map(_duty_view, found)),
+        ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of) for one in found),
     )  # fmt: skip
 
 
@@ -297,7 +297,7 @@ def duties_by_cluster(
 ) -> Iterator[tuple[str, str, tuple[DutyView, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
     for of in dossiers_of_season(ledger, season, cut, on):
-        yield of.cluster.code(1), of.rules.id, tuple(map(_duty_view, duties(of)))
+        yield of.cluster.code(1), of.rules.id, tuple(_duty_view(one, of) for one in duties(of))
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -349,15 +349,15 @@ def _finding_view(finding: Finding, cluster: str) -> FindingView:
 
 
 @lru_cache(maxsize=4_096)
-def _owed_by(role: Role, code: str | None) -> OwedBy:
-    return OwedBy(role=role.value, role_name=role.viet, code=code)
+def _owed_by(role: Role, code: str | None, name: str) -> OwedBy:
+    return OwedBy(role=role.value, role_name=name, code=code)
 
 
-def _duty_view(duty: Duty) -> DutyView:
+def _duty_view(duty: Duty, of: Dossier) -> DutyView:
     due = duty.due
     return DutyView(
         duty=duty.key, name=duty.name, clause=duty.clause,
-        owed_by=_owed_by(duty.owed.role, duty.owed.code),
+        owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(of.rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
         opens=due.opens if due else None, state=duty.state,
         state_name=VIET_STATE[duty.state].format(days=duty.days),

@@ -49,9 +49,9 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
     def looked_up() -> Regulation:
         stream = f"season/{season}"
         state = Season.folded(stream, ledger.journal.history(stream) if season else ())
-        if state.regulations:
+        if state.starts_on:  # one that adopted none is under the default, as its acts are
             return ledger.regulations.of(state, state.within(on))
-        return ledger.regulations.nearest(state.council or None, on)
+        return ledger.regulations.nearest(None, on)
 
     return ledger.kept.answer(("season", "regulation"), ("rules at hand", season, on), looked_up)
 

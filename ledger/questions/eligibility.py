@@ -280,7 +280,7 @@ def _judged(
     placing = successor = None
     confirmations: tuple[ConfirmationView, ...] = ()
     if not rules.is_shipped:
-        placing = around.placings.of_unit(unit) if depends_on_cluster(rules) else None
+        placing = around.placings.of_unit(unit, rules) if depends_on_cluster(rules) else None
         successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
     in_cluster = placing.grounds[unit] if placing else None
     unrated = rules.party_levels and not of.facts.party_rating

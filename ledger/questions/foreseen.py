@@ -9,7 +9,6 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
-from ledger.questions.award_words import AWARDS
 
 _JUDGED = ("scorecard/", "conduct/", "matter/", "party-rating/")
 """Begins the streams on which it depends which award a unit may be proposed for."""
@@ -108,7 +107,7 @@ def _highest(
     found = [verdict for _, verdict in verdicts(of, rules)]
     awards = {verdict.award for verdict in found}
     pending = any(verdict.headline == "PENDING" for verdict in found)
-    names = (AWARDS.get(a.code, a.name) for a in rules.awards if a.code in awards)
+    names = (rules.award_label(code) for code in rules.rank if code in awards)
     return next(names, _PENDING if pending else None)
 
 

@@ -16,27 +16,28 @@ from ledger.rulebook.regulation import Regulation
 class Placings:
     """The placing of a season's clusters, each worked out when it is first asked for."""
 
-    def __init__(
-        self, ledger: Ledger, season: str, cut: Cut, rules: Regulation | None = None
-    ) -> None:
-        """Take the point in time; without a regulation, the season's on that day, or its last."""
-        self._ledger, self._season, self._cut, self._rules = ledger, season, cut, rules
-        self._found: dict[str, Placing] = {}
+    def __init__(self, ledger: Ledger, season: str, cut: Cut) -> None:
+        """Take the point in time."""
+        self._ledger, self._season, self._cut = ledger, season, cut
+        self._found: dict[tuple[str, str], Placing] = {}
 
-    def of_cluster(self, cluster: str) -> Placing:
-        """Return the placing of a cluster; units that left it take no part."""
-        if cluster not in self._found:
-            ledger, season, cut = self._ledger, self._season, self._cut
-            rules = self._rules or ledger.regulations.of(self._year, cut.valid_on or date.max)
+    def of_cluster(self, cluster: str, rules: Regulation | None = None) -> Placing:
+        """Return the placing of a cluster; units that left it take no part.
+
+        Without a regulation, it is under the season's on that day, or its last.
+        """
+        ledger, season, cut = self._ledger, self._season, self._cut
+        rules = rules or ledger.regulations.of(self._year, cut.valid_on or date.max)
+        if (key := (cluster, rules.id)) not in self._found:
             units = self._members.get(cluster, [])
             scores = scores_at(ledger, season, units, cut)
-            self._found[cluster] = placed(ledger, (season, cluster), units, scores, rules, cut)
-        return self._found[cluster]
+            self._found[key] = placed(ledger, (season, cluster), units, scores, rules, cut)
+        return self._found[key]
 
-    def of_unit(self, unit: str) -> Placing | None:
+    def of_unit(self, unit: str, rules: Regulation) -> Placing | None:
         """Return the placing of a unit's cluster; None if it is in none."""
         clusters = (cluster for cluster, units in self._members.items() if unit in units)
-        return next(map(self.of_cluster, clusters), None)
+        return next((self.of_cluster(cluster, rules) for cluster in clusters), None)
 
     @cached_property
     def _year(self) -> Season:

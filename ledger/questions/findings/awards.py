@@ -23,7 +23,7 @@ from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
 from ledger.questions.award_register import case_of_award
 from ledger.questions.dossier import Dossier
 from ledger.questions.entrants import place_cases, streams_on_places
-from ledger.questions.findings.finding import Finding, cured
+from ledger.questions.findings.finding import Finding, clause_of, cured
 from ledger.questions.place_views import outside_places
 from ledger.questions.standings import ranked_cases, scores_of
 from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
@@ -46,7 +46,8 @@ def awards(of: Dossier) -> Iterator[Finding]:
         if recorded.facts.against_rules:
             void = void_grounds(p for p in recorded.facts.verdict.positions if p in of.void)
             yield Finding(
-                code="AGAINST_RULES", clause=recorded.clause or clause_about("award.general"),
+                code="AGAINST_RULES",
+                clause=clause_of(recorded, of.rules) or clause_about("award.general"),
                 rule="R-26", says=recorded.facts.words() + void,
                 unit=recorded.stream.split("/")[2],
                 positions=(recorded.position, *recorded.facts.verdict.positions),
@@ -54,7 +55,8 @@ def awards(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
     for flagged in of.of(AwardReviewFlagged, "award"):
         yield Finding(
-            code="MOVED_AFTER_AWARD", clause=flagged.clause or clause_about("award.decide"),
+            code="MOVED_AFTER_AWARD",
+            clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
             rule="R-27", says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(_cancelled(of, flagged)),

@@ -6,6 +6,7 @@ from datetime import date
 from typing import TypedDict
 
 from ledger.events import AnyRecorded
+from ledger.rulebook.regulation import SHIPPED, Regulation
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,3 +41,10 @@ def cured(by: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda
     """Return when and by which event a finding was cured: the first of these, if any."""
     first = min(by, key=lambda r: r.position, default=None)
     return {"cured_on": day(first), "cured_by": (first.position,)} if first else {}
+
+
+def clause_of(recorded: AnyRecorded, rules: Regulation) -> str | None:
+    """Return an event's clause in a regulation, which may have replaced the event's own."""
+    if rules.is_shipped and recorded.regulation in {None, *SHIPPED}:
+        return recorded.clause
+    return rules.cite(recorded.facts.happens_under())

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from ledger.aggregates.grade import DECISION, GradeDecided
+from ledger.aggregates.grade import GradeDecided
 from ledger.questions.dossier import Dossier
-from ledger.questions.findings.finding import Finding, cured
+from ledger.questions.findings.finding import Finding, clause_of, cured
 
 
 def grades(of: Dossier) -> Iterator[Finding]:
@@ -15,7 +15,7 @@ def grades(of: Dossier) -> Iterator[Finding]:
                 r for r in of.of(GradeDecided, recorded.stream) if r.version > recorded.version
             )
             yield Finding(
-                code="GRADE_AGAINST_RULES", clause=recorded.clause or DECISION, rule="",
+                code="GRADE_AGAINST_RULES", clause=clause_of(recorded, of.rules), rule="",
                 says=recorded.facts.words(), unit=recorded.stream.split("/")[2],
                 positions=(recorded.position, *recorded.facts.by_rules.positions),
                 arose_on=recorded.on, **cured(later),

@@ -49,7 +49,7 @@ from ledger.questions.duties import CONFERENCES, Duty, duties
 from ledger.questions.findings.awards import awards, over_quota, steps_left_out, unequal_ties
 from ledger.questions.findings.charges import off_tariff
 from ledger.questions.findings.duties import missed
-from ledger.questions.findings.finding import Finding, cured
+from ledger.questions.findings.finding import Finding, clause_of, cured
 from ledger.questions.findings.grades import grades
 from ledger.questions.findings.meetings import (
     absences,
@@ -95,7 +95,7 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
             if not getattr(recorded.facts, "conflict", None) or not _ours(of, recorded):
                 continue
             yield Finding(
-                code="OWN_UNIT", clause=recorded.clause or clause, rule="R-12",
+                code="OWN_UNIT", clause=clause_of(recorded, of.rules) or clause, rule="R-12",
                 says=f"{recorded.by.body} ({recorded.by.role.viet}) quyết định việc của chính "
                 f"mình: {recorded.facts.words()}",
                 unit=recorded.by.body, positions=(recorded.position,), arose_on=recorded.on,
