@@ -695,7 +695,7 @@ class Regulation(Value):
         """The party ratings that close more than the awards' own `party_least` does."""
 
         def closes(level: PartyRung) -> bool:
-            if level.excludes or level.ceiling not in self.rank:
+            if level.excludes or level.ceiling is None or level.ceiling not in self.rank:
                 return level.excludes or level.ceiling is not None
             *above, highest = self.awards[: self.rank[level.ceiling] + 1]
             better = [*PARTY_LEVELS][: [*PARTY_LEVELS].index(level.code)]
