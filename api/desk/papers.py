@@ -67,7 +67,8 @@ def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: Cu
     known = season_listed(ledger, season)
     found = disputes(ledger, season, **cut._asdict()).disputes
     names = names_in_season(ledger, season, **cut._asdict())
-    wanted = [WantedPaper(kind, known.council) for kind in kinds_about("council")]
+    of_council = kinds_about("council", rules_at_hand(ledger, season))
+    wanted = [WantedPaper(kind, known.council) for kind in of_council]
     wanted += [WantedPaper(PaperKind.HEARING_PAPER, row.dispute) for row in found]
     offices = dict.fromkeys(wanted, known.council)
     said = _said(found, names)

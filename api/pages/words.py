@@ -8,7 +8,7 @@ from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.code_names import names_of
 from ledger.questions.award_register import AWARD_STATUSES
 from ledger.questions.award_words import AWARDS, RATINGS
-from ledger.questions.eligibility import fits_lowered, verdict_words
+from ledger.questions.eligibility import fits_lowered, verdict_tone, verdict_words
 from ledger.questions.reprimand_states import STATES, TURNS
 from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
@@ -29,6 +29,7 @@ __all__ = [
     "fits_lowered",
     "layer_names",
     "layers_under",
+    "verdict_tone",
     "verdict_words",
 ]
 

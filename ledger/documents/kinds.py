@@ -26,6 +26,8 @@ class PaperKind(StrEnum):
         """Tell whether a regulation has the step that the paper belongs to."""
         if self is PaperKind.MINUTES:
             return has_meeting(rules, "PREPARATORY")
+        if self is PaperKind.AWARD_PROPOSAL:
+            return bool(rules.awards)
         return self is not PaperKind.SELF_SCORE or rules.scoring.self
 
     @property

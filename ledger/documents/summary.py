@@ -49,6 +49,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
         for group in groups
     ]
     said = "; ".join(f"{short[layer]}: {names[layer]}" for layer in layers)
+    headings = "; ".join(f"{group.code}: {group.name}" for group in groups)
     return letter.paper(
         layout="wide",
         title=f"Bảng tổng hợp kết quả chấm điểm thi đua năm {scores.season}",
@@ -89,7 +90,8 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
             Notes(
                 (
                     f"{said}. Số in đậm khác với cột đứng trước.",
-                    "; ".join(f"{group.code}: {group.name}" for group in groups) + ".",
+                    *((f"{headings}.",) if headings else ()),
+                    *((f"{scores.standings.compared}.",) if scores.standings.compared else ()),
                     *(
                         f"{scores.unit(unit)}: {'; '.join(card.parts.limits)}."
                         for unit, card in scores.cards.items()
@@ -124,7 +126,8 @@ def _row(
     groups: Sequence[CriteriaHeading],
     layers: Sequence[str],
 ) -> PrintedRow:
-    name = "\n".join(filter(None, (scores.unit(row.unit), left(row) and f"({left(row)})")))
+    share = "" if row.percent is None else f"{viet(row.percent)} % của {viet(row.out_of)} điểm"
+    name = "\n".join((scores.unit(row.unit), *(f"({said})" for said in (share, left(row)) if said)))
     begin = (Cell(str(nth), "center"), Cell(name))
     columns = (len(groups) + 1) * len(layers) + 1
     grade = [Cell(row.grade.says if row.grade else "")] if scores.places.rules.grades else []
@@ -138,7 +141,10 @@ def _row(
         for cell in in_bold_where_changed(sums(card.lines, group.code, layers))
     ]
     totals = [getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers]
-    cells += [Cell(viet(total), "right", bold=True) for total in totals]
+    if groups:
+        cells += [Cell(viet(total), "right", bold=True) for total in totals]
+    else:
+        cells += in_bold_where_changed(totals)
     return PrintedRow((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True), *grade))
 
 

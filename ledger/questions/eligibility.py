@@ -1,7 +1,7 @@
 """Query: the awards that a unit can be proposed for, and the grounds."""
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
 
@@ -25,7 +25,13 @@ from ledger.projections.eligibility import (
 from ledger.questions import award_words
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.party_basis import PartyBases
-from ledger.questions.place_views import GradeOfUnit, PlaceOfUnit, grade_of_unit, places_of_units
+from ledger.questions.place_views import (
+    GradeOfUnit,
+    PlaceOfUnit,
+    grade_of_unit,
+    outside_places,
+    places_of_units,
+)
 from ledger.questions.placing import Placings
 from ledger.questions.reprimands import double_effects
 from ledger.refusals import Unknown
@@ -41,10 +47,13 @@ from ledger.rulebook.eligibility import (
     lowered_by,
     to_confirm,
 )
-from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 from ledger.values import Points, Value, viet_day
+
+_PLACE = "PLACE"
+"""The ground of the hint that a unit's place does not give it an award."""
 
 
 # These two are not frozen, which makes them three times quicker to build; an answer has many.
@@ -126,6 +135,15 @@ def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
     if lowered is None or verdict.headline != "DOWNGRADED":
         return False
     return verdict.requested in lowered.fitting
+
+
+def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
+    """Return how a page marks a verdict: by its headline, or as less than was asked for."""
+    if fits_lowered(verdict, lowered):
+        return "eligible"
+    outside = verdict.name and any(f.ground == _PLACE for f in verdict.findings)
+    less = verdict.award and not verdict.requested_met
+    return "lower" if outside or less else verdict.headline.lower()
 
 
 def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
@@ -282,7 +300,6 @@ def _judged(
     if not rules.is_shipped:
         placing = around.placings.of_unit(unit, rules) if depends_on_cluster(rules) else None
         successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
-    in_cluster = placing.grounds[unit] if placing else None
     unrated = rules.party_levels and not of.facts.party_rating
     grade = grade_findings = None
     if rules.grades:
@@ -302,7 +319,7 @@ def _judged(
         regulation_since=of.since,
         regulation_status=status_on(rules, of.day, successor),
         position=of.position,
-        verdicts=tuple([verdict_view(code, v, cost, rules, in_cluster) for code, v in found]),
+        verdicts=verdict_views(found, rules, placing, unit, cost),
         under_previous=_under_previous(ledger, of, found) if of.previous else None,
         lowered=_lowered(ledger, (season, unit), found, rules, cut),
         out_of=of.facts.scale,
@@ -357,6 +374,35 @@ def _under_previous(
         verdicts=tuple(verdict_view(requested, was, None, before) for requested, was in differ),
         grade=grade_of_unit(graded, of.facts._replace(grade=None), before) if graded else None,
     )
+
+
+def verdict_views(
+    found: Iterable[tuple[str, CaseVerdict]],
+    rules: Regulation,
+    placing: Placing | None,
+    unit: str,
+    cost: Mapping[int, tuple[int, ...]] | None = None,
+) -> tuple[VerdictView, ...]:
+    """Return a unit's verdicts; the words say where its place does not give it the award."""
+    if placing is None:
+        return tuple([verdict_view(code, v, cost, rules) for code, v in found])
+    grounds, views = placing.grounds[unit], []
+    for code, verdict in found:
+        view, award = verdict_view(code, verdict, cost, rules, grounds), rules.award(code)
+        if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
+            hint = EligibilityFindingView(
+                rule=None,
+                clause=award.clause,
+                ground=_PLACE,
+                effect="HINT",
+                says=f"Có {placing.awards[code].number} suất, xét theo thứ hạng; đơn vị đứng thứ "
+                f"{placing.ranks[unit]} nên ở ngoài số này",
+            )
+            view = replace(
+                view, says="Ngoài số được xét theo thứ hạng", findings=(*view.findings, hint)
+            )
+        views.append(view)
+    return tuple(views)
 
 
 def verdict_view(

@@ -125,9 +125,7 @@ def _paper(rules: Regulation) -> _Lines:
     if paper := rules.paper:
         if paper.example:
             yield rules.status, None
-        number = (
-            f"số {paper.number}/{paper.symbol}" if paper.number else f"{paper.symbol} chưa có số"
-        )
+        number = f"số {paper.number or '…'}/{paper.symbol}"
         day = f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}"
         yield f"Văn bản {number} {day} của {paper.issuer}: {paper.subject}", None
         for what, given in (

@@ -476,7 +476,9 @@ def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN
         case int():
             says = f"{value} ngày"
         case Decimal():
-            says = f"{_FIGURES[key]} {viet(value)}"
+            says = (
+                f"{_FIGURES[key]} {viet(abs(value) if key == 'penalty' and value < 0 else value)}"
+            )
         case date():
             says = f"{'từ' if key == 'first' else 'hạn cuối'} ngày {viet_day(value)}"
         case None:

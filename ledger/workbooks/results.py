@@ -286,6 +286,8 @@ def _note(row: Standing) -> str:
     notes = []
     if row.left_on:
         notes.append(f"rời cụm, khối sau ngày {viet_day(row.left_on)}")
+    if row.percent is not None:
+        notes.append(f"xếp hạng theo phần trăm: {viet(row.percent)} % của {viet(row.out_of)} điểm")
     if row.uncut is not None:
         notes.append(f"cộng được {viet(row.uncut)}, giới hạn theo thang điểm")
     if row.lacking:

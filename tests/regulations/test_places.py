@@ -13,8 +13,10 @@ from ledger.questions.standings import standings
 from ledger.questions.what_if import what_if
 from ledger.refusals import Refused
 from ledger.rulebook.regulation import from_text
+from ledger.workbooks.results import cluster_results
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, UNITS, member
 from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.regulations.test_small_seasons import paper
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, under
 
 A, B, C, D, E = UNITS[:5]
@@ -63,6 +65,7 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
         ward.submitted(unit, I_1=str(380 - 10 * n))
     assert eligibility(ledger, SEASON, A).verdicts[0].headline == "PENDING"
     page = text_of(client, f"/seasons/{SEASON}/units/{A}/eligibility")
+    assert "trước khi hạ" not in page
     assert "Chưa xác nhận: không đăng ký thi đua; nếu có thì không xét khen thưởng" in page
     form = f"/desk/PNV:STANDING_BODY/acts/conduct.confirm-conditions?season={SEASON}&unit={A}"
     assert "«Không xét đơn vị không đăng ký.»" in text_of(client, form)
@@ -86,6 +89,10 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
         page = text_of(client, f"/seasons/{SEASON}/{path}")
         assert re.search(r"Đứng thứ 4, được xét Giấy khen \(có 1 suất\); .*bị loại nên", page), path
         assert not re.search(r"R-\d\d|B\.III|tổ chức đảng|theo-hang", page), path
+    said = {unit: [v.says for v in eligibility(ledger, SEASON, unit).verdicts] for unit in (C, D)}
+    inside, outside = "Đủ điều kiện xét theo thứ hạng", "Ngoài số được xét theo thứ hạng"
+    assert said == {C: [inside, inside], D: [outside, inside]}
+    assert "Có 2 suất, xét theo thứ hạng; đơn vị đứng thứ 4" in page
     supposed = what_if(ledger, Scenario(season=SEASON, without=(warned.position,)))
     assert [award.inside for award in supposed.clusters[0].places_after] == [(A, B), (C,)]
     assert {one.unit for one in supposed.units if one.changed} == {A, C, D}
@@ -126,6 +133,8 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
         page = text_of(client, f"/seasons/{SEASON}/{path}")
         assert "Khá (tạm tính)" in page, path
         assert not re.search("[Nn]ếu đề nghị|tổ chức đảng|Sổ khen thưởng", page), path
+    for path in ("awards", "papers"):
+        assert "trình" not in text_of(client, f"/seasons/{SEASON}/{path}"), path
     ward.put("grade.decide", COUNCIL, grade="TOT", document=PAPER, **ward.of(A))
     first = standings(ledger, SEASON, "C1").rows[0]
     assert first.grade.says == "Tốt (đã quyết định; theo quy định là Khá)"
@@ -170,5 +179,7 @@ def test_schools_with_different_scales_are_ranked_in_per_cent(office, points, ra
     answer = standings(ward.stand.ledger, SEASON, "C1")
     assert [row.rank for row in answer.rows[:2]] == ranks
     assert "phần trăm" in answer.compared
+    for shown in (paper(ward), repr(cluster_results(ward.stand.ledger, SEASON, "C1").sheets[0])):
+        assert "90,00 % của 120,00 điểm" in shown
     fed = {row["unit"]: row["rank"] for row in feed(ward.stand.ledger, "standings").rows}
     assert [fed[A], fed[B]] == ranks
