@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
+from secrets import token_hex
 from types import UnionType
 from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
@@ -297,6 +298,8 @@ class _Drawing:
         if code is None:
             return None
         found = self._choices.of(*code.kinds)
+        if code.kinds == ("person",):
+            return (*found, self._outsider(name, found))
         if "unit" in code.kinds:
             found = self._choices.possible(found, self._filled.given)
         return (*found, self._begun()) if "transfer" in name or name == "continuing" else found
@@ -305,6 +308,13 @@ class _Drawing:
         """Return names as people say them in the cluster or block that the form is about."""
         kind = self._choices.cluster_kind if self._choices else ""
         return {code: leaders_called(name, kind) for code, name in names.items()}
+
+    def _outsider(self, name: str, known: Sequence[ChoiceGroup]) -> ChoiceGroup:
+        """Return a new code for a person who has no role, as most who are disciplined have none."""
+        code = self._filled.value(name)
+        if not code or any(code in group.names for group in known):
+            code = f"NG-{token_hex(3).upper()}"
+        return ChoiceGroup("", {code: f"Người khác, không có vai trò trong sổ ({code})"})
 
     def _begun(self) -> ChoiceGroup:
         """Return what the same form is about to begin, which parts can be transferred to."""

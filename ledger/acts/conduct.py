@@ -20,6 +20,7 @@ from ledger.acts.rights import (
     PARTY_ORG_COMMITTEE,
 )
 from ledger.acts.shared_cases import on_case
+from ledger.acts.steps import needless_fields
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.conduct.terms import (
     Authority,
@@ -241,7 +242,7 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Record that a person of the unit was disciplined; the person is an opaque reference."""
     registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
-    return on_record(
+    receipt = on_record(
         desk,
         season,
         unit,
@@ -257,6 +258,13 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
             offence_unit=offence_unit,
         ),
     )
+    if post or not leader or "post" in needless_fields(desk.scope.rules, desk.scope.act or ""):
+        return receipt
+    unknown = (
+        "Quy định tính riêng người đứng đầu và cấp phó: chưa ghi ô «Chức vụ lãnh đạo» thì sổ "
+        "không xét được kỷ luật này"
+    )
+    return receipt._replace(notices=(*receipt.notices, unknown))
 
 
 @act(

@@ -5,6 +5,7 @@ from datetime import date
 from importlib.resources import files
 from typing import NamedTuple
 
+from ledger.aggregates.council import Council
 from ledger.aggregates.issued_regulation import (
     REGULATIONS,
     IssuedRegulation,
@@ -18,6 +19,8 @@ from ledger.refusals import Unknown
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
 from ledger.rulebook.validity import Ended, ending, status_on
 from ledger.values import DocumentRef
+
+_OF_COMMUNES = "sau-2025-07"
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
 
@@ -141,7 +144,8 @@ class Regulations:
         """Return the regulation that a council works under, for what has no season.
 
         It is that of the council's season nearest to the day, or else the latest issued one that
-        the council can use, or else the default one. None stands for any council.
+        the council can use, or else a shipped one: without a district if all councils are of
+        communes. None stands for any council.
         """
         histories = self._journal.below("season/")
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
@@ -152,7 +156,9 @@ class Regulations:
         for state in reversed(self.issued()):
             if state.issued and (council is None or state.issued.council in {None, council}):
                 return self.by_id(state.code(1))
-        return regulation()
+        councils = self._journal.below("council/")
+        levels = {Council.folded(stream, past).level for stream, past in councils.items()}
+        return regulation(_OF_COMMUNES if levels == {"COMMUNE"} else DEFAULT)
 
     def outside_seasons(self, council: str | None, day: date) -> Regulation | None:
         """Return the issued regulation for what has no season, such as founding a cluster.

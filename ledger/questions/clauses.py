@@ -53,7 +53,8 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
             return ledger.regulations.of(state, state.within(on))
         return ledger.regulations.nearest(None, on)
 
-    return ledger.kept.answer(("season", "regulation"), ("rules at hand", season, on), looked_up)
+    kinds = ("season", "regulation", "council")
+    return ledger.kept.answer(kinds, ("rules at hand", season, on), looked_up)
 
 
 def rules_of_clause(ledger: Ledger, event: EventView | AnyRecorded) -> Regulation | None:

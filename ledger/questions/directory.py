@@ -220,6 +220,8 @@ class NamesView(dict[str, str]):
         >>> names = NamesView({"PA": "UBND phường Mẫu A"}, {})
         >>> names.within("PA vắng họp, theo Giấy mời 3/GM-PA")
         'UBND phường Mẫu A vắng họp, theo Giấy mời 3/GM-PA'
+        >>> NamesView({"HD": "Hội đồng TĐKT xã Mẫu"}, {}).within("thuộc Hội đồng HD")
+        'thuộc Hội đồng TĐKT xã Mẫu'
         """
         kept = [part for part in keep if part]
         parts = re.split(f"({'|'.join(map(re.escape, kept))})", text) if kept else [text]
@@ -229,7 +231,7 @@ class NamesView(dict[str, str]):
             else _CODE.sub(
                 lambda found: self._named(found[0], day),
                 _MEETING.sub(lambda found: self._gathered(found, day), part),
-            )
+            ).replace("Hội đồng Hội đồng", "Hội đồng")
             for part in parts
         )
 

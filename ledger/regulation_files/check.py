@@ -21,6 +21,7 @@ from ledger.rulebook.working_days import years
 from ledger.tables.damage import damage_typed
 from ledger.tables.sheets import UnreadableFile
 from ledger.tables.text_files import decode
+from ledger.values import viet
 
 LARGEST = 1_000_000
 """The largest file, in bytes."""
@@ -133,6 +134,12 @@ def _built(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation
 def _notes(rules: Regulation) -> tuple[str, ...]:
     """Return what the writer should know, although the file can be issued."""
     notes = [*newer_law(rules)]
+    scale = rules.scale
+    if not scale.bonus_inside and scale.highest is None and scale.total != "CRITERIA":
+        notes.append(
+            f"Điểm thưởng nằm ngoài thang điểm, nhưng tổng vẫn bị chặn ở {viet(scale.total)} điểm. "
+            "Nếu văn bản cho tổng vượt thang, hãy ghi tổng điểm cao nhất."
+        )
     if any(lead.working_days for lead in rules.leads):
         last = max(years())
         if rules.valid_to is None or rules.valid_to.year > last:

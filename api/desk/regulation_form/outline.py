@@ -173,7 +173,10 @@ SCALE = _rule(
         means={"1": "CRITERIA"}, called="of_criteria",
     ),
     RuleEntry("total", "Thang điểm", "points", "Như 100 hoặc 1000."),
-    RuleEntry("highest", "Tổng điểm cao nhất", "points", "Sau khi cộng, trừ."),
+    RuleEntry(
+        "highest", "Tổng điểm cao nhất", "points",
+        "Kể cả điểm thưởng. Để trống thì tổng không vượt thang điểm.",
+    ),
     RuleEntry("bonus_highest", "Điểm thưởng tối đa", "points"),
     RuleEntry("penalty_highest", "Điểm trừ tối đa", "points"),
     RuleEntry("bonus_inside", "Điểm thưởng nằm trong thang điểm", "check", means=_UNLESS),
