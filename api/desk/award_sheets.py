@@ -38,6 +38,7 @@ from ledger.questions.award_register import (
 )
 from ledger.questions.directory import names_in_season
 from ledger.rulebook.awarding import steps_asked
+from ledger.rulebook.placing import has_places
 from ledger.rulebook.regulation import Regulation, Step
 from ledger.values import Code
 
@@ -65,6 +66,10 @@ class AwardSheetStep(NamedTuple):
 
 _OF_CLUSTER = "/seasons/{season}/clusters/{cluster}/awards"
 _PICK = "Chọn mức cho từng đơn vị; đơn vị để trống thì không ghi gì."
+_BY_PLACE = (
+    "Đã điền sẵn theo kết quả suy tôn, thứ hạng và điều kiện hôm nay. "
+    "Anh/chị đổi được; đơn vị để trống thì không đề nghị."
+)
 STEPS = (
     AwardSheetStep(
         "cluster.receive-files",
@@ -117,7 +122,9 @@ class AwardRow:
     """Begins the names of its fields."""
     candidate: AwardCandidate
     award: AwardProgress | None
-    """The award that the row is about; None if somebody chooses it there."""
+    """The award that the row is about; None if somebody chooses it there, or it has no events."""
+    about: str = ""
+    """The code of the award or title that the row is about."""
     fields: Mapping[str, FormField]
     faults: tuple[str, ...]
 
@@ -141,6 +148,7 @@ def draw(
     register = award_register(ledger, season)
     found = candidates(ledger, season, cluster, register)
     rows = list(_rows(step, hat, form, found, choices, filled))
+    by_place = step.act == "award.propose-all" and has_places(choices.rules)
     fields = drawn(
         action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}
     )
@@ -156,6 +164,7 @@ def draw(
         form=form,
         action=action,
         step=step,
+        lead=_BY_PLACE if by_place else step.lead,
         steps=[
             (one, _link(hat, one, form.place))
             for one in STEPS
@@ -205,9 +214,9 @@ def _rows(
     }
     names = LineNames(typed, [one.unit for one in found])
     for one in found:
-        for award in _about(step, hat, one):
-            name = names(award.level if award else "", one.unit)
-            shown = filled if form.id else _suggested(filled, name, step, one, award, choices)
+        for about, award in _about(step, hat, one, choices.rules).items():
+            name = names(about, one.unit)
+            shown = filled if form.id else _suggested(filled, name, step, one, about, choices)
             fields = {
                 field.name.removeprefix(name): _as_cell(field)
                 for field in drawn(line, shown, name, choices, only=own)
@@ -215,24 +224,34 @@ def _rows(
             if award and not step.chooses_level:
                 fields["level"] = replace(fields["level"], kind="hidden", value=award.level)
             faults = tuple(filled.faults.get(name.removesuffix("."), ()))
-            yield AwardRow(name=name, candidate=one, award=award, fields=fields, faults=faults)
+            yield AwardRow(
+                name=name, candidate=one, award=award, about=about, fields=fields, faults=faults
+            )
 
 
-def _about(step: AwardSheetStep, hat: Hat, one: AwardCandidate) -> Sequence[AwardProgress | None]:
-    """Return what the rows of a unit are about: one row in which its award is chosen, and awards.
+def _about(
+    step: AwardSheetStep, hat: Hat, one: AwardCandidate, rules: Regulation
+) -> dict[str, AwardProgress | None]:
+    """Return by code what a unit's rows are about: one in which its award is chosen, and awards.
 
     These wait for the step: titles beside the chosen award, or the proposals that the role grants.
     """
     if step.chooses_level:
-        titles = (a for a in one.awards if a.beside and a.status == "NOMINATED")
-        asked = (a for a in titles if step.step is None or step.step in a.steps)
-        return [None, *(award for award in asked if not step.is_done(award))]
+        known = {award.level: award for award in one.awards}
+        titles = [a.level for a in one.awards if a.beside and a.status == "NOMINATED"]
+        titles += [code for code in one.by_place if code in rules.titles]
+        return {"": None} | {
+            code: award
+            for code in titles
+            if step.step is None or step.step in steps_asked(rules, code)
+            if not ((award := known.get(code)) and (step.is_done(award) or award.authority))
+        }
     authority = _AUTHORITIES.get(hat.actor.role)
-    return [
-        award
+    return {
+        award.level: award
         for award in one.awards
         if not step.is_done(award) and award.granted_by and authority in {None, award.granted_by}
-    ]
+    }
 
 
 def _suggested(
@@ -240,14 +259,19 @@ def _suggested(
     name: str,
     step: AwardSheetStep,
     one: AwardCandidate,
-    title: AwardProgress | None,
+    title: str,
     choices: Choices,
 ) -> Filled:
-    """Return a new row, filled in for the award that a nominated unit may be proposed for."""
+    """Return a new row, filled in for the award or the title that a unit may be proposed for."""
     if not step.chooses_level:
         return filled
     done = {award.level for award in one.awards if step.is_done(award) or award.authority}
-    level = title.allowed if title else one.allowed and one.awaited
+    if not title:
+        level = one.suggested(choices.rules)
+    elif title in one.by_place:
+        level = title
+    else:
+        level = next(award.allowed for award in one.awards if award.level == title)
     if level and step.step and step.step not in steps_asked(choices.rules, level):
         level = None
     typed = [(f"{name}level", level)] if level and level not in done else []

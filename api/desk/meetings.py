@@ -29,6 +29,7 @@ from ledger.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.ledger import Ledger
 from ledger.questions.cluster_meeting import ClusterMeeting, MemberThere, cluster_meeting
 from ledger.questions.directory import names_in_season
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
 from ledger.values import Code, viet_day
 
@@ -189,7 +190,7 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
     rows = _rows(answer, Filled())
     for row in rows:
         typed += _attended(row)
-    typed += _agreed(answer, rows) if act == PREPARATORY else _elected(answer, rows)
+    typed += _agreed(answer, rows) if act == PREPARATORY else _elected(answer, rows, choices.rules)
     return typed
 
 
@@ -213,12 +214,19 @@ def _agreed(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str
         yield f"settled.{n}.dispute", one.dispute
 
 
-def _elected(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
+def _elected(
+    answer: ClusterMeeting, rows: list[MemberRow], rules: Regulation
+) -> Iterator[tuple[str, str]]:
     """Yield what a conference covers; next year's leaders only count if some are introduced."""
     yield from (("items", item) for item in answer.agenda if item != "LEADERSHIP_INTRODUCED")
     for row in rows:
         yield f"elected.{row.number}.{GIVEN}", "unit"
         yield f"elected.{row.number}.unit", row.member.unit
+        placed = [code for code in row.member.by_place if code in rules.requestable]
+        if placed and not row.member.nominated:
+            level, *titles = sorted(placed, key=lambda code: code in rules.titles)
+            yield f"elected.{row.number}.level", level
+            yield from ((f"elected.{row.number}.titles", title) for title in titles)
     for n, role in enumerate(("HEAD", "DEPUTY")):
         yield f"introduced.{n}.{GIVEN}", "role"
         yield f"introduced.{n}.role", role

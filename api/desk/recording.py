@@ -24,6 +24,8 @@ from api.desk.slips import action_of, slip
 from api.desk.trying import MovedFigure, body_from, go_on, place_for, tried, without
 from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
+from ledger.acts.scope import Scope
+from ledger.acts.steps import is_asked
 from ledger.desk import forms, shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form
@@ -317,13 +319,20 @@ class _Next(NamedTuple):
     path: str | None
 
 
+def acts_after(act: str, scopes: Sequence[Scope]) -> Iterator[str]:
+    """Yield the acts that follow one; in place of a step that is left out, what follows that."""
+    for name in action_of(act).then:
+        if any(is_asked(scope.rules, name) for scope in scopes):
+            yield name
+        else:
+            yield from acts_after(name, scopes)
+
+
 def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
     found = []
     kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
-    for name in action_of(form.act).then:
+    for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
-        if not hat.rights(name):
-            continue
         mine = hat.may(name)
         known = {n: v for n, v in form.place.items() if n in action.parameters}
         query = f"?{urlencode(known)}" if known else ""

@@ -271,13 +271,18 @@ def _choices(
         )
         for p in people(ledger)
     }
+    rules = rules_at_hand(ledger, season.season)
     members = units_in_season(ledger, season.season)
     units = {unit: names.get(unit, unit) for of in members.values() for unit in of}
     return {
         "cluster": clusters,
         "unit": dict(sorted(units.items(), key=lambda unit: unit[1])),
         "person": {p: f"{what} ({p})" for p, what in sorted(persons.items(), key=lambda p: p[1])},
-        "role": {role.value: role.viet for role in Role},
+        "role": {
+            role.value: role.called(rules.names)
+            for role in Role
+            if rules.scoring.review or role not in {Role.HEAD, Role.DEPUTY}
+        },
         "kind": {code: name.capitalize() for code, name in KINDS.items()},
         "change": {code: name.capitalize() for code, name in CHANGES.items()},
     }

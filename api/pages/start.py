@@ -12,7 +12,7 @@ from fastapi import APIRouter, Depends, Form
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
 from api.pages.places import SHOWN, places
 from api.pages.rendering import Page, address, render
@@ -21,10 +21,13 @@ from api.sign_in import entrance
 from api.sign_in.identity import Caller, Identity
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
+from ledger.acts.scope import Scope
+from ledger.acts.steps import rights_in
 from ledger.backup.last_backup import last_backup
 from ledger.desk import shared
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import (
     Directory,
     PersonListed,
@@ -34,6 +37,7 @@ from ledger.questions.directory import (
     people,
 )
 from ledger.questions.present_roles import NOWHERE, PresentRole, at_work
+from ledger.rulebook.regulation import Regulation
 
 router = APIRouter(include_in_schema=False, route_class=Route)
 
@@ -99,9 +103,8 @@ def start(request: Request, ledger: Asked) -> Response:
 def who_may(request: Request) -> Response:
     """Return the page that says which acts each role may record."""
     title = "Ai được làm việc gì"
-    return render(
-        request, "who_may.html", Page(title, trail=((title, "/who-may"),)), duties=duties()
-    )
+    page, rules = Page(title, trail=((title, "/who-may"),)), rules_at_hand(ledger_of(request))
+    return render(request, "who_may.html", page, duties=duties(rules))
 
 
 @router.post("/")
@@ -172,11 +175,12 @@ def groups(
     return tuple(group for group in found if group.seats)
 
 
-def duties() -> Mapping[Role, Sequence[str]]:
-    """Return the names of the acts that each role may record."""
+def duties(rules: Regulation | None = None) -> Mapping[Role, Sequence[str]]:
+    """Return the names of the acts that each role may record, by default as shipped."""
+    scope = Scope(rules=rules) if rules else Scope()
     found: dict[Role, list[str]] = {}
     for action in ACTIONS.values():
-        for right in action.may:
+        for right in rights_in(scope, action.name):
             if right.role is not None and action.says not in found.setdefault(right.role, []):
                 found[right.role].append(action.says)
     return found

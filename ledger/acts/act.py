@@ -36,7 +36,7 @@ from ledger.acts.policy import (
     require,
 )
 from ledger.acts.scope import resolve, scope_of
-from ledger.acts.steps import holders, lacks
+from ledger.acts.steps import holders, lacks, needs_first_points
 from ledger.events import State, viet_stream
 from ledger.fields import Called, CodeOf, fields_with
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
@@ -416,6 +416,10 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     right = require(ledger, action.says, action.clause, may, mandate.by, mandate.on, scope)
     if lacking_step := lacks(scope.rules, action.name):
         raise Refused(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
+    if needs_first_points(scope, action.name) and not ledger.journal.history(
+        f"scorecard/{scope.season}/{scope.unit}"
+    ):
+        raise Refused(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
     if mandate.on != ledger.today():
         must_work_there(ledger, mandate.by)
     stead = in_whose_stead(ledger, right, mandate.by, mandate.on, scope, mandate.on_behalf_of)

@@ -63,6 +63,18 @@ _NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] 
 )  # fmt: skip
 """What to say of a regulation that lacks a step, whether it has it, and the acts of that step."""
 
+_ASKED: Mapping[str, Callable[[Regulation], object]] = {
+    "award.receive-file": lambda rules: (
+        rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
+    ),
+    "cluster.find-standards": lambda rules: any("STANDARDS" in a.before for a in rules.awards),
+    "cluster.publish-awards": lambda rules: any("PUBLISHED" in a.before for a in rules.awards),
+    "cluster.notify-results": lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice"),
+    "criteria.report": lambda rules: rules.asks_for("criteria.report"),
+    "year.report-agreed-scores": lambda rules: rules.asks_for("score.report"),
+}
+"""Acts that can always be recorded, and whether an issued regulation asks for them."""
+
 _AT_MEETING: Mapping[str, ClusterMeeting] = {
     "scorecard.adjust": "PREPARATORY",
     "cluster.adjust": "PREPARATORY",
@@ -81,6 +93,19 @@ _OTHER_SCORERS = tuple(
 def lacks(rules: Regulation, act: str) -> str | None:
     """Return in Vietnamese why a regulation does not have an act; None if it has it."""
     return next((says for says, has, acts in _NEEDS if act in acts and not has(rules)), None)
+
+
+def is_asked(rules: Regulation, act: str) -> bool:
+    """Tell whether an act is a step of a regulation, to which people are led."""
+    return not lacks(rules, act) and (
+        rules.is_shipped or act not in _ASKED or bool(_ASKED[act](rules))
+    )
+
+
+def needs_first_points(scope: Scope, act: str) -> bool:
+    """Tell whether an act is on a card that the reviewer, not the unit, must have begun."""
+    on_card = act.startswith("scorecard.") and act not in {"scorecard.enter", "scorecard.close"}
+    return on_card and not scope.rules.scoring.self
 
 
 def rights_in(scope: Scope, act: str) -> tuple[Right, ...]:

@@ -26,13 +26,20 @@ from ledger.cli.opening import (
 )
 from ledger.code_names import names_of
 from ledger.questions.answer import EventView
-from ledger.questions.clauses import event_clauses
+from ledger.questions.clauses import event_clauses, rules_at_hand
 from ledger.questions.explanation import Explanation, explanation
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import layer_names
 from ledger.values import VIETNAM, viet, viet_day
 
 LAYERS = names_of(Layer)
 _UNREGISTERED = names_of(Authority)
 _NO_CLAUSES: Mapping[int, str] = {}
+
+
+def layer_said(layer: str, rules: Regulation) -> str:
+    """Return what a layer of figures is called under a regulation."""
+    return LAYERS[layer] if rules.is_shipped else layer_names(rules.scoring)[layer]
 
 
 def explain_command(
@@ -49,14 +56,15 @@ def explain_command(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
+        rules = rules_at_hand(ledger, season, answer.valid_on)
     if json:
         say_json(answer)
     else:
-        _say_explanation(answer, clauses)
+        _say_explanation(answer, clauses, rules)
 
 
-def _say_explanation(answer: Explanation, clauses: Mapping[int, str]) -> None:
-    layer = f" ({LAYERS[answer.layer]})" if answer.layer else ""
+def _say_explanation(answer: Explanation, clauses: Mapping[int, str], rules: Regulation) -> None:
+    layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
     say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{layer}")
     if answer.parts and answer.card_scale:
         say(f"Thang {answer.card_scale.says}. {answer.parts.says}")

@@ -7,9 +7,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.aggregates.scorecard import CardStage
 from ledger.assessments import assess_input
-from ledger.cli.explaining import LAYERS, explain_command, say_event, say_source, void_mark
+from ledger.cli.explaining import explain_command, layer_said, say_event, say_source, void_mark
 from ledger.cli.opening import (
     AsOf,
     Cluster,
@@ -28,7 +27,7 @@ from ledger.cli.opening import (
 )
 from ledger.questions.award_words import RATINGS
 from ledger.questions.clauses import clause as clause_of
-from ledger.questions.clauses import event_clauses
+from ledger.questions.clauses import event_clauses, rules_at_hand
 from ledger.questions.comparison import comparison
 from ledger.questions.eligibility import (
     EligibilityFindingView,
@@ -42,12 +41,13 @@ from ledger.questions.history import PAGE_MAX, event, events, history
 from ledger.questions.left_out import Affected
 from ledger.questions.place_views import PlacesOfAward
 from ledger.questions.scenario import Scenario
-from ledger.questions.scorecard import scorecard
+from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints, ScorecardView, scorecard
 from ledger.questions.standings import Standing, standings
 from ledger.questions.what_if import Supposition, what_if
 from ledger.questions.year import LISTS, MeetingView, year
 from ledger.rulebook.eligibility import effects_under
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
+from ledger.rulebook.steps import layers_under, stages_under
 from ledger.values import viet, viet_day
 
 
@@ -74,48 +74,42 @@ def scorecard_command(
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
     with opened() as ledger:
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        rules = ledger.regulations.by_id(answer.scale.regulation if answer.scale else None)
+        cut_by = ledger.regulations.by_id(answer.scale.regulation if answer.scale else None)
+        rules = rules_at_hand(ledger, season, answer.valid_on)
     if json:
         say_json(answer)
         return
-    say(
-        f"Phiếu {unit}, năm {season}: {CardStage(answer.stage).viet}, "
-        f"đến sự kiện số {answer.as_of.position}"
-    )
-    say(
-        f"{'Tiêu chí':<12}{'Tối đa':>10}{'Tự chấm':>10}"
-        f"{'Cụm':>10}{'Thống nhất':>12}{'Hội đồng':>10}"
-    )
+    stage = stages_under(rules)[answer.stage]
+    say(f"Phiếu {unit}, năm {season}: {stage}, đến sự kiện số {answer.as_of.position}")
+    _say_card(answer, rules, cut_by)
+
+
+def _say_card(answer: ScorecardView, rules: Regulation, cut_by: Regulation) -> None:
+    """Print a card's lines and totals, in the layers that its regulation has."""
+    reviewed = any(line.review not in {None, line.own} for line in answer.lines)
+    layers = layers_under(rules.scoring, reviewed=reviewed)
+    layers |= {"REVIEW": "Cụm"} if rules.scoring.review else {}
+    widths = {layer: max(len(name) + 2, 10) for layer, name in layers.items()}
+
+    def figures(of: LayerPoints) -> str:
+        return "".join(f"{viet(getattr(of, LAYER_FIELDS[n])):>{widths[n]}}" for n in layers)
+
+    say(f"{'Tiêu chí':<12}{'Tối đa':>10}" + "".join(f"{layers[n]:>{widths[n]}}" for n in layers))
     for line in answer.lines:
         if line.heading:
             say(f"{line.criterion:<12}{viet(line.max):>10}  {line.name}")
             continue
-        say(
-            f"{line.criterion:<12}{viet(line.max):>10}{viet(line.own):>10}{viet(line.review):>10}"
-            f"{viet(line.agreed):>12}{viet(line.council):>10}"
-        )
-    t = answer.totals
-    say(
-        f"{'Tổng':<12}{'':>10}{viet(t.own):>10}{viet(t.review):>10}{viet(t.agreed):>12}"
-        f"{viet(t.council):>10}"
-    )
+        say(f"{line.criterion:<12}{viet(line.max):>10}{figures(line)}")
+    say(f"{'Tổng':<22}{figures(answer.totals)}")
     if answer.sums and answer.reach and answer.card_scale:
-        s = answer.sums
-        say(
-            f"{'Trước quy đổi':<13}{'':>9}{viet(s.own):>10}{viet(s.review):>10}{viet(s.agreed):>12}"
-            f"{viet(s.council):>10}"
-        )
+        say(f"{'Trước quy đổi':<22}{figures(answer.sums)}")
         scale = viet(answer.card_scale.total).removesuffix(",00").replace(".", "")
         say(f"Tổng được quy đổi về thang {scale} từ {viet(answer.reach)} điểm áp dụng cho đơn vị")
     if answer.parts and answer.card_scale:
         say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
     if answer.uncut and answer.scale:
-        u = answer.uncut
-        say(
-            f"{'Chưa giới hạn':<13}{'':>9}{viet(u.own):>10}{viet(u.review):>10}"
-            f"{viet(u.agreed):>12}{viet(u.council):>10}"
-        )
-        say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
+        say(f"{'Chưa giới hạn':<22}{figures(answer.uncut)}")
+        say(f"{answer.scale.says} ({cut_by.cited(answer.scale.clause)})")
     if answer.lacking:
         say(f"Còn thiếu điểm: {', '.join(answer.lacking)}")
     for line in answer.lines:
@@ -140,7 +134,7 @@ def standings_command(
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
     say_regulation(rules, answer.regulation_status)
     for row in answer.rows:
-        say(_standing(row))
+        say(_standing(row, rules))
     _say_places(answer.places)
     if answer.compared:
         say(answer.compared)
@@ -148,9 +142,9 @@ def standings_command(
         say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
 
 
-def _standing(row: Standing) -> str:
+def _standing(row: Standing, rules: Regulation) -> str:
     rank = str(row.rank) if row.rank else "–"
-    layer = LAYERS[row.layer] if row.layer else "chưa có điểm"
+    layer = layer_said(row.layer, rules) if row.layer else "chưa có điểm"
     left = f", rời ngày {viet_day(row.left_on)}" if row.left_on else ""
     lacking = f", bước sau còn thiếu {row.lacking} tiêu chí" if row.lacking else ""
     uncut = f" (cộng được {viet(row.uncut)})" if row.uncut is not None else ""
@@ -385,10 +379,11 @@ def what_if_command(
         answer = what_if(ledger, scenario)
         under = {one.regulation for unit in answer.units for one in (unit.before, unit.after)}
         named = {code: _named(ledger.regulations.by_id(code)) for code in under}
+        rules = rules_at_hand(ledger, answer.season, answer.valid_on)
     if json:
         say_json(answer)
     else:
-        _say_supposition(answer, named)
+        _say_supposition(answer, named, rules)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
@@ -399,7 +394,7 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     return scenario.model_copy(update=given)
 
 
-def _say_supposition(answer: Supposition, named: Mapping[str, str]) -> None:
+def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regulation) -> None:
     say(f"Năm {answer.season}, đến sự kiện số {answer.as_of.position}")
     if answer.consequences:
         say("Bỏ theo, vì tiếp theo những gì đã bỏ")
@@ -418,7 +413,7 @@ def _say_supposition(answer: Supposition, named: Mapping[str, str]) -> None:
     for cluster in answer.clusters:
         say(f"Xếp hạng {cluster.cluster} sau giả định")
         for row in cluster.after:
-            say(_standing(row))
+            say(_standing(row, rules))
         _say_places(cluster.places_after)
 
 

@@ -170,7 +170,8 @@ class Choices(KnownPlace):
         """Return the codes of a list that the act takes from this role, at this place."""
         act, role = self._action.name, self._by.role
         if names == names_of(MeetingKind):
-            return kinds_for(role) if self.rules.scoring.review else names
+            kinds = kinds_for(role) if self.rules.scoring.review else frozenset(MeetingKind)
+            return kinds if self.rules.scoring.agreed else kinds - {MeetingKind.PREPARATORY}
         if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
             return {role.value}
         if names == names_of(Authority):

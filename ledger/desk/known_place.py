@@ -29,7 +29,7 @@ from ledger.desk.meetings import offered
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_in
-from ledger.questions.award_candidates import awaited_awards
+from ledger.questions.award_candidates import awaited_awards, award_by_place
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
@@ -334,8 +334,12 @@ class KnownPlace:
 
     @property
     def nominated(self) -> str:
-        """Return the award that the nominated unit of the place may get; empty if none."""
-        return awaited_awards(self._ledger, self.season).get(self._place.get("unit", ""), "")
+        """Return the award that the unit may get, by its nomination or its rank; empty if none."""
+        unit = self._place.get("unit", "")
+        awaited = awaited_awards(self._ledger, self.season).get(unit)
+        if unit and not awaited and self._action.name in {"award.nominate", "award.propose"}:
+            awaited = award_by_place(self._ledger, self.season, unit)
+        return awaited or ""
 
     def without_ballot(self, level: str) -> list[str]:
         """Return the units nominated for an award on which the council has not voted yet."""

@@ -52,8 +52,8 @@ def matter(sheet: HearingSheet, known: ClusterNames) -> str:
         return said
     claimed = f"; đơn vị đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
     return (
-        f"{said} Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; đơn vị tự chấm "
-        f"{viet(line.own)}; {known.kind} chấm {viet(row.figure)}{claimed}."
+        f"{said} Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; "
+        f"{known.first_scored} {viet(line.own)}; {known.kind} chấm {viet(row.figure)}{claimed}."
     )
 
 

@@ -254,7 +254,8 @@ class Drawing:
         card = card or explanation(self._ledger, self._code, unit, **self._moment)
         if card.totals.own is None:
             name = self._names.get(unit, unit)
-            raise Refused(f"{name} chưa gửi điểm tự chấm, nên chưa lập được phiếu")
+            lacking = "gửi điểm tự chấm" if self._rules.scoring.self else "được chấm điểm"
+            raise Refused(f"{name} chưa {lacking}, nên chưa lập được phiếu")
         return card
 
     def _sheet(self, dispute: str) -> HearingSheet:

@@ -168,7 +168,8 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
                 else f"thống nhất {BLANK}"
             )
             says = (
-                f"({line.name}): tối đa {most(line)}; đơn vị tự chấm {viet(line.own)}; "
+                f"({line.name}): tối đa {most(line)}; "
+                f"{scores.places.first_scored} {viet(line.own)}; "
                 f"{scores.places.kind} chấm {viet(line.review)}; {ends}. "
                 f"{' '.join(why(step) for step in steps)}"
             )

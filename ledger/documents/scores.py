@@ -44,6 +44,11 @@ class ClusterNames:
         return self.titles[Role.HEAD] if self.rules.scoring.review else self.standing_body
 
     @property
+    def first_scored(self) -> str:
+        """Return the words before the points with which a line begins."""
+        return "đơn vị tự chấm" if self.rules.scoring.self else f"điểm {self.first_points}"
+
+    @property
     def first_points(self) -> str:
         """Return what the points are called with which a card begins."""
         return first_points(self.rules.scoring)

@@ -1,7 +1,7 @@
 """Query: the units of a season with their points, their awards under way, and what is allowed."""
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -13,7 +13,10 @@ from ledger.questions.clauses import rules_at_hand
 from ledger.questions.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.place_views import PlaceOfUnit
 from ledger.questions.standings import standings
+from ledger.rulebook.placing import has_places
 from ledger.rulebook.regulation import Regulation
+
+_CHOSEN = frozenset({"NOMINATED", "PROPOSED", "GRANTED"})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -22,7 +25,8 @@ class AwardCandidate:
 
     `nominated` is the award for which the cluster nominated it, `verdict` the one on that, and
     `allowed` what it may be proposed for by that verdict; all None without a nomination. `awaited`
-    is the award that pages may suggest, see `awaited_awards`.
+    is the award that pages may suggest, see `awaited_awards`. `by_place` are the awards and titles
+    that its place gives it, that need no nomination, and for which nobody in its cluster is chosen.
     """
 
     cluster: str
@@ -36,6 +40,30 @@ class AwardCandidate:
     basis: Eligibility | None = None
     awaited: str | None = None
     place: PlaceOfUnit | None = None
+    by_place: tuple[str, ...] = ()
+
+    def suggested(self, rules: Regulation) -> str | None:
+        """Return the award to fill in: by its nomination, but no higher than its place gives."""
+        ladder = [award for award in self.awards if not award.beside]
+        if not self.nominated:
+            settled = any(award.proposed_by or award.authority for award in ladder)
+            return None if settled else _on_ladder(self.by_place, rules)
+        level = self.allowed and self.awaited
+        breaches = (c.code for one in ladder if one.level == level for c in one.contradictions)
+        if self.place and "OUTSIDE_PLACES" in breaches:
+            return _on_ladder(self.place.awards, rules)
+        return level
+
+
+def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
+    return next((code for code in awards if code not in rules.titles), None)
+
+
+def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
+    """Return the award that a unit's place gives it; None where awards do not go by place."""
+    rules = rules_at_hand(ledger, season)
+    found = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
+    return _on_ladder((code for one in found if one.place for code in one.place.awards), rules)
 
 
 def candidates(
@@ -49,11 +77,15 @@ def candidates(
     rules = rules_at_hand(ledger, season)
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
-        for place in standings(ledger, season, code).rows:
+        rows = standings(ledger, season, code).rows
+        chosen = {a.level for row in rows for a in awards[row.unit] if a.status in _CHOSEN}
+        free = {award.code for award in rules.awards if "NOMINATED" not in award.before} - chosen
+        for place in rows:
             if place.left_on is not None:
                 continue
             award, basis = nominated.get(place.unit), judged.get(place.unit)
             verdict = _verdict(award, basis) if award else None
+            placed = place.place.awards if place.place else ()
             found.append(
                 AwardCandidate(
                     cluster=code,
@@ -66,6 +98,7 @@ def candidates(
                     verdict=verdict,
                     basis=basis,
                     place=place.place,
+                    by_place=tuple(level for level in placed if level in free),
                     awaited=_awaited(award, verdict, rules) if award else None,
                 )
             )

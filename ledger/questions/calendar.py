@@ -179,12 +179,12 @@ class _Noting:
 
 
 def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
-    found = duties(of)
+    found, successor = duties(of), of.successors.get(of.rules.id)
     at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
     return Calendar(
         as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
         name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
-        regulation_status=status_on(of.rules, of.season.within(of.on)),
+        regulation_status=status_on(of.rules, of.season.within(of.on), successor),
         conference_on=of.conference.day if of.conference else None,
         conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
         ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of) for one in found),
@@ -331,8 +331,8 @@ def _answer(
     rules = ledger.regulations.of(season, on)
     return FindingsView(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
-        on=on, regulation=rules.id, regulation_status=status_on(rules, season.within(on)),
-        findings=found,
+        on=on, regulation=rules.id, findings=found,
+        regulation_status=ledger.regulations.status(rules, season, on, Cut(at.position, valid_on)),
     )  # fmt: skip
 
 

@@ -4,7 +4,7 @@ Who is invited, what each unit's card has come to, which disagreements are open,
 each unit may be nominated. For a meeting that was held: who came, what was agreed, what stays open.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -18,9 +18,10 @@ from ledger.questions.answer import Answer, cut_view
 from ledger.questions.calendar import duties_of_cluster
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.dispute_list import DisputeRow, disputes
-from ledger.questions.eligibility import eligibilities
+from ledger.questions.eligibility import Eligibility, eligibilities
 from ledger.refusals import Unknown
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, lacking, untreated
 from ledger.values import Points
 
@@ -44,6 +45,8 @@ class MemberThere:
     nominated: str | None = None
     agreed: bool = False
     open: tuple[str, ...] = ()
+    by_place: tuple[str, ...] = ()
+    """The award and the titles that its place gives it."""
 
     @property
     def is_ready(self) -> bool:
@@ -142,7 +145,7 @@ def _members(
     units = cluster.roster(on)
     streams = {unit: f"scorecard/{season}/{unit}" for unit in units}
     known = ledger.journal.histories([*streams.values(), *(f"award/{season}/{u}" for u in units)])
-    best = _best(ledger, season, units) if awards else {}
+    judged = {one.unit: one for one in eligibilities(ledger, season, units)} if awards else {}
     head, rules = cluster.holder("HEAD", on, season), rules_at_hand(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
     found = []
@@ -150,6 +153,7 @@ def _members(
         card = Scorecard.folded(stream, known[stream])
         agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
         total, missing = card.sum(Layer.COUNCIL)
+        basis = judged.get(unit)
         found.append(
             MemberThere(
                 unit=unit,
@@ -159,7 +163,8 @@ def _members(
                 own=card.sum(Layer.SELF)[0],
                 total=total,
                 lacking=tuple(missing),
-                award=best.get(unit),
+                award=_best(basis, rules) if basis else None,
+                by_place=basis.place.awards if basis and basis.place else (),
                 nominated=_nominated(known[f"award/{season}/{unit}"]),
                 agreed=agreed is not None,
                 open=agreed.facts.unsettled if agreed else (),
@@ -168,15 +173,11 @@ def _members(
     return found
 
 
-def _best(ledger: Ledger, season: str, units: Sequence[str]) -> Mapping[str, str]:
-    """Return the highest award for which each unit may be proposed; none is left out."""
-    rules, found = rules_at_hand(ledger, season), {}
+def _best(one: Eligibility, rules: Regulation) -> str | None:
+    """Return the highest award for which a unit may be proposed, if there is one."""
     ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
-    for one in eligibilities(ledger, season, units):
-        may = one.place.awards if one.place else [verdict.award for verdict in one.verdicts]
-        if level := next((level for level in ladder if level in may), None):
-            found[one.unit] = level
-    return found
+    may = one.place.awards if one.place else [verdict.award for verdict in one.verdicts]
+    return next((level for level in ladder if level in may), None)
 
 
 def _nominated(history: Sequence[AnyRecorded]) -> str | None:

@@ -18,13 +18,15 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection, ServerCursor
 
+from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger, head_of
 from ledger.projections.eligibility import case, known_now, verdicts
 from ledger.projections.past import NOW, Stood, stood
 from ledger.projections.shipped import PROJECTIONS
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.refusals import Refused, Unknown
-from ledger.rulebook.regulation import DEFAULT
+from ledger.rulebook.regulation import DEFAULT, SHIPPED
 from ledger.values import LAST_POSITION
 
 LIMIT_MAX = 5_000
@@ -87,14 +89,39 @@ _WHOLE = (
 """The total of the last layer that lacks no figure, by which units are ranked."""
 
 
-def _of_regulations(ledger: Ledger) -> dict[str, Any]:
+_ON_UNITS = ("scorecard", "conduct", "matter", "party-rating")
+"""The kinds of streams from which a unit gets its first rows in the eligibility feed."""
+
+
+def _former_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
+    """Yield seasons with the awards that their units had rows for before an adoption."""
+    journal = ledger.journal
+    for stream, history in journal.below("season/", until=cut).items():
+        season = stream.partition("/")[2]
+        for n, recorded in enumerate(history):
+            if not isinstance(recorded.facts, RegulationAdopted):
+                continue
+            before = ledger.regulations.of(Season.folded(stream, history[:n]), date.max)
+            gone = {*before.requestable} - {
+                *ledger.regulations.by_id(recorded.facts.regulation).requestable
+            }
+            then = Cut(recorded.position)
+            if gone and any(journal.streams(f"{kind}/{season}/", then) for kind in _ON_UNITS):
+                yield from ((season, code) for code in gone)
+
+
+def _of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
     """Return what the selects need to know of the regulations, as their parameters.
 
     `capped` are those that rank by totals as cut to the scale. `rules` and `requests` pair each
-    regulation with each award that can be requested under it.
+    regulation with each award that can be requested under it, `seasons` and `former` each season
+    with the awards that an adoption took from it.
     """
     offered = ledger.regulations.offered()
+    former = list(_former_awards(ledger, cut)) if len(offered) > len(SHIPPED) else []
     return {
+        "seasons": [season for season, _ in former],
+        "former": [code for _, code in former],
         "capped": [rules.id for rules in offered if rules.scale.ranked == "CAPPED"],
         "rules": [rules.id for rules in offered for _ in rules.requestable],
         "requests": [code for rules in offered for code in rules.requestable],
@@ -152,6 +179,7 @@ FEEDS: dict[str, Feed] = {
         "   left join json_array_elements(facts::json -> 'adopted') adopted on true"
         "   join unnest(%(rules)s::text[], %(requests)s::text[]) r (regulation, requested)"
         f"   on regulation = coalesce(adopted ->> 1, '{DEFAULT}') where unit = ''"
+        "  union select * from unnest(%(seasons)s::text[], %(former)s::text[])"
         " ) r using (season)"
         " group by season, unit, requested",
         (
@@ -281,8 +309,8 @@ def _selecting(
     ledger: Ledger, shape: Feed, as_of: Moment
 ) -> Iterator[tuple[Connection[Any], Stood, AsOf]]:
     """Yield a connection on one state of the read models, where their rows are, and as of when."""
-    at = None if as_of is None else ledger.cut(as_of)[1]
-    ruled = _of_regulations(ledger) if "eligibility_fact" in shape.tables else {}
+    cut, at = (None, None) if as_of is None else ledger.cut(as_of)
+    ruled = _of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
     with ledger.reading() as connection:
         among = NOW if at is None else stood(connection, PROJECTIONS, shape.tables, at.position)
         yield (

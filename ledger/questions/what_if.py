@@ -133,6 +133,7 @@ class _World(NamedTuple):
     rules: Regulation
     on: date | None
     supposed_rules: bool = False
+    successor: Regulation | None = None
 
 
 class _Outcomes(NamedTuple):
@@ -166,10 +167,11 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     if depends_on_cluster(rules) or (other and depends_on_cluster(other)):
         on_places = streams_on_places(scenario.season, list(everyone))
         as_they_are |= ledger.journal.histories(on_places, cut)
-    before = _World(as_they_are, rules, scenario.valid_on)
+    successor = ledger.regulations.successor(rules, season.council, cut)
+    before = _World(as_they_are, rules, scenario.valid_on, successor=successor)
     supposed = {s: standing(h, without.gone) for s, h in before.histories.items()}
     would_be = _supposed(known, scenario, supposed, cut)
-    after = _World(would_be, other or rules, scenario.valid_on, supposed_rules=other is not None)
+    after = before._replace(histories=would_be, rules=other or rules, supposed_rules=bool(other))
     was, would = (
         _outcomes(scenario.season, everyone, {c: both[n] for c, both in rosters.items()}, world)
         for n, world in enumerate((before, after))
@@ -398,7 +400,9 @@ def _outcomes(
             layer=score.whole_layer,
             regulation=rules.id,
             # A supposed regulation counts as in force.
-            regulation_status=status_on(rules, None if world.supposed_rules else of.day),
+            regulation_status=status_on(
+                rules, None if world.supposed_rules else of.day, world.successor
+            ),
             verdicts=tuple(
                 verdict_view(c, v, None, rules, grounds) for c, v in verdicts(of, rules)
             ),

@@ -7,12 +7,12 @@ files with each other and with the ledger.
 
 import re
 import tomllib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache
+from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path, PurePath
 from typing import Any, NamedTuple, get_args
@@ -21,11 +21,15 @@ from pydantic import ValidationError
 
 from ledger.aggregates.cluster import ClusterKind
 from ledger.aggregates.criteria import Criterion, LeafType, Treatment
+from ledger.aggregates.criteria.criteria import scale_of
 from ledger.aggregates.scorecard.stages import SCORERS as SCORERS_NAMED
 from ledger.aggregates.unit import UnitKind
 from ledger.code_names import names_of
 from ledger.refusals import Invalid
 from ledger.rulebook.leadership import Leads
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.scale import Summing
 from ledger.season_files.rules import a_rule, of_type
 from ledger.system_errors import why
 from ledger.tables.candidates import years_of
@@ -227,8 +231,13 @@ class FoundFiles(NamedTuple):
         """Return `season.toml` with its errors."""
         return _season(self.contents[0])
 
-    def read(self, answers: Answers = NOTHING_ANSWERED) -> SeasonFiles:
-        """Return the content of the files; every error in a cell is in `faults`."""
+    def read(
+        self, answers: Answers = NOTHING_ANSWERED, rules: Regulation | None = None
+    ) -> SeasonFiles:
+        """Return the content of the files; every error in a cell is in `faults`.
+
+        With the season's regulation, a printed total may also be the one that its limits leave.
+        """
         season, faults = self.season()
         given = dict(
             zip(LAYOUTS, zip(self.names[1:], self.contents[1:], strict=True), strict=False)
@@ -242,6 +251,10 @@ class FoundFiles(NamedTuple):
         criteria = _table(CRITERIA, *given[CRITERIA], answers, years, of_cluster)
         criteria.remarks.extend(_differing_totals(criteria))
         issued = _issued(units, criteria)._replace(season=season["id"], years=years)
+        if rules:
+            inside = rules.scale.bonus_inside if season[_BOOLEAN] is None else season[_BOOLEAN]
+            summing = partial(_summing, issued.criteria, rules, bonus_inside=inside)
+            issued = issued._replace(summing=cache(summing))
         scores = [
             _self_scores(name, content, issued, answers)
             for name, content in zip(self.names, self.contents, strict=True)
@@ -358,6 +371,22 @@ def _issued(units: FileTable, criteria: FileTable) -> Issued:
         return table_of(place["cluster"], place["group"]) if place else []
 
     return Issued(_names(units, "unit"), criteria_of)
+
+
+def _summing(
+    criteria_of: Callable[[str], Sequence[Criterion]],
+    rules: Regulation,
+    unit: str,
+    *,
+    bonus_inside: bool,
+) -> Summing | None:
+    """Return how a unit's lines become its total; None if its table gives no scale."""
+    table = criteria_of(unit)
+    leaves = {c.code: Leaf(c.type, c.max, "") for c in table if c.type and c.max is not None}
+    try:
+        return Summing(scale_of(table, rules, bonus_inside=bonus_inside), None, leaves)
+    except ValidationError:  # reported when the criteria are checked
+        return None
 
 
 def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:

@@ -7,6 +7,7 @@ has grown records only what is new.
 
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
@@ -151,10 +152,13 @@ def season_load(
         scope = Scope(season=season, council=council)
         row = SEASON_LOAD
         require(ledger, row.says, row.clause, row.may, by, day, scope)
-    acts, relies_on, remarks, totals = _planned(ledger, found.read(answers), day, correcting)
+    rules = None
+    with suppress(Unknown):  # reported when the files are checked
+        rules = ledger.regulations.by_id(mandate.regulation)
+    acts, relies_on, remarks, totals = _planned(ledger, found.read(answers, rules), day, correcting)
     if not acts:
         return Loaded(season, (), remarks=remarks)
-    mandate = replace(mandate, rules=ledger.regulations.by_id(mandate.regulation))
+    mandate = replace(mandate, rules=rules)
     receipt = ledger.journal.record(acts, under=mandate, content=content, relies_on=relies_on)
     return Loaded(season, receipt.events, receipt.again, remarks, totals)
 

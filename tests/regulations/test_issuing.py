@@ -56,7 +56,8 @@ def test_a_regulation_is_rehearsed_issued_adopted_with_the_season_and_replaced(o
     assert (listed.replaced_by, listed.seasons, listed.council) == (NEW, ("2026",), "HD")
     assert (listed.issued.by.person, len(view.cases)) == (STANDING.person, 14)
     status = directory(ledger).seasons[0].regulation_status
-    assert status.endswith(f"không còn áp dụng từ ngày 01/07/2026; nay áp dụng quy định {NEW}")
+    assert "không còn áp dụng từ ngày 01/07/2026; nay áp dụng quy định «Quy chế hoạt" in status
+    assert status.endswith(f"», bản {NEW}")  # both have the same title
     third = CORRECTED.replace(NEW, "sua-lan-hai")
     refusal = office.refused(Refused, "regulation.issue", STANDING, text=third, document=PAPER)
     assert f"hãy ghi là thay thế {NEW}" in refusal.says

@@ -7,6 +7,7 @@ import pytest
 from ledger.questions.scorecard import scorecard
 from ledger.rulebook.regulation import from_text
 from ledger.season_files import FaultyFiles, season_load
+from ledger.season_files.files import find_files
 from tests.acts.conftest import PAPER, Office
 from tests.regulations.ward import PROVINCE
 from tests.season_files import office
@@ -47,3 +48,15 @@ def test_a_table_with_a_cap_and_a_bonus_over_plan_is_loaded_once(founded, tmp_pa
     head = ledger.journal.head()
     season_load(ledger, directory, by=OFFICER, on=today)
     assert ledger.journal.head() == head
+
+
+def test_a_printed_total_may_be_the_one_that_the_limits_leave(tmp_path):
+    criteria = "cluster,code,parent,name,max,type,scored_by\nC1,I,,Việc,100,graded,SELF\n"
+    criteria += "C1,T,,Thưởng,20,bonus,SELF\n"
+    asked = {}
+    for total in ("110", "114.50", "111"):
+        lines = f"unit,code,points\nPX01,I,99\nPX01,T,15.50\nPX01,Tổng cộng,{total}\n"
+        found = find_files(office.write(tmp_path / total, criteria=criteria, self_scores=lines))
+        read = found.read(rules=from_text(PROVINCE))
+        asked[total] = "tổng cộng" in repr((read.faults, read.remarks))
+    assert asked == {"110": False, "114.50": False, "111": True}

@@ -174,8 +174,7 @@ class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} củ
             faults.reason(reason, "ban hành lại bộ tiêu chí")
         faults.refuse()
         base, bonus = totals(draft.criteria)
-        whole = base + (bonus if inside else NOTHING)
-        scale = Scale.under(regulation.scale, whole, caps_of(_rows(draft.criteria)))
+        scale = scale_of(draft.criteria, regulation, bonus_inside=inside)
         return CriteriaSetIssued(
             version=self.latest + 1,
             criteria=draft.criteria,
@@ -349,6 +348,13 @@ def totals(criteria: Sequence[Criterion], without: Collection[str] = ()) -> tupl
     capped = SHIPPED_SCALE.model_copy(update={"caps": caps_of(_rows(criteria))})
     most = Summing(capped, None, leaves).tally({code: leaf.max for code, leaf in leaves.items()})
     return most.base, most.bonus
+
+
+def scale_of(criteria: Sequence[Criterion], regulation: Regulation, *, bonus_inside: bool) -> Scale:
+    """Return the scale that a table has under a regulation."""
+    base, bonus = totals(criteria)
+    whole = base + (bonus if bonus_inside else NOTHING)
+    return Scale.under(regulation.scale, whole, caps_of(_rows(criteria)))
 
 
 def _rows(criteria: Sequence[Criterion]) -> list[CriterionRow]:

@@ -367,7 +367,7 @@ def regulation_out_of_date(of: Dossier) -> Iterator[Finding]:
     The finding ends when the season adopts another regulation from the first such day on.
     """
     adopted = list(of.of(RegulationAdopted, "season"))
-    for stretch in out_of_date_in(of.season, of.by_id):
+    for stretch in out_of_date_in(of.season, of.by_id, of.successors):
         by = [r for r in adopted if r.facts.from_day == stretch.adopted_from]
         yield Finding(
             code="REGULATION_OUT_OF_DATE",
