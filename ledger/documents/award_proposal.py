@@ -1,9 +1,8 @@
 """The proposal of awards (tờ trình), with the list of units as its annex."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ledger.aggregates.award.terms import body_name
 from ledger.documents.legal_basis import legal_basis
 from ledger.documents.office import Letterhead
 from ledger.documents.parts import (
@@ -19,18 +18,23 @@ from ledger.documents.parts import (
 from ledger.questions.award_register import AwardProgress, AwardRegister
 from ledger.questions.directory import NamesView
 from ledger.refusals import Refused
+from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import AwardRule, Regulation
 from ledger.values import viet
 
 
 @dataclass(frozen=True)
 class ProposingCouncil:
-    """The council that proposes, the body that it proposes to, and the season's regulation."""
+    """The council that proposes, the body that it proposes to, and the season's regulation.
+
+    `placing` gives the ranks of a cluster.
+    """
 
     name: str
     to: str
     names: NamesView
     rules: Regulation
+    placing: Callable[[str], Placing] | None = None
 
 
 def proposed(register: AwardRegister) -> list[AwardProgress]:
@@ -69,6 +73,7 @@ def award_proposal(
         )
     voted = all(award.ballot_met is not None for award in found)
     judged = ", xét điều kiện và bỏ phiếu" if voted else " và xét điều kiện"
+    judged += "" if rules.is_shipped else f" theo {rules.known_as}"
     grantors = {rules.grantor(level) for level in named}
     asked = []
     if "DISTRICT" in grantors or rules.is_shipped:
@@ -94,6 +99,7 @@ def award_proposal(
                 f"{council.name} đã tổng hợp kết quả chấm điểm{judged}. Có "
                 f"{count} tập thể được đề nghị khen thưởng; danh sách ở Phụ lục."
             ),
+            *_passed_over(council, found),
             Heading("2. Số lượng đề nghị"),
             _counts(register, named, rules),
             *(() if rules.is_shipped else _requests(council, named)),
@@ -107,6 +113,35 @@ def award_proposal(
     )
 
 
+def _passed_over(council: ProposingCouncil, found: Sequence[AwardProgress]) -> Iterator[Paragraph]:
+    """Yield each unit that is not proposed although it ranks above one that is for its place."""
+    rules, names = council.rules, council.names
+    by_place = [one for one in found if rules.awards[rules.rank[one.level]].by_place]
+    listed = {one.unit for one in found}
+    for cluster in sorted({one.cluster for one in by_place if one.cluster}):
+        if council.placing is None:
+            return
+        placing = council.placing(cluster)
+        ranks = placing.ranks
+        for unit in sorted(ranks.keys() - listed, key=lambda unit: (ranks[unit], unit)):
+            below = [one.level for one in by_place if ranks.get(one.unit, 0) > ranks[unit]]
+            if not below:
+                break
+            grounds = placing.grounds[unit]
+            why = "; ".join(
+                one.says[0].lower()
+                + names.within(one.says[1:])
+                + (f" ({rules.cited(one.clause)})" if one.clause else "")
+                for one in grounds.verdict(rules.in_order(below)[-1]).findings
+                if one.effect not in {"EXCEPTED", "HINT"}
+            )
+            yield Paragraph(
+                f"{names.get(unit, unit)} ({viet(grounds.facts.points)} điểm, đứng thứ "
+                f"{ranks[unit]} {names.get(cluster, cluster)}) không được đề nghị"
+                f"{why and f': {why}'}."
+            )
+
+
 def _requests(
     council: ProposingCouncil, named: Mapping[str, Sequence[AwardProgress]]
 ) -> Iterator[Heading | Paragraph]:
@@ -115,7 +150,7 @@ def _requests(
     yield Heading("3. Nội dung đề nghị")
     awards = [award for award in rules.awards if award.code in named]
     for grantor in dict.fromkeys(award.granted_by for award in reversed(awards)):
-        above = "" if grantor == "DISTRICT" else f" trình {body_name(grantor, rules)}"
+        above = "" if grantor == "DISTRICT" else f" trình {rules.grantor_name(grantor)}"
         yield Paragraph(f"Đề nghị {council.to}{above} tặng:")
         own = [award for award in awards if award.granted_by == grantor]
         for award in own:
@@ -138,7 +173,7 @@ def _counts(
         quotas = [q.quota for q in register.structure if q.level == level and q.quota is not None]
         cells = (
             Cell(awards[level].name),
-            Cell(body_name(rules.grantor(level), rules), "center"),
+            Cell(rules.grantor_name(rules.grantor(level)), "center"),
             Cell(str(sum(quotas)) if quotas else "không giao", "center"),
             Cell(str(len(found)), "center", bold=True),
         )

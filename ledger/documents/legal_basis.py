@@ -50,6 +50,8 @@ def _cited(paper: SourcePaper) -> str:
     first, _, rest = subject.partition(" ")
     if f"{first} {rest}".lower().startswith(("ban hành", "về ")):
         subject = f"{first.lower()} {rest}"
+    elif _kind(paper.symbol) == "Quyết định" and subject.startswith(("Quy chế", "Quy định")):
+        subject = f"ban hành {subject}"
     elif subject:
         subject = f"«{subject}»"
     parts = (

@@ -55,6 +55,7 @@ PARTS = {
 """The names of the parts of `topics.toml`."""
 _BODIES: dict[NamedBody, str] = {
     "DISTRICT": "Cơ quan tổ chức thi đua",
+    "CHAIR": "Người quyết định khen thưởng",
     "COUNCIL": "Hội đồng",
     "STANDING_BODY": "Thường trực Hội đồng",
     "CITY": "Cơ quan cấp trên",
@@ -236,8 +237,6 @@ def _awards(rules: Regulation) -> _Lines:
     for award in rules.awards:
         party = award.party_least and PARTY_LEVELS[award.party_least].lower()
         of_cluster = award.cluster_ballot_percent
-        body = award.granted_by
-        grantor = "Thủ tướng Chính phủ" if body == "PRIME_MINISTER" else rules.name_of(body)
         parts = [
             award.lowered_only and "chỉ có khi bị hạ mức",
             award.beside and "được tặng cùng hình thức khác, không bị hạ mức",
@@ -250,7 +249,7 @@ def _awards(rules: Regulation) -> _Lines:
             party and f"tổ chức đảng từ mức {party}",
             of_cluster and f"cụm, khối bỏ phiếu từ {_percent(of_cluster)}",
             _ballot(award),
-            f"do {grantor} quyết định",
+            f"do {rules.grantor_name(award.granted_by)} quyết định",
             award.publication_law and f"công khai theo {award.publication_law}",
             award.before and f"trước đó: {_listed((_STEPS[s] for s in award.before), ', ')}",
         ]

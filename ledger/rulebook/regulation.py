@@ -135,7 +135,7 @@ OutcomeOfCase = Annotated[ProsecutionOutcome, Called("Kết quả", "Vụ việc
 
 Duty = Literal[
     "MODELS", "SIGNING", "MIDYEAR", "PARTY_CUTOFF", "YEAREND", "SELF_SCORE", "REVIEW", "FILE",
-    "REPORT_HALF_YEAR", "REPORT_YEAR",
+    "REPORT_HALF_YEAR", "REPORT_YEAR", "CRITERIA",
 ]  # fmt: skip
 """What is due by a day of the year.
 
@@ -147,8 +147,13 @@ Lead = Literal["NOTICE", "PREPARATORY"]
 """What is due some days before the year-end conference (B.II.2, B.II.4)."""
 name_codes(Lead, {"NOTICE": "thông báo", "PREPARATORY": "họp trừ bị"})
 
-NamedBody = Literal["DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY", "OFFICE", "FINANCE"]
-"""A body that a regulation names. DISTRICT is the office itself, CITY the one above."""
+NamedBody = Literal[
+    "DISTRICT", "CITY", "COUNCIL", "STANDING_BODY", "PARTY", "OFFICE", "FINANCE", "CHAIR"
+]
+"""A body that a regulation names. DISTRICT is the office itself, CITY the one above.
+
+CHAIR is who grants the office's own awards, where that is its head and not the office.
+"""
 BODIES: Mapping[NamedBody, str] = {
     "DISTRICT": "Cơ quan tổ chức thi đua",
     "CITY": "Cơ quan cấp trên",
@@ -157,6 +162,7 @@ BODIES: Mapping[NamedBody, str] = {
     "PARTY": "Cấp ủy có thẩm quyền",
     "OFFICE": "Văn phòng",
     "FINANCE": "Cơ quan tài chính",
+    "CHAIR": "Người đứng đầu cơ quan",
 }
 """What they are called where no regulation names them: words that are true for any office."""
 
@@ -562,12 +568,16 @@ class Regulation(Value):
     def cite(self, clause: str | None) -> str | None:
         """Return this regulation's clause for what `clause_about` gave; None where it is silent.
 
-        A clause about `score` stands for every topic under it that has none of its own.
+        A clause about `score` stands for every topic under it that has none of its own, and the
+        clause of a tariff for reprimands stands for reprimands.
         """
         if clause is None or self.is_shipped:
             return clause and str(clause)
         if isinstance(clause, ClauseAbout):
-            return self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
+            own = self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
+            if own is None and clause.topic == "reprimand.batch":
+                return next((t.clause for t in self.tariffs if t.on == "REPRIMAND"), None)
+            return own
         return clause if clause in self._clauses else None
 
     def cited(self, clause: str | None) -> str:
@@ -588,6 +598,12 @@ class Regulation(Value):
         ('UBND Thành phố', 'Hội đồng TĐKT')
         """
         return self.names.get(body) or BODIES[body]
+
+    def grantor_name(self, grantor: Grantor) -> str:
+        """Return who signs the decision on an award."""
+        if grantor == "PRIME_MINISTER":
+            return "Thủ tướng Chính phủ"
+        return self.name_of("CHAIR" if grantor == "DISTRICT" and "CHAIR" in self.names else grantor)
 
     def asks_for(self, topic: str) -> bool:
         """Tell whether a clause names this very topic; only then is it anybody's duty."""

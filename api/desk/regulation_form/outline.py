@@ -116,6 +116,7 @@ _WHO = _one_of(
 )  # fmt: skip
 _SHARE = RuleEntry("present of", "Phải dự ít nhất", "fraction", "Như 2/3.", required=True)
 _DUTIES = {
+    "CRITERIA": "Ban hành bộ tiêu chí",
     "MODELS": "Đăng ký mô hình, chuyên đề thi đua",
     "SIGNING": "Hội nghị ký giao ước thi đua",
     "MIDYEAR": "Hội nghị sơ kết",
@@ -153,6 +154,7 @@ _NAMES = _plain(
     RuleEntry(
         "DISTRICT", "Cơ quan mình, nơi tổ chức thi đua", hint="Như UBND phường …", required=True,
     ),
+    RuleEntry("CHAIR", "Người quyết định khen thưởng", hint="Như Chủ tịch UBND phường …"),
     RuleEntry("CITY", "Cơ quan cấp trên", hint="Như UBND thành phố …"),
     RuleEntry("COUNCIL", "Hội đồng", hint="Như Hội đồng TĐKT phường …"),
     RuleEntry("STANDING_BODY", "Cơ quan thường trực", hint="Như Phòng Văn hóa - Xã hội."),

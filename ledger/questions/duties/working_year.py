@@ -202,8 +202,9 @@ def criteria(of: Dossier) -> Iterator[Duty]:
     """The criteria, issued by the Head and reported (B.I); the guidance sets no day."""
     owed = _head(of, None)
     issued = list(of.of(CriteriaSetIssued, "criteria"))
-    if clause := of.asked("criteria.scale"):
-        yield duty(of, "CRITERIA", "Ban hành bộ tiêu chí", clause, owed, None, done_by(issued))
+    name, clause = _named(of, "CRITERIA", "Ban hành bộ tiêu chí", "criteria.scale")
+    if clause:
+        yield duty(of, "CRITERIA", name, clause, owed, of.due("CRITERIA"), done_by(issued))
     clause = of.asked("criteria.report")
     office = of.rules.name_of("DISTRICT")
     for version in issued if clause and of.rules.scoring.review else ():
