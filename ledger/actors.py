@@ -45,10 +45,11 @@ class Role(StrEnum):
 
         The roles of the council and of its standing body are called the same everywhere.
         """
-        body = "PARTY" if self is Role.PARTY_COMMITTEE else self.value
-        own = None if self in {Role.COUNCIL, Role.STANDING_BODY} else names.get(body)
-        return own or _VIET[self]
+        return names.get(_NAMED_AS.get(self, self)) or _VIET[self]
 
+
+_NAMED_AS = {Role.PARTY_COMMITTEE: "PARTY", Role.COUNCIL: None, Role.STANDING_BODY: None}
+"""Roles that a regulation names under another code than their own, or does not rename."""
 
 _VIET = {
     Role.ADMIN: "Quản trị hệ thống",
