@@ -14,7 +14,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.policy import holds_role
 from ledger.acts.rights import Right
 from ledger.acts.scope import Scope
-from ledger.acts.steps import present_scopes, rights_among, scopes_of
+from ledger.acts.steps import is_asked, present_scopes, rights_among, scopes_of
 from ledger.questions.present_roles import at_work, seasons_of
 from ledger.refusals import NotAllowed
 
@@ -114,7 +114,9 @@ class Hat(NamedTuple):
 
     def _has_room(self, to: str) -> bool:
         act = to.removeprefix("/loads/")
-        return act.startswith("/") or (act in ACTIONS and self.may(act))
+        if act.startswith("/"):
+            return True
+        return act in ACTIONS and self.may(act) and any(is_asked(s.rules, act) for s in self.scopes)
 
     def room(self, to: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""

@@ -64,6 +64,9 @@ _NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] 
 """What to say of a regulation that lacks a step, whether it has it, and the acts of that step."""
 
 _ASKED: Mapping[str, Callable[[Regulation], object]] = {
+    "award.propose-all": lambda rules: rules.awards,
+    "award.decide-all": lambda rules: rules.awards,
+    "guidance.issue": lambda rules: rules.awards,
     "award.receive-file": lambda rules: (
         rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
     ),

@@ -86,13 +86,13 @@ def award_proposal(
         grounds.append(f"Căn cứ {guidance.document.printed};")
     return letter.paper(
         title="Tờ trình",
-        about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua năm {register.season}",
+        about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua {letter.year}",
         to=(council.to,),
         parts=(
             *(Paragraph(ground, italic=True) for ground in grounds),
             Paragraph(
                 f"{council.name} trình {council.to} xem xét {' và '.join(asked)} "
-                f"thành tích năm {register.season} như sau:"
+                f"thành tích {letter.year} như sau:"
             ),
             Heading("1. Kết quả xét khen thưởng"),
             Paragraph(
@@ -105,7 +105,7 @@ def award_proposal(
             *(() if rules.is_shipped else _requests(council, named)),
             letter.closing(f"Kính trình {council.to} xem xét, quyết định"),
             Annex(
-                ("Phụ lục", f"Danh sách tập thể đề nghị khen thưởng năm {register.season}"),
+                ("Phụ lục", f"Danh sách tập thể đề nghị khen thưởng {letter.year}"),
                 f"(Kèm theo Tờ trình số {letter.number})",
             ),
             _list(council, named, awards, count),

@@ -21,7 +21,7 @@ def disagreement_report(
     unit = known.names.get(row.raised_by, row.raised_by)
     return letter.paper(
         title="Báo cáo",
-        about=f"Ý kiến khác nhau chưa được thống nhất trong {known.kind}, năm {sheet.season}",
+        about=f"Ý kiến khác nhau chưa được thống nhất trong {known.kind}, {letter.year}",
         to=(f"{known.council} (qua {known.standing_body})",),
         parts=(
             Paragraph(

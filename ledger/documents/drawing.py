@@ -29,6 +29,7 @@ from ledger.questions.directory import (
     NamesView,
     bodies_of_kinds,
     names_in_season,
+    season_called,
     short_name,
 )
 from ledger.questions.dispute import hearing_file
@@ -188,6 +189,7 @@ class Drawing:
             typed,
             wanted.kind.trait.symbol,
             self.proof,
+            self._year,
         )
 
     def _by_default(self, wanted: WantedPaper, office: str) -> OfficeSettings:
@@ -215,6 +217,10 @@ class Drawing:
     @cached_property
     def _names(self) -> NamesView:
         return names_in_season(self._ledger, self._code, self.position, self.valid_on)
+
+    @cached_property
+    def _year(self) -> str:
+        return season_called(self._ledger, self._code)
 
     @property
     def _day(self) -> date:

@@ -59,7 +59,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
     return letter.paper(
         title="Biên bản",
         dated=False,
-        about=f"Họp thống nhất kết quả chấm điểm thi đua năm {scores.season} (họp trừ bị)",
+        about=f"Họp thống nhất kết quả chấm điểm thi đua {letter.year} (họp trừ bị)",
         parts=(
             *_facts(scores, meeting.held, letter),
             Heading("2. Kết quả thống nhất"),

@@ -101,6 +101,8 @@ class Letterhead:
     kind: str
     """The letters for the kind of paper in its number; empty: it has none."""
     proof: str
+    year: str = ""
+    """What the season is called, such as «năm 2026»."""
 
     @property
     def issuer(self) -> str:

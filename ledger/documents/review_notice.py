@@ -30,7 +30,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     copies = (known.standing_body,) if known.rules.scoring.review else ()
     parts: list[Part] = [
         Paragraph(
-            f"{known.reviewer} đã rà soát điểm {first} năm {scores.season} của các đơn "
+            f"{known.reviewer} đã rà soát điểm {first} {letter.year} của các đơn "
             f"vị thành viên và thông báo kết quả như sau:"
         ),
         Heading("1. Kết quả rà soát"),
@@ -52,7 +52,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     parts += [Paragraph(said) for said in [unchanged(scores, "REVIEW")] if said]
     return letter.paper(
         title="Thông báo",
-        about=f"Kết quả rà soát điểm thi đua năm {scores.season}",
+        about=f"Kết quả rà soát điểm thi đua {letter.year}",
         parts=(
             *parts,
             Heading("3. Ý kiến của các đơn vị"),

@@ -160,7 +160,7 @@ def _sheet(
     return letter.paper(
         layout="form",
         over=short_name(known.cluster),
-        title=f"{title} năm {card.season}",
+        title=f"{title} {letter.year}",
         under=(f"Đơn vị: {known.names.get(card.unit, card.unit)}",),
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),

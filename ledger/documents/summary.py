@@ -52,7 +52,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     headings = "; ".join(f"{group.code}: {group.name}" for group in groups)
     return letter.paper(
         layout="wide",
-        title=f"Bảng tổng hợp kết quả chấm điểm thi đua năm {scores.season}",
+        title=f"Bảng tổng hợp kết quả chấm điểm thi đua {letter.year}",
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             PrintedTable(

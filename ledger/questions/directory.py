@@ -112,6 +112,14 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
     return found
 
 
+def season_called(ledger: Ledger, season: str) -> str:
+    """Return what papers call a season: «năm 2026», under own rules also «năm học 2026-2027»."""
+    listed = season_listed(ledger, season)
+    if listed.kind != "SCHOOL" or ledger.regulations.by_id(listed.regulation).is_shipped:
+        return f"năm {season}"
+    return f"năm học {listed.starts_on.year}-{listed.ends_on.year}"
+
+
 def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:
     """Return the units that were members on any day of a season, by their clusters' codes."""
     with ledger.reading() as connection:

@@ -29,7 +29,7 @@ from ledger.projections.eligibility import (
 )
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.award_words import AWARDS
-from ledger.questions.eligibility import VerdictView, verdict_view, verdict_words
+from ledger.questions.eligibility import VerdictView, verdict_views, verdict_words
 from ledger.questions.entrants import place_cases, streams_on_places
 from ledger.questions.left_out import Affected, left_out
 from ledger.questions.place_views import (
@@ -391,7 +391,6 @@ def _outcomes(
     outcomes = {}
     for unit, of in cases.items():
         score, row = scores.get(unit, NO_SCORE), in_cluster.get(unit)
-        grounds = placings[unit].grounds[unit] if unit in placings else None
         grade = row.grade if row else None
         if rules.grades and grade is None:
             grade = grade_of_unit(grade_of(of.facts, rules), of.facts, rules)
@@ -403,9 +402,7 @@ def _outcomes(
             regulation_status=status_on(
                 rules, None if world.supposed_rules else of.day, world.successor
             ),
-            verdicts=tuple(
-                verdict_view(c, v, None, rules, grounds) for c, v in verdicts(of, rules)
-            ),
+            verdicts=verdict_views(verdicts(of, rules), rules, placings.get(unit), unit),
             grade=grade,
             place=row.place if row else None,
         )

@@ -14,7 +14,13 @@ from ledger.questions.answer import CutView, Moment
 from ledger.questions.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.card_results import CardResult, PointsChange, card_results
 from ledger.questions.clauses import event_clauses
-from ledger.questions.directory import NamesView, names_in_season, season_listed, short_name
+from ledger.questions.directory import (
+    NamesView,
+    names_in_season,
+    season_called,
+    season_listed,
+    short_name,
+)
 from ledger.questions.eligibility import eligibilities_at, verdict_words
 from ledger.questions.log_root import made_from
 from ledger.questions.scorecard import LAYER_FIELDS
@@ -82,7 +88,7 @@ def _results(
     ranked = [standings(ledger, season, c, as_of=at, valid_on=valid_on) for c in clusters]
     units = list(dict.fromkeys(row.unit for of in ranked for row in of.rows))
     found = _Found(
-        season,
+        season_called(ledger, season),
         tuple(ranked),
         card_results(ledger, season, units, as_of=at, valid_on=valid_on),
         names_in_season(ledger, season, as_of, valid_on),
@@ -121,7 +127,7 @@ def _shown(register: AwardRegister, valid_on: date | None) -> str:
 class _Found(NamedTuple):
     """What was found of some clusters, from which each sheet is made."""
 
-    season: str
+    year: str
     ranked: tuple[Standings, ...]
     cards: Mapping[str, CardResult]
     names: NamesView
@@ -142,7 +148,7 @@ class _Found(NamedTuple):
         The columns up to the unit's name stay in view.
         """
         kept = [column.name for column in columns].index("Đơn vị") + 1
-        title = f"{title} NĂM {self.season}"
+        title = f"{title} {self.year.upper()}"
         if self.whole:
             return Tab(name, (CLUSTER, *columns), list(rows), title, self.shown, kept + 1)
         about = f"{self.ranked[0].name}. {self.shown}"
@@ -195,7 +201,7 @@ class _Found(NamedTuple):
                     group = str(first.criteria).rpartition("/")[2]
                     name += f" {group}"
                     about += f", nhóm {group}, tiêu chí ban hành lần {first.criteria_version}"
-                title = f"ĐIỂM THEO TIÊU CHÍ NĂM {self.season}"
+                title = f"ĐIỂM THEO TIÊU CHÍ {self.year.upper()}"
                 yield CriteriaTable(name, title, f"{about}. {self.shown}", alike, self._layers())
 
     def changes(self, ledger: Ledger) -> Tab:

@@ -14,7 +14,7 @@ from xlsxwriter.utility import xl_rowcol_to_cell
 from ledger.aggregates.criteria import Criterion
 from ledger.ledger import Ledger
 from ledger.questions.calendar import calendar
-from ledger.questions.directory import names_in_season
+from ledger.questions.directory import names_in_season, season_called
 from ledger.questions.unit_criteria import UnitCriteria, unit_criteria
 from ledger.refusals import Refused
 from ledger.rulebook.formulas import (
@@ -83,6 +83,8 @@ class SelfScoreForm(NamedTuple):
     cluster_name: str
     due: date | None
     entries: Mapping[str, TypedLine]
+    year: str = ""
+    """What the season is called, such as «năm 2026»."""
 
     def draw(self, book: Book) -> None:
         """Add the form and its hidden sheet to a workbook."""
@@ -103,6 +105,7 @@ def self_score_form(
         cluster_name=names.get(of.cluster, of.cluster),
         due=due[0] if due else None,
         entries=entries or {},
+        year=season_called(ledger, season),
     )
 
 
@@ -148,7 +151,8 @@ class _Drawing:
     def _top(self) -> None:
         form, page = self.form, self.page
         due = f". Hạn gửi: hết ngày {viet_day(form.due)}" if form.due else ""
-        title = f"PHIẾU TỰ CHẤM ĐIỂM THI ĐUA NĂM {form.criteria.season}"
+        year = form.year or f"năm {form.criteria.season}"
+        title = f"PHIẾU TỰ CHẤM ĐIỂM THI ĐUA {year.upper()}"
         self._across(0, title, bold=True, font_size=14)
         self._across(1, f"{form.unit_name}, {form.cluster_name}{due}")
         self._across(2, _HELP, italic=True)

@@ -97,7 +97,8 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
     assert [award.inside for award in supposed.clusters[0].places_after] == [(A, B), (C,)]
     assert {one.unit for one in supposed.units if one.changed} == {A, C, D}
     higher = f"/seasons/{SEASON}/units/{E}/what-if?criterion=I.1&points=400"
-    assert "thành Đứng thứ 1, được xét Cờ" in text_of(client, higher)
+    assert "thành Đứng thứ 1, được xét Cờ" in (page := text_of(client, higher))
+    assert f"từ {outside} thành Chưa đủ thông tin" in page
 
     for unit, level in ((B, "GK"), (C, "CO"), (D, "CO")):
         ward.put("award.propose", COUNCIL, level=level, document=PAPER, **ward.of(unit))
@@ -135,6 +136,8 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
         assert not re.search("[Nn]ếu đề nghị|tổ chức đảng|Sổ khen thưởng", page), path
     for path in ("awards", "papers"):
         assert "trình" not in text_of(client, f"/seasons/{SEASON}/{path}"), path
+    board = client.get(f"/desk/PNV:STANDING_BODY/seasons/{SEASON}/work").text
+    assert ("Thẩm định điểm" in board, "Đề nghị khen thưởng" in board) == (True, False)
     ward.put("grade.decide", COUNCIL, grade="TOT", document=PAPER, **ward.of(A))
     first = standings(ledger, SEASON, "C1").rows[0]
     assert first.grade.says == "Tốt (đã quyết định; theo quy định là Khá)"
@@ -181,5 +184,6 @@ def test_schools_with_different_scales_are_ranked_in_per_cent(office, points, ra
     assert "phần trăm" in answer.compared
     for shown in (paper(ward), repr(cluster_results(ward.stand.ledger, SEASON, "C1").sheets[0])):
         assert "90,00 % của 120,00 điểm" in shown
+        assert "năm học 2026-2027" in shown.lower()
     fed = {row["unit"]: row["rank"] for row in feed(ward.stand.ledger, "standings").rows}
     assert [fed[A], fed[B]] == ranks
