@@ -26,6 +26,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked
+from ledger.aggregates.season import RegulationAdopted
 from ledger.desk import forms, shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form
@@ -236,6 +237,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         return _to(hat, form)
     hat, names = hat.about(form.place.get("season")), names_now(ledger)
     events = ledger.journal.of_command(form.by.person, form.command)
+    adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
     return render(
         request,
         "desk/receipt.html",
@@ -246,7 +248,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
         events=_described(ledger, events, names),
-        following=_next_steps(ledger, hat, form),
+        following=[] if adopted else _next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
 

@@ -11,6 +11,7 @@ from ledger.acts.policy import TABLE, councils_served
 from ledger.acts.rights import (
     DISTRICT,
     FOR_CITY,
+    FOR_OFFICE,
     LEADS,
     SCORER,
     STANDING_BODY,
@@ -87,6 +88,8 @@ _AT_MEETING: Mapping[str, ClusterMeeting] = {
 """The kind of meeting that an act names."""
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
 """Who founds an office's own clusters: its committee, or the standing body."""
+_FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
+"""Who records reprimands where the regulation names no office that forwards them."""
 _OTHER_SCORERS = tuple(
     Right(role, "ledger") for role in (Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE)
 )
@@ -121,6 +124,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     may, rules = TABLE[act].may, scope.rules
     if FOR_CITY in may and scope.founds_clusters:
         may = (*(right for right in may if right != FOR_CITY), *_FOUNDERS)
+    if FOR_OFFICE in may and not rules.is_shipped and "OFFICE" not in rules.names:
+        may = tuple(_FOR_ITSELF_OR_OFFICE if right == FOR_OFFICE else right for right in may)
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
     if not rules.scoring.review:

@@ -37,6 +37,7 @@ from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.explanation import Explanation, explanation
 from ledger.questions.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.log_root import made_from
+from ledger.questions.placing import Placings
 from ledger.questions.year import year
 from ledger.refusals import Refused, Unknown
 from ledger.rulebook.regulation import Regulation
@@ -277,7 +278,10 @@ class Drawing:
 
     def _council(self) -> ProposingCouncil:
         name = self._names.get(self._season.council, self._season.council)
-        return ProposingCouncil(name, self._district or BLANK, self._names, self._rules)
+        to = self._rules.names.get("CHAIR") or self._district or BLANK
+        cut = Cut(self.position, self.valid_on)
+        placings = Placings(self._ledger, self._code, cut)
+        return ProposingCouncil(name, to, self._names, self._rules, placings.of_cluster)
 
 
 _SETTLED = frozenset({DisputeStage.SETTLED.value})
