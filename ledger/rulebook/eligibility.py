@@ -635,7 +635,7 @@ class UnitGrounds:
                 self._add(finding, _Limits(steps=downgrade.steps))
 
     def _inspections(self) -> None:
-        """Find what defers; an exception lifts only the very ground it was approved for (R-21)."""
+        """Find what defers; an exception lifts only its own ground (B.III.1.2-4, R-21)."""
         for n, (signs, status, exception, positions) in enumerate(self.facts.inspections):
             rule = self.rules.deferral.get(status)
             if rule is None or (rule.with_signs_only and not signs):
@@ -669,7 +669,7 @@ class UnitGrounds:
                 self._hint("MATTER", says, fact, positions)
 
     def _party(self) -> None:
-        """Find what the party rating closes, or could close (B.III.1.2-2, -5+1, R-17, R-22)."""
+        """Find what the party rating closes or could (B.III.1.2-2, B.III.1.2-5+1, R-17, R-22)."""
         rules, rating = self.rules, self.facts.party_rating
         if not rules.party_levels:
             return

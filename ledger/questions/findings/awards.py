@@ -47,7 +47,7 @@ def awards(of: Dossier) -> Iterator[Finding]:
             void = void_grounds(p for p in recorded.facts.verdict.positions if p in of.void)
             yield Finding(
                 code="AGAINST_RULES",
-                clause=clause_of(recorded, of.rules) or clause_about("award.general"),
+                clause=clause_of(recorded, of.rules) or clause_about("award.conditions"),
                 rule="R-26", says=recorded.facts.words() + void,
                 unit=recorded.stream.split("/")[2],
                 positions=(recorded.position, *recorded.facts.verdict.positions),
