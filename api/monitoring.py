@@ -31,7 +31,7 @@ router = APIRouter(tags=["health"])
 def metrics(request: Request, ledger: Asked, accept: Annotated[str, Header()] = "") -> Response:
     """Return how much is asked and recorded, and how far the transparency log has come."""
     if not knows_secret(request):
-        caller = _caller(request)
+        caller = caller_on_open_path(request)
         if caller is None:
             raise NotServed(401, _WHO, headers={"WWW-Authenticate": 'Bearer realm="thidua"'})
         if not _administers(ledger, caller):
@@ -66,7 +66,7 @@ def may_see_parts(request: Request) -> bool:
     if knows_secret(request) or (_loopback(host) and not proxied(request)):
         return True
     try:
-        caller = _caller(request)
+        caller = caller_on_open_path(request)
         return caller is not None and _administers(ledger_of(request), caller)
     except DATABASE_AWAY:
         return False
@@ -79,7 +79,7 @@ def _loopback(host: str) -> bool:
         return False
 
 
-def _caller(request: Request) -> Caller | None:
+def caller_on_open_path(request: Request) -> Caller | None:
     """Return the caller, whom the guard does not identify on an open path."""
     identity: Identity = request.app.state.identity
     try:

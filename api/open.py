@@ -11,14 +11,14 @@ from starlette.responses import Response
 from api.asking import Asked, ledger_of
 from api.bodies import Route
 from api.contract import errors
-from api.monitoring import may_see_parts
+from api.monitoring import caller_on_open_path, may_see_parts
 from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond
+from ledger.acts.policy import may_read
 from ledger.assessments import AssessmentAnswer, AssessmentRequest, assess_request
 from ledger.health import ServiceHealth
-from ledger.ledger import Ledger
 from ledger.questions.clauses import ClauseView
 from ledger.questions.clauses import clause as clause_of
-from ledger.rulebook.regulation import DEFAULT, SHIPPED
+from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
 from ledger.rulebook.regulation import regulation as shipped
 from ledger.values import Code, Value
 
@@ -77,6 +77,19 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
     return respond(request, given, {"Retry-After": str(RETRY_AFTER_SECONDS)})
 
 
+def _issued(
+    request: Request, regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT
+) -> Regulation | None:
+    """Return the issued regulation that is asked for. Only those who may read the ledger get it."""
+    caller = None if regulation in SHIPPED else caller_on_open_path(request)
+    ledger = ledger_of(request)
+    reads = caller is not None and may_read(ledger, caller.person, ledger.today())
+    return ledger.regulations.by_id(regulation) if reads else None
+
+
+_Issued = Annotated[Regulation | None, Depends(_issued)]
+
+
 @router.get(
     "/v1/clauses/{id}",
     operation_id="clause",
@@ -88,11 +101,11 @@ def clause(
     response: Response,
     id: Annotated[str, Path(min_length=1, max_length=40, examples=["B.III.1.2-1"])],  # noqa: A002
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
-    ledger: Annotated[Ledger | None, Depends(ledger_of)] = None,
+    issued: _Issued = None,
 ) -> ClauseView:
-    """Return a clause of a regulation; without a ledger, only of a shipped one."""
-    response.headers["Cache-Control"] = "public, max-age=3600"
-    return clause_of(id, ledger.regulations.by_id(regulation) if ledger else regulation)
+    """Return a clause of a regulation."""
+    response.headers["Cache-Control"] = f"{'private' if issued else 'public'}, max-age=3600"
+    return clause_of(id, issued or regulation)
 
 
 @router.post(
@@ -104,11 +117,11 @@ def clause(
 )
 def assess(
     body: AssessmentRequest,
-    ledger: Asked = None,  # type: ignore[assignment]  # programs call it with the body alone
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
+    issued: _Issued = None,
 ) -> AssessmentAnswer:
     """Return the verdict on a case, with every finding and its clause."""
-    rules = shipped(regulation) if regulation in SHIPPED else ledger.regulations.by_id(regulation)
+    rules = issued or shipped(regulation)
     try:
         given = body.model_dump(mode="json", exclude_unset=True)
         return assess_request(AssessmentRequest.model_validate(given, context=rules), rules)

@@ -149,10 +149,19 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     assert (merit[A].merit, merit[B].headline) == ("CITY_MERIT", "NOT_ELIGIBLE")
     assert "84,99 % thang điểm 100,00" in merit[B].findings[0].says
 
-    client.cookies.clear()  # the calculator is for programs, which do not sign in
-    asked = {"points": "65.00"}
-    answer = client.post(f"/v1/assessments?regulation={from_text(PROVINCE).id}", json=asked)
-    assert answer.json()["grade"] == "KHA"
+    client.cookies.clear()  # the calculator is for programs, which bring a token
+    identity = client.app.state.identity
+    identity.issuers = (identity.demo,)
+    token = identity.demo.issue(STANDING.person)
+    bearer, asked = {"Authorization": f"Bearer {token}"}, {"points": "65.00"}
+    calculator, clause = (
+        f"/v1/{path}?regulation={from_text(PROVINCE).id}" for path in ("assessments", "clauses/4.1")
+    )
+    assert client.post(calculator, json=asked, headers=bearer).json()["grade"] == "KHA"
+    assert client.get(clause, headers=bearer).json()["cited"] == "Điều 4 khoản 1"
+    for stranger in (client.post(calculator, json=asked), client.get(clause)):
+        assert stranger.status_code == 404
+        assert stranger.json()["detail"].endswith("hiện có: ha-dong-2024, sau-2025-07")
     assert client.post("/v1/assessments", json=asked).status_code == 422
 
 
