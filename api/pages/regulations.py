@@ -86,6 +86,7 @@ def comparison_page(
         first=first,
         second=second,
         others=regulations_named(ledger),
+        seasons=directory(ledger).seasons,
         subjects=rules_compared(first, second),
         wording=wording_compared(first, second),
     )

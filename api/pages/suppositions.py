@@ -1,6 +1,6 @@
 """Pages of suppositions (giả định): what would follow from another decision. Nothing is recorded.
 
-One answers what follows if a disagreement is upheld, the other what follows from any figure.
+They answer what follows if a disagreement is upheld, from any figure, and under another regulation.
 """
 
 from collections.abc import Mapping
@@ -12,9 +12,12 @@ from starlette.responses import Response
 
 from api.asking import Asked, reader
 from api.pages.rendering import CutAsked, Page, PageCut, render
+from ledger.desk.adoptions import regulations_named
 from ledger.ledger import Ledger
+from ledger.questions.answer import unknown_season
 from ledger.questions.card_page import awards_on_card
-from ledger.questions.directory import names_in_season
+from ledger.questions.clauses import rules_at_hand
+from ledger.questions.directory import directory, names_in_season
 from ledger.questions.dispute import dispute as dispute_of
 from ledger.questions.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
 from ledger.questions.scorecard import scorecard
@@ -48,6 +51,11 @@ class SupposedOutcome(NamedTuple):
     def moved(self) -> bool:
         """Return whether anything would be different for the unit."""
         return self.of.changed or self.rank_now != self.rank_then
+
+    @property
+    def reads_otherwise(self) -> bool:
+        """Return whether its place or a conclusion would differ, not only the clauses cited."""
+        return self.rank_now != self.rank_then or any(a.now != a.then for a in self.awards)
 
 
 class SupposedPoints(NamedTuple):
@@ -99,6 +107,34 @@ def other_points(
     title = f"Nếu tiêu chí {criterion} được điểm khác"
     path = f"/seasons/{season}/units/{unit}/what-if"
     return _page(request, ledger, (title, path), unit, cut, question, answer)
+
+
+@router.get("/seasons/{season}/what-if")
+def other_regulation(
+    request: Request, ledger: Asked, season: Code, cut: CutAsked, regulation: Code | None = None
+) -> Response:
+    """Return what would follow for a season's units under another regulation."""
+    listed = next((one for one in directory(ledger).seasons if one.season == season), None)
+    if listed is None:
+        raise unknown_season(ledger, season)
+    rules = rules_at_hand(ledger, season, cut.valid_on or listed.ends_on)
+    scenario = Scenario(season=season, regulation=regulation, **cut._asdict())
+    answer = what_if(ledger, scenario) if regulation else None
+    title, at = "Nếu xét theo quy định khác", f"/seasons/{season}"
+    return render(
+        request,
+        "what_if.html",
+        Page(f"{title}: {listed.name}", *cut, trail=((listed.name, at), (title, f"{at}/what-if"))),
+        title=title,
+        season=season,
+        question=None,
+        rules=rules,
+        other=ledger.regulations.by_id(regulation) if regulation else None,
+        offered=regulations_named(ledger, season),
+        answer=answer,
+        others=[one for one in outcomes(answer) if one.reads_otherwise] if answer else [],
+        names=names_in_season(ledger, season, **cut._asdict()),
+    )
 
 
 def outcomes(answer: Supposition) -> tuple[SupposedOutcome, ...]:

@@ -64,7 +64,7 @@ def found(pattern: re.Pattern[str], read: dict[str, str], quoted: Sequence[str] 
     passages = {}
     for where, whole in read.items():
         if (
-            re.search(r"/regulations(/[^/]+/compare)?$|regulation\.issue", where)
+            re.search(r"/regulations(/[^/]+/compare)?$|regulation\.issue|/2026/what-if", where)
             and "refusal" not in where
         ):
             continue

@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from api.sign_in.tokens import Issuer
 from ledger.questions.award_register import award_register
 from ledger.questions.eligibility import eligibility
 from ledger.questions.feeds import feed
@@ -149,9 +150,21 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     assert (merit[A].merit, merit[B].headline) == ("CITY_MERIT", "NOT_ELIGIBLE")
     assert "84,99 % thang điểm 100,00" in merit[B].findings[0].says
 
+    page = f"/seasons/{SEASON}/what-if"
+    assert f'href="{page}"' in client.get(f"/seasons/{SEASON}").text
+    assert "Theo " not in text_of(client, page)
+    other = f"{page}?regulation=ha-dong-2024"
+    compared = f"/regulations/ha-dong-2024/compare?with={from_text(PROVINCE).id}"
+    assert f'href="{other}"' in client.get(compared).text
+    assert "thành Quy định không có" in text_of(client, other)
+    assert "Không có gì thay đổi" in text_of(client, f"{page}?regulation={from_text(PROVINCE).id}")
+    assert "Chưa đơn vị nào" in text_of(client, "/seasons/2024/what-if?regulation=sau-2025-07")
+    for unknown in (f"{page}?regulation=x", "/seasons/1999/what-if"):
+        assert client.get(unknown).status_code == 404
+
     client.cookies.clear()  # the calculator is for programs, which bring a token
     identity = client.app.state.identity
-    identity.issuers = (identity.demo,)
+    identity.issuers = (Issuer(identity.demo.name, "thidua-ledger", identity.demo),)
     token = identity.demo.issue(STANDING.person)
     bearer, asked = {"Authorization": f"Bearer {token}"}, {"points": "65.00"}
     calculator, clause = (
