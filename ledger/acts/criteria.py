@@ -1,6 +1,6 @@
 """Acts on the criteria (bộ tiêu chí) of a cluster's groups: the Head decides their issue (B.I)."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated
 
 from pydantic import Field
@@ -25,6 +25,7 @@ from ledger.events import Event, standing, viet_stream
 from ledger.fields import NEW_CODE, Called, CodeOf
 from ledger.journal.journal import Receipt
 from ledger.refusals import Faults, Refused
+from ledger.rulebook.regulation import Regulation
 from ledger.terms import ClusterCode, CriterionCode, Document, ReasonText, SeasonCode, UnitCode
 from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef
@@ -207,7 +208,7 @@ def _issue(
         faults.refuse()
         return issued, *s.carried(issued, marked)
 
-    return desk.decide(
+    receipt = desk.decide(
         CriteriaSet,
         stream,
         decision,
@@ -217,6 +218,20 @@ def _issue(
             **{other.stream: other.version for other in others},
         },
     )
+    return receipt._replace(notices=(*receipt.notices, *_bonus_elsewhere(draft, rules(desk))))
+
+
+def _bonus_elsewhere(draft: CriteriaDraft, under: Regulation) -> Iterator[str]:
+    """Yield a warning if a table has its bonus elsewhere than an issued regulation says."""
+    inside = under.scale.bonus_inside
+    if under.is_shipped or draft.bonus_inside in {None, inside}:
+        return
+    if any(row.type == "bonus" for row in draft.criteria):
+        stated, here = ("trong", "ngoài") if inside else ("ngoài", "trong")
+        yield (
+            f"bộ tiêu chí này để điểm thưởng {here} thang điểm, còn quy định để {stated} thang "
+            f"điểm ({under.cited(under.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
+        )
 
 
 @act(

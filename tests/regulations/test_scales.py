@@ -36,7 +36,7 @@ from ledger.workbooks.sheet import workbook
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
 from tests.evidence.published import Log
 from tests.pages.conftest import application
-from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, under
+from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 from tests.spreadsheet import Computed, worked_out
 
 D = Decimal
@@ -379,3 +379,21 @@ def test_after_a_change_of_regulation_the_next_issue_has_the_new_scale(office):
     )
     assert submit(ward, B, figures).total == 105
     assert scorecard(ward.stand.ledger, SEASON, A).figure == 108
+
+
+def test_a_table_with_its_bonus_elsewhere_than_the_regulation_says_is_warned_of(office):
+    ward = under(office.stand, WARD, None)
+
+    def notices(base: str, *, inside: bool) -> tuple[str, ...]:
+        rows = [
+            {"code": "I", "name": "Việc", "max": base, "type": "graded", "scored_by": "SELF"},
+            {"code": "II", "name": "Thưởng", "max": "20", "type": "bonus", "scored_by": "SELF"},
+        ]
+        return ward.put(
+            "criteria.issue", HEAD, season=SEASON, cluster="C1", group="CHUNG", criteria=rows,
+            bonus_inside=inside, document=PAPER, reason="sửa",
+        ).notices  # fmt: skip
+
+    assert notices("980", inside=True) == ()
+    (says,) = notices("1000", inside=False)
+    assert "điểm thưởng ngoài thang điểm, còn quy định để trong thang điểm (Điều" in says

@@ -117,3 +117,22 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     filled = [one.attributes for one in form.main.all("input")]
     kept = [one["value"] for one in filled if one.get("name", "").endswith(".points")]
     assert [value for value in kept if value] == ["-30,00"]  # all that the line can lose
+
+
+@pytest.mark.parametrize(("post", "said"), [(None, True), ("CHIEF", False)])
+def test_a_tariff_for_chiefs_says_that_it_lacks_the_post(office, at_desk, post, said):
+    ward, head = under(office.stand, TEXT), at_desk(HEAD.person)
+    ward.put(
+        "year.register-model", member(A), date(2026, 1, 5), season=SEASON, cluster="C1",
+        kind="MODEL", title="Một cửa",
+    )  # fmt: skip
+    ward.put(
+        "conduct.record-discipline", STANDING, code="KL1", form="WARNING", leader=True, post=post,
+        person="p-1", document={"printed": "QĐ 7/QĐ-KL"}, on_behalf_of="UBQ", **ward.of(A),
+    )  # fmt: skip
+    ward.reviewing(A)
+    form = f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.adjust?season={SEASON}&unit={A}&criterion=P.1"
+    for path in (f"/seasons/{SEASON}/units/{A}/scorecard", form):
+        text = head.read(path).main.one("section", **{"aria-labelledby": "charges"}).text
+        assert ("hoặc cấp phó thì mức trừ là 20,00 điểm" in text) == said
+        assert ("Tổng mức trừ là 20,00 điểm" in text) != said

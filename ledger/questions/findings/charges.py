@@ -6,7 +6,7 @@ card may lose more, for other reasons. Nothing here changes a card: a person app
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from decimal import Decimal
 
@@ -60,6 +60,7 @@ class ChargedCard:
     `proposed` is their sum and `room` what may still be taken, both within the scale's `limit` on
     deductions. `to_apply` is what the card lacks, apart from reprimands that are yet to be applied.
     `differs` says in Vietnamese how the card departs from the tariffs, since the day `since`.
+    `undecided` are the charges that would apply if a leader of unknown post is a chief or a deputy.
     """
 
     unit: str
@@ -72,6 +73,7 @@ class ChargedCard:
     room: Points | None = None
     differs: str | None = None
     since: date | None = None
+    undecided: tuple[Charge, ...] = ()
 
 
 def off_tariff(of: Dossier) -> Iterator[Finding]:
@@ -93,9 +95,12 @@ def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
     streams = {place.unit: f"scorecard/{of.code}/{place.unit}" for place in of.members}
     cards = {unit: Scorecard.folded(s, of.streams.get(s, ())) for unit, s in streams.items()}
     found = [*_reprimands(of), *_disciplines(of, cards), *_late_reports(of)]
+    if_chiefs = [one for one in _disciplines(of, cards, if_chief=True) if one not in found]
     for unit, card in cards.items():
-        if own := [charge for whose, charge in found if whose == unit]:
-            yield _against(of, unit, card, own)
+        own = [charge for whose, charge in found if whose == unit]
+        undecided = tuple(charge for whose, charge in if_chiefs if whose == unit)
+        if own or undecided:
+            yield replace(_against(of, unit, card, own), undecided=undecided)
 
 
 def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
@@ -109,14 +114,17 @@ def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
                 )  # fmt: skip
 
 
-def _disciplines(of: Dossier, cards: dict[str, Scorecard]) -> Iterator[tuple[str, Charge]]:
+def _disciplines(
+    of: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
+) -> Iterator[tuple[str, Charge]]:
+    """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
     for stream, history in of.streams.items():
         if not stream.startswith("conduct/"):
             continue
         conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
         for one in conduct.disciplines.values():
             unit = one.counts_for or conduct.unit
-            chief = one.post == "CHIEF"
+            chief = one.post == "CHIEF" or (if_chief and one.leader and one.post is None)
             tariff = for_discipline(of.rules, one.form, leader=one.leader, chief=chief)
             if tariff is None or one.withdrawn or unit not in cards:
                 continue
