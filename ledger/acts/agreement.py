@@ -56,7 +56,7 @@ class Agreed(Value):
 @act(
     "cluster.agree-scores",
     "seasons/{season}/clusters/{cluster}/agreements",
-    says="Thống nhất kết quả chấm điểm tại họp trừ bị",
+    says="Thống nhất kết quả chấm điểm",
     about="score.agree",
     may=(HEAD, DELEGATED),
     ends_with_season=True,

@@ -28,6 +28,8 @@ from ledger.terms import (
 from ledger.topics import clause_about
 
 CLUSTER = "cluster/{cluster}"
+_ALSO_CALLED = {"thống nhất kết quả chấm điểm tại họp trừ bị": "cluster.agree-scores"}
+"""Further names by which a delegation may give an act."""
 
 
 def _act_named(given: object) -> object:
@@ -35,7 +37,8 @@ def _act_named(given: object) -> object:
     if not isinstance(given, str):
         return given
     title = given.strip().strip("«»").casefold()
-    return next((name for name, row in TABLE.items() if row.says.casefold() == title), given)
+    named = (name for name, row in TABLE.items() if row.says.casefold() == title)
+    return next(named, _ALSO_CALLED.get(title, given))
 
 
 DelegableAct = Annotated[DelegatedAct, BeforeValidator(_act_named)]

@@ -283,7 +283,7 @@ def test_a_deputy_acts_within_the_acts_and_the_days_of_the_delegation_only(offic
     )  # fmt: skip
     assert answer.says.endswith(
         "; đơn vị này chỉ được ủy quyền: chủ trì họp trừ bị, từ ngày 15/12/2024 đến hết ngày "
-        "25/12/2024, chỉ các việc «Thống nhất kết quả chấm điểm tại họp trừ bị»"
+        "25/12/2024, chỉ các việc «Thống nhất kết quả chấm điểm»"
     )
     receipt = office.put("cluster.agree-scores", DEPUTY, date(2024, 12, 25), **of)
     assert receipt.events[0].on_behalf_of == HEAD_UNIT
@@ -321,7 +321,7 @@ def test_what_is_not_the_heads_to_entrust_is_refused_with_what_is(office, acts):
         from_day="2024-12-15", to_day="2024-12-25", season="2024", document=PAPER, acts=acts,
     )  # fmt: skip
     assert (answer.under, answer.field) == ("A.II.2.2", "acts")
-    assert "«Thống nhất kết quả chấm điểm tại họp trừ bị»" in answer.says
+    assert "«Thống nhất kết quả chấm điểm»" in answer.says
 
 
 def test_delegations_are_told_with_scope_acts_period_and_end(office):
@@ -355,3 +355,13 @@ def test_leadership_is_told_as_of_any_cut_and_of_known_clusters_only(office):
     office.put("event.declare-error", COUNCIL, position=mistaken.position, reason="nhập nhầm")
     assert len(terms(office)) == 1
     assert len(terms(office, as_of=mistaken.position)) == 2
+
+
+@pytest.mark.parametrize("ending", ["", " tại họp trừ bị"])
+def test_the_agreement_is_delegated_by_its_title_with_or_without_the_meeting(office, ending):
+    office.put(
+        "cluster.delegate", HEAD, cluster="C1", deputy=DEPUTY_UNIT, scope="chủ trì",
+        from_day="2024-12-15", to_day="2024-12-25", season="2024", document=PAPER,
+        acts=[f"Thống nhất kết quả chấm điểm{ending}"],
+    )  # fmt: skip
+    assert told(office).delegations[0].acts == ("cluster.agree-scores",)
