@@ -1,6 +1,7 @@
 """Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
 
 from collections.abc import Callable, Sequence
+from datetime import date
 from decimal import Decimal
 from functools import partial
 from typing import Annotated
@@ -44,6 +45,7 @@ from ledger.aggregates.dispute.terms import (
 )
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.events import Event
 from ledger.fields import Called
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
@@ -213,11 +215,30 @@ def reserve(
 ) -> Receipt:
     """Keep the opinion of the author's unit on record."""
     at = meeting_named(desk, season, meeting)
-    return desk.decide(
-        Dispute,
+    return _at_meeting(
+        desk,
         DISPUTE.format(season=season, dispute=dispute),
+        at,
         lambda d: d.reserve(desk.mandate.by.body, reason=reason, meeting=at.stream if at else None),
     )
+
+
+def _at_meeting(
+    desk: Desk, stream: str, at: Meeting | None, decision: Callable[[Dispute], Event]
+) -> Receipt:
+    """Record what a cluster did at a meeting, with a warning if that lies before the disagreement.
+
+    This is not refused: one that was raised there may have been entered later without naming it.
+    """
+    arose = arose_on(desk.ledger, desk.state(Dispute, stream)) if at else date.min
+    receipt = desk.decide(Dispute, stream, decision)
+    if at is None or at.held_on is None or at.held_on >= arose:
+        return receipt
+    says = (
+        f"cuộc họp đã chọn họp ngày {viet_day(at.held_on)}, trước ngày ý kiến được nêu "
+        f"({viet_day(arose)}); chỉ đúng nếu ý kiến đã nêu tại cuộc họp đó mà ghi vào sổ sau"
+    )
+    return receipt._replace(notices=(*receipt.notices, says))
 
 
 @act(
@@ -238,9 +259,10 @@ def settle(
 ) -> Receipt:
     """Record that the cluster settled the disagreement itself."""
     at = meeting_named(desk, season, meeting)
-    return desk.decide(
-        Dispute,
+    return _at_meeting(
+        desk,
         DISPUTE.format(season=season, dispute=dispute),
+        at,
         lambda d: d.settle(outcome=outcome, meeting=at.stream if at else None),
     )
 

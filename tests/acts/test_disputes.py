@@ -166,3 +166,20 @@ def test_a_party_that_votes_is_shown_and_the_decision_is_made_known(office):
         **DECISION, **OF,
     )  # fmt: skip
     assert office.total(A, "council") == Decimal("947.50")
+
+
+@pytest.mark.parametrize(("named", "warned"), [({}, True), ({"meeting": "TB"}, False)])
+def test_a_meeting_before_the_disagreement_is_recorded_with_a_warning(office, named, warned):
+    held, later = date(2024, 12, 10), date(2024, 12, 12)
+    office.put(
+        "meeting.hold", HEAD, held, meeting="TB", kind="PREPARATORY", chair=HEAD_UNIT,
+        present=UNITS, **OF_CLUSTER,
+    )  # fmt: skip
+    told = {"code": "YK1", "kind": "RANKING", "reason": "chưa đúng", **named}
+    office.put("dispute.raise", member(A), later, **told, **OF_CLUSTER)
+    for receipt in (
+        office.put("dispute.reserve", member(A), later, meeting="TB", **OF),
+        office.put("dispute.settle", HEAD, later, meeting="TB", outcome="giữ nguyên", **OF),
+    ):
+        said = "10/12/2024, trước ngày ý kiến được nêu (12/12/2024)"
+        assert [said in says for says in receipt.notices] == [True] * warned
