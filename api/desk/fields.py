@@ -297,7 +297,7 @@ class _Drawing:
         code = names_something(field)
         if code is None:
             return None
-        found = self._choices.of(*code.kinds)
+        found = self._choices.fitting(self._choices.of(*code.kinds))
         if code.kinds == ("person",):
             return (*found, self._outsider(name, found))
         if "unit" in code.kinds:

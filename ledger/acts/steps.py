@@ -20,7 +20,13 @@ from ledger.acts.rights import (
 )
 from ledger.acts.scope import Scope, resolve
 from ledger.aggregates.body import BodyKind
-from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, before_agreement, before_council
+from ledger.aggregates.scorecard.stages import (
+    LOCKED,
+    OPEN_FOR_UNIT,
+    CardStage,
+    before_agreement,
+    before_council,
+)
 from ledger.ledger import Ledger
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
@@ -166,6 +172,7 @@ def stages_in(rules: Regulation, act: str, stated: Collection[str]) -> Collectio
         "scorecard.enter": OPEN_FOR_UNIT,
         "cluster.agree-scores": before_agreement(rules),
         "scorecard.verify": before_council(rules),
+        "scorecard.determine": before_council(rules) | LOCKED | {CardStage.CLOSED},
         "cluster.verify-scores": before_council(rules),
     }.get(act, stated)
 

@@ -21,9 +21,11 @@ from ledger.aggregates.award import Award, Level
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.year.terms import VIET_DUTY
 from ledger.code_names import names_of
 from ledger.desk.adoptions import proposed_adoption, regulations_named
@@ -118,6 +120,30 @@ class Choices(KnownPlace):
             return tuple(groups)
         return _narrowed(groups, lambda unit: unit in given or self.takes(unit))
 
+    def fitting(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+        """Return a field's choices without those that an act on a register refuses on any day."""
+        act, here = self._action.name, self._place.get("cluster")
+        if act == "role.end":
+            return _narrowed(groups, {body for body, _ in self._roles_had}.__contains__)
+        if here is None or act not in {"cluster.admit", "cluster.merge"}:
+            return tuple(groups)
+        found = self._ledger.journal.below("cluster/")
+        clusters = {s.partition("/")[2]: Cluster.folded(s, h) for s, h in found.items()}
+        if act == "cluster.merge":
+            refused = {here, *(code for code, one in clusters.items() if one.to_day)}
+        else:
+            first = (here in clusters and clusters[here].from_day) or date.min
+            bound = (b for one in clusters.values() if not one.to_day for b in one.memberships)
+            refused = {b.what for b in bound if b.to_day is None and b.from_day <= first}
+        return _narrowed(groups, lambda code: code not in refused)
+
+    @cached_property
+    def _roles_had(self) -> list[tuple[str, str]]:
+        """Return the roles that the person of the place has or had, as body and role."""
+        stream = f"role/{self._place.get('person', '')}"
+        state = RoleBinding.folded(stream, self._ledger.journal.histories([stream])[stream])
+        return [(one.what.body, one.what.role.value) for one in state.bindings]
+
     def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
         """Return the choices for a part of the act's place without those that its stage refuses."""
         if name == "unit":
@@ -176,8 +202,9 @@ class Choices(KnownPlace):
             return {role.value}
         if names == names_of(Authority):
             return {"CITY", "DISTRICT", *(award.granted_by for award in self.rules.awards)}
-        if names == names_of(Role) and act == "erasure.order":
-            return {right.role.value for right in APPROVES if right.role}
+        if names == names_of(Role) and act in {"role.end", "erasure.order"}:
+            approving = {right.role.value for right in APPROVES if right.role}
+            return {held for _, held in self._roles_had} if act == "role.end" else approving
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
             return names.keys() - {role.value}
         return names

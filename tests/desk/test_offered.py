@@ -9,6 +9,7 @@ from ledger.desk.choices import Choices
 from ledger.desk.open_matters import takes
 from ledger.fields import example_of
 from tests.acts.conftest import (
+    ADMIN,
     CITY,
     COUNCIL,
     FIRST,
@@ -124,3 +125,26 @@ def test_the_drafts_on_a_card_or_an_award_go_when_it_is_past_them(office):
     assert sorted(drafts(office, COUNCIL)) == ["award.propose", "scorecard.determine"]
     office.granted(A)
     assert drafts(office, COUNCIL) == ["scorecard.determine"]
+
+
+def test_acts_on_registers_and_a_determination_are_offered_what_they_can_take(office, at_desk):
+    def offered(by, address: str, name: str) -> list[str]:
+        form = at_desk(by.person).read(f"/desk/{by.body}:{by.role.value}/acts/{address}").main
+        lists = [one for one in form.all("select") if one.attributes["name"].startswith(name)]
+        boxes = [one.attributes["value"] for one in form.all("input", name=name)]
+        return values(lists[0]) if lists else [code for code in boxes if code]
+
+    office.put("unit.register", STANDING, FIRST, code="PX99", name="Phường Mới", from_day=FIRST)
+    assert offered(CITY, "cluster.admit?cluster=C1", "unit") == ["PX99"]
+    for code in ("C2", "C3"):
+        office.put(
+            "cluster.establish", CITY, FIRST, code=code, name=f"Cụm {code}", kind="CUM",
+            council="HD", from_day=FIRST, document=PAPER,
+        )  # fmt: skip
+    office.put("cluster.dissolve", CITY, cluster="C3", to_day="2024-06-30", document=PAPER)
+    assert offered(CITY, "cluster.merge?cluster=C1", "clusters") == ["C2"]
+    ending = f"role.end?person={member(A).person}"
+    assert [offered(ADMIN, ending, name) for name in ("body", "role")] == [[A], ["MEMBER"]]
+    office.agreed(A)
+    office.reviewing(UNITS[-1])
+    assert offered(COUNCIL, "scorecard.determine?season=2024", "unit") == [A]
