@@ -7,9 +7,22 @@ rule for whether a text names somebody (`desk.names_in`).
 from collections.abc import Iterator
 
 from ledger.acts.policy import TABLE
+from ledger.journal.statements import Write
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now
 
+ERASED = "_erased:"
+"""Before a field's name in the saves of a shared form: an erasure emptied that field then."""
+
+_MARK = """
+    insert into desk.saves (form, n, field, typed, page, person)
+    select distinct s.form, (select max(n) + 1 from desk.saves where form = s.form),
+           %s::text || s.field, '{}'::text[], '', ''
+      from desk.saves s join ledger.names held on held.council = %s and held.person = %s
+     where exists (select from unnest(s.typed) one where desk.names_in(one, held.name)
+                       or s.field ~ '(^|[.])person$' and one = held.person)
+        on conflict do nothing
+"""
 _NAMING = """
     select 'letterhead', office, '', count(*) from desk.letterheads
      where desk.cleared(settings, %(name)s) <> settings group by office
@@ -52,6 +65,14 @@ def names_in(ledger: Ledger, text: str, name: str) -> bool:
     with ledger.glancing() as connection:
         [(found,)] = connection.execute("select desk.names_in(%s, %s)", (text, name))
     return bool(found)
+
+
+def marking_fields(council: str, person: str) -> Write:
+    """Return the statement that marks the fields of shared forms which an erasure is to empty.
+
+    By the marks, a sheet that is still open in a browser does not save the name again.
+    """
+    return _MARK, (ERASED, council, person)
 
 
 def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:

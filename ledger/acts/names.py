@@ -11,7 +11,7 @@ from pydantic import Field
 from ledger.acts.accounts import unlinking
 from ledger.acts.act import PRIVATE, Desk, act
 from ledger.acts.administrators import keep_administrator
-from ledger.acts.erased_names import names_in, touched
+from ledger.acts.erased_names import marking_fields, names_in, touched
 from ledger.acts.needed import Needed, Paper, Reason
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import NameRegister
@@ -108,7 +108,7 @@ def erase_person(
             *also,
         ],
         relies_on=version,
-        beside=[named(council, person, None), *beside],
+        beside=[marking_fields(council, person), named(council, person, None), *beside],
     )
     return receipt._replace(notices=notices)
 

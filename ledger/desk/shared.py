@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.actors import Actor, Role
+from ledger.acts.erased_names import ERASED
 from ledger.desk import forms, reissues
 from ledger.desk.draft_rows import renamed, renumbering, row_of, subjects
 from ledger.desk.forms import CLEAR, COLUMNS, Form, Typed, new_id
@@ -45,6 +46,7 @@ _SAVES = (
     "select distinct on (field) field, typed from desk.saves"
     " where form = %s and (n <= %s or page = %s) order by field, n desc"
 )
+_ERASED_SINCE = "select field from desk.saves where form = %s and n > %s and field ^@ %s"
 _LAST = "select distinct on (field) field, person from desk.saves where form = %s order by field, n desc"  # noqa: E501
 _SAVE = (
     "insert into desk.saves (form, n, field, typed, page, person, over, over_person)"
@@ -368,8 +370,13 @@ def _begun(
 
 
 def _changes(connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage) -> _Changes:
-    """Return the fields that a page changed."""
+    """Return the fields that a page changed; not those in which it still shows an erased name."""
     shown = dict(connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall())
+    if page.id:
+        marks = connection.execute(_ERASED_SINCE, (form.id, page.seen_of(form), ERASED))
+        erased = {mark.removeprefix(ERASED) for (mark,) in marks} & {field for field, _ in typed}
+        if emptied := {field: shown[field] for field in erased if "" in shown.get(field, ())}:
+            typed = _merged(typed, emptied)
     sent, standing = _by_field(typed), _by_field(form.typed)
     found: _Changes = {}
     for field in dict.fromkeys((*sent, *standing)):

@@ -121,3 +121,27 @@ def test_the_form_offers_the_stored_names_also_of_persons_without_a_role(named, 
     page = at_desk(STANDING.person).read("/desk/PNV:STANDING_BODY/acts/person.erase?council=HD")
     offered = [one.text for one in page.main.one("select", name="person").all("option")]
     assert offered[1:] == [f"{NAME} (n-777)", "Lê Nguyễn Văn An (n-778)"]
+
+
+def test_a_sheet_left_open_does_not_save_the_erased_name_again(named, at_desk):
+    clerk, ledger = at_desk(member(A).person), named.stand.ledger
+    desk, note = f"/desk/{A}:MEMBER", "notes.0.note"
+
+    def opened() -> dict[str, str]:
+        sheet = clerk.read(f"{desk}/seasons/2024/units/{A}/self-score").main
+        fields = [one.attributes for one in sheet.all("input", type="hidden")]
+        return {one["name"]: one.get("value", "") for one in fields}
+
+    def saved(page: dict[str, str], **typed: str) -> dict[str, str]:
+        clerk.send(f"{desk}/acts/scorecard.submit", **page | typed | {"_do": "save"})
+        return dict(shared.begun(ledger, member(A))[0].typed)
+
+    assert saved(opened(), **{note: NAME})[note] == NAME
+    left_open = opened()
+    named.put("person.erase", STANDING, **LAW, **OF)
+    for points in ("7", "8"):
+        kept = saved(left_open, **{note: NAME, "lines.0.points": points})
+        assert (kept[note], kept["lines.0.points"]) == ("", points)
+    with ledger.glancing() as connection:
+        assert NAME not in str(connection.execute("table desk.saves").fetchall())
+    assert saved(opened(), **{note: "Chủ tịch"})[note] == "Chủ tịch"
