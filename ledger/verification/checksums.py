@@ -28,7 +28,7 @@ SUMMED = (SCORES, HISTORIES, EVENTS)
 
 _SECRET = secrets.token_bytes(16)
 _COPY = SQL(
-    "copy (select * from {}) to stdout (format csv, null 'null', encoding 'UTF8', force_quote ({}))"
+    "copy (select {} from {}) to stdout (format csv, null 'null', encoding 'UTF8', force_quote ({}))"
 )
 
 
@@ -63,6 +63,12 @@ def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
 
 def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[Buffer]:
     """Yield the rows of a live table, quoted as `as_csv_rows` quotes them."""
-    quoted = [Identifier(name) for name, kind in table.columns if not kind.startswith("int")]
-    with connection.cursor().copy(_COPY.format(LIVE.of(table), SQL(", ").join(quoted))) as copy:
+    # As text a boolean is «true», as in JSON; COPY by itself would write «t».
+    columns = SQL(", ").join(
+        SQL("{}::text" if kind == "bool" else "{}").format(Identifier(name))
+        for name, kind in table.columns
+    )
+    quoted = [Identifier(n) for n, kind in table.columns if not kind.startswith(("int", "bool"))]
+    statement = _COPY.format(columns, LIVE.of(table), SQL(", ").join(quoted))
+    with connection.cursor().copy(statement) as copy:
         yield from copy

@@ -8,6 +8,7 @@ from functools import partial
 import pytest
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.steps import lacks
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.kinds import PaperKind
@@ -21,6 +22,7 @@ from ledger.questions.scorecard import scorecard
 from ledger.questions.season_duties import season_duties
 from ledger.questions.turns import turns
 from ledger.refusals import Refused
+from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import (
     ADMIN,
     CITY,
@@ -297,7 +299,7 @@ def test_no_form_of_the_desk_has_an_id_twice(heard, at_desk):
     sit(heard, "HD-23", 23)
     heard.reviewing(B)
     place = f"season=2024&cluster=C1&unit={A}&dispute=YK-01&group=CHUNG&criterion=I.3"
-    left, found = dict(ACTIONS), {}
+    left, found = {act: one for act, one in ACTIONS.items() if not lacks(regulation(), act)}, {}
     for who in (
         HEAD,
         DEPUTY,

@@ -56,6 +56,9 @@ def fact(act: Any, what: str, **fields: Any) -> Fact:
 
 def nominate(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
     unit, level = act.path["unit"], act.body["level"]
+    if "meeting" not in act.body:
+        no(422, "A.II.3.3")
+        return []
     meeting = yearend(known, act.body["meeting"], scope.cluster, no)
     if meeting is None:
         return []

@@ -375,6 +375,9 @@ def answer(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]
 
 
 def agree(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
+    if "meeting" not in act.body:
+        no(422, "B.II.4")
+        return []
     meeting_for(known, act, scope, no)
     units = [c["unit"] for c in act.body["cards"]]
     if len(set(units)) < len(units):
