@@ -5,6 +5,7 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends, Path, Query
 from fastapi.exceptions import RequestValidationError
 from pydantic import Field, ValidationError
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -77,14 +78,17 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
     return respond(request, given, {"Retry-After": str(RETRY_AFTER_SECONDS)})
 
 
-def _issued(
+async def _issued(
     request: Request, regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT
 ) -> Regulation | None:
     """Return the issued regulation that is asked for. Only those who may read the ledger get it."""
-    caller = None if regulation in SHIPPED else caller_on_open_path(request)
-    ledger = ledger_of(request)
-    reads = caller is not None and may_read(ledger, caller.person, ledger.today())
-    return ledger.regulations.by_id(regulation) if reads else None
+
+    def for_a_reader() -> Regulation | None:
+        caller, ledger = caller_on_open_path(request), ledger_of(request)
+        reads = caller is not None and may_read(ledger, caller.person, ledger.today())
+        return ledger.regulations.by_id(regulation) if reads else None
+
+    return None if regulation in SHIPPED else await run_in_threadpool(for_a_reader)
 
 
 _Issued = Annotated[Regulation | None, Depends(_issued)]

@@ -28,7 +28,8 @@ SUMMED = (SCORES, HISTORIES, EVENTS)
 
 _SECRET = secrets.token_bytes(16)
 _COPY = SQL(
-    "copy (select {} from {}) to stdout (format csv, null 'null', encoding 'UTF8', force_quote ({}))"
+    "copy (select {} from {}) to stdout"
+    " (format csv, null 'null', encoding 'UTF8', force_quote ({}))"
 )
 
 
