@@ -56,7 +56,7 @@ def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str
     counted: dict[str, str | None] = dict.fromkeys(rows)  # None: the cell as it is
     surpluses = []
     for code, leaf in summing.leaves.items():
-        if leaf.span()[1] > leaf.max:
+        if code in rows and leaf.span()[1] > leaf.max:
             cell = f"SUM({xl_rowcol_to_cell(rows[code], column)})"  # a blank result gives text
             counted[code] = f"MIN({cell},{leaf.max})"
             surpluses.append(f"MAX({cell}-{leaf.max},0)")

@@ -11,6 +11,7 @@ import pytest
 
 from api.desk.regulation_form.citations import clause_id, split_letter
 from api.desk.regulation_form.draft import PASTED, Draft
+from api.desk.regulation_form.editing import _outcomes
 from api.desk.regulation_form.outline import AWARDS, TOPICS
 from api.desk.regulation_form.written import WrittenDraft
 from ledger.regulation_files.copies import copy_of
@@ -139,3 +140,36 @@ def test_a_citation_quotes_its_clause_with_the_points_below_it():
 
 def test_every_deadline_of_the_format_can_be_chosen():
     assert {*TOPICS["deadlines"].entries[0].choices} == {*get_args(Duty)}
+
+
+def test_a_share_is_not_taken_for_points_or_for_a_number_of_units():
+    draft = Draft.of(WARD, {})
+    flag, _, local = draft.rows(AWARDS)
+    typed = {f"{local}.threshold": "80%", f"{local}.places": "20 %"}
+    for name, value in {**typed, f"{flag}.ballot_percent": "75%"}.items():
+        draft.set(name, value)
+    written = WrittenDraft(draft)
+    assert all("dấu %" in written.faults[name][0] for name in typed)
+    assert written.tables["awards"][0]["ballot_percent"] == 75
+
+
+def test_a_draft_keeps_the_year_of_an_undated_paper_and_tells_like_citations_apart():
+    text = """id = "a"
+title = "Quy chế"
+valid_from = 2026-01-01
+paper = { issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2025, subject = "Quy chế" }
+scale = { clause = "m", total = "100.00" }
+clauses = [
+  { id = "d", cited = "Điều 1", text = "Phạm vi" }, { id = "m", cited = "Mục 1", text = "100" },
+]"""
+    tables = WrittenDraft(Draft.of(text, {})).tables
+    assert (tables["paper"]["year"], tables["scale"]["clause"]) == (2025, "m")
+
+
+def test_two_cases_in_the_same_words_show_each_its_own_outcome():
+    draft = Draft.of(WARD, {})
+    right, wrong, *_ = draft.rows(TOPICS["cases_facts"])
+    draft.set(f"{wrong}.says", draft.value(f"{right}.says"))
+    draft.set(f"{wrong}.facts.points", "1")
+    outcomes = _outcomes(draft)
+    assert (outcomes[right].passed, outcomes[wrong].passed) == (True, False)

@@ -1,19 +1,44 @@
 """Citations (viện dẫn): the clause that «Điều 7 khoản 2» means, and a letter split into clauses."""
 
 import re
+import unicodedata
+from collections import Counter
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.values import fold_marks
 
-_PARTS = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b", r"khoản\s*(\d+)", r"điểm\s+(\d+|[a-zđ])\b")
+_NUMBER = r"\d+(?:\.\d+)*"
+_OF_ARTICLE = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b",)
+_OF_SECTION = (r"phần\s+([A-HIVX]+|\d+)\b(?!\.\w)", r"mục\s+((?:[A-HIVX]+|\d+)(?:\.[a-zđ\d]+)*)")
+_BELOW = (rf"khoản\s*({_NUMBER})", rf"điểm\s+({_NUMBER})\b", r"(?:điểm|tiết)\s+([a-zđ])\b")
 _NO_PART_OF_ID = frozenset({"muc", "phan", "khoan", "diem", "cua"})
 
-_ARTICLE = re.compile(r"(?P<label>Đ(?:iều|IỀU)\s+(?P<n>\d+[a-zđ]?)\s*(?:[.:]|$))\s*(?P<text>.*)")
-_SECTION = re.compile(r"(?P<label>(?P<n>[IVX]{1,5})\s*[./-])\s+(?P<text>.*)")
-_PARAGRAPH = re.compile(r"(?P<label>(?P<n>\d{1,2})[.)])(?!\d)\s*(?P<text>.*)")
-_POINT = re.compile(r"(?P<label>(?P<n>[a-zđ])(?:\)|\.\s))\s*(?P<text>.*)")
-_BETWEEN = re.compile(r"Nơi nhận|TM\.\s|KT\.\s|(?:Chương|CHƯƠNG)\s+[IVX\d]+\b|Mục \d+\.")
-"""Begins what belongs to no clause: addressees, signature, headings."""
+_ARTICLE = re.compile(
+    r"(?P<label>Đ(?:iều|IỀU) ?(?P<n>\d{1,3}[a-zđ]?)\b ?(?:[.:](?!\d)|[-–—]|$|"
+    r"(?P<bare>(?<= )(?!Quy chế|Quy định này|Luật|Nghị|Thông tư|Quyết định))))\s*(?P<text>.*)"
+)
+_PART = re.compile(r"(?P<label>(?P<n>[A-H]) ?[./-])\s+(?P<text>.*)")
+_SECTION = re.compile(r"(?P<label>(?P<n>[IVX]{1,5}) ?[./-])\s+(?P<text>.*)")
+_PARAGRAPH = re.compile(r"(?P<label>(?P<n>\d{1,2})[.)/])(?!\d)\s*(?P<text>.*)")
+_SUBPARAGRAPH = re.compile(r"(?P<label>(?P<n>\d{1,2}\.\d{1,2})[.)]?)\s+(?P<text>.*)")
+_POINT = re.compile(r"(?P<label>(?P<n>[a-zđ])(?:\)|[./]\s))\s*(?P<text>.*)")
+_LOWER_LEVELS = (("khoản", _PARAGRAPH), ("điểm", _SUBPARAGRAPH), ("điểm", _POINT))
+_ROMAN = [tens + ones for tens in ("", "X") for ones in "I II III IV V VI VII VIII IX X".split()]  # noqa: SIM905
+_ORDERS = (_ROMAN, [*"ABCDEFGH"], [*"abcdđeghiklmnopqrstuvxy"], [*"defghijklmnopqrstuvwxyz"])
+
+_SIGNED = re.compile(r"Nơi nhận ?:?(?:$| TM\.| KT\.)|(?:TM|KT|TL)\. ?[A-ZĐỦ]")
+_HEADING = re.compile(
+    r"(?i:(?:chương|mục|phần) (?:[ivx]+|\d+|thứ \w+)\b|phụ lục\b(?: (?:số )?[ivx\d]+\b)?)"
+    r"(?:[.:]| [-–])? ?(?P<title>.*)"
+)
+_ENDED = re.compile(r"[.;:!?…)”»]$")
+_LEADS_TO_ARTICLE = re.compile(
+    r"(?:,|\b(?:tại|theo|của|và|hoặc|ở|đến|từ|với|như|trong|(?i:khoản) \d+|điểm [a-zđ]))$"
+)
+_LEADS_TO_NUMBER = re.compile(r"\b(?:Điều|[Kk]hoản|[Mm]ục|tại)$")
+_LONGEST_JOINED = 2_000
+_AFTER_BASES = re.compile(r"Theo đề nghị|Xét |Nhằm |Kính gửi|QUYẾT ĐỊNH")
 
 
 def clause_id(citation: str) -> str:
@@ -21,17 +46,31 @@ def clause_id(citation: str) -> str:
 
     >>> clause_id("Điều 7 khoản 2"), clause_id("điểm đ, khoản 2 Điều 7"), clause_id("Mục II điểm 3")
     ('7.2', '7.2.dd', 'II.3')
+    >>> clause_id("điểm 1.2 khoản 1 mục III phần B"), clause_id("mục B.III.1.2")
+    ('B.III.1.2', 'B.III.1.2')
     """
-    left, parts = citation, []
-    if re.search(_PARTS[0], left, re.IGNORECASE):
-        for pattern in _PARTS:
-            if found := re.search(pattern, left, re.IGNORECASE):
-                parts.append(found[1].lower().replace("đ", "dd"))
-                left = left.replace(found[0], " ", 1)
+    left, parts, paragraph = unicodedata.normalize("NFC", citation), [], ""
+    for top in (_OF_ARTICLE, _OF_SECTION):
+        if not parts and any(re.search(pattern, left, re.IGNORECASE) for pattern in top):
+            for pattern in (*top, *_BELOW):
+                if found := re.search(pattern + r"(?![\w+-]|\.\w)", left, re.IGNORECASE):
+                    part = found[1] if pattern in _OF_SECTION else found[1].lower()
+                    parts.append(part.replace("đ", "dd").removeprefix(paragraph))
+                    paragraph = f"{part}." if pattern == _BELOW[0] else ""
+                    left = left.replace(found[0], " ", 1)
     plain = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", left))
     plain = (word if word.isascii() else fold_marks(word) for word in plain)
     parts += [word for word in plain if word.lower() not in _NO_PART_OF_ID]
     return ".".join(parts) or "0"
+
+
+def is_below(id: str, above: str) -> bool:  # noqa: A002 — the word that fits
+    """Tell whether a clause is a paragraph or point of another, by their ids in lower case.
+
+    >>> is_below("1.2.a", "1"), is_below("1.quyet.dinh", "1")
+    (True, False)
+    """
+    return bool(re.fullmatch(rf"{re.escape(above)}(?:\.(?:\d+|[a-z]|dd|[ivx]+))+", id))
 
 
 class PastedClause(NamedTuple):
@@ -43,42 +82,176 @@ class PastedClause(NamedTuple):
 
 
 class PastedLetter(NamedTuple):
-    """What was recognised in a letter's text."""
+    """A letter's text; `left_out` has each line that is in no clause and no legal basis."""
 
     legal_bases: list[str]
     clauses: list[PastedClause]
+    left_out: list[str]
 
 
 def split_letter(text: str) -> PastedLetter:
-    r"""Split a letter into Điều, khoản and điểm; one without articles into Mục, khoản and điểm.
+    r"""Split a letter into Điều, khoản and điểm; one without articles into Phần, Mục and so on.
 
     Where the articles begin again with 1, those before are of the decision that issues the rules.
+    A line that goes on with a sentence begins no clause, although it begins like one.
 
     >>> [c.cited for c in split_letter("Điều 2. Điểm\n1. Thang 100:\na) Thưởng").clauses]
     ['Điều 2', 'Điều 2 khoản 1', 'Điều 2 khoản 1 điểm a']
     """
-    lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
-    top = ("Điều", _ARTICLE) if any(map(_ARTICLE.match, lines)) else ("Mục", _SECTION)
-    levels = (top, ("khoản", _PARAGRAPH), ("điểm", _POINT))
-    letter, above = PastedLetter([], []), list[str]()
-    decision = 0
-    for line in lines:
-        begun = ((n, word, m) for n, (word, p) in enumerate(levels) if (m := p.match(line)))
-        depth, word, mark = next(begun, (0, "", None))
-        if _BETWEEN.match(line):
-            above = []
-        elif mark and (above or not depth):
-            if not depth and mark["n"] == "1" and not decision:
-                decision = len(letter.clauses)
-            higher = [word for word, _ in levels[:depth]]
-            above = [*(one for one in above if one.split()[0] in higher), f"{word} {mark['n']}"]
-            own = [mark["text"]] if mark["text"] else []
-            letter.clauses.append(PastedClause(" ".join(above), mark["label"].strip(), own))
-        elif above:
-            letter.clauses[-1].lines.append(line)
-        elif line.startswith("Căn cứ") and not letter.clauses:
-            letter.legal_bases.append(line)
-    letter.clauses[:decision] = [
-        one._replace(cited=f"{one.cited} của Quyết định") for one in letter.clauses[:decision]
+    lines = [line for line in map(_cleaned, text.splitlines()) if line]
+    articles = _articles(lines)
+    splitter = _Splitter(_levels(lines, has_articles=bool(articles)))
+    for n, line in enumerate(lines):
+        splitter.take(line, articles.get(n), before_article=n + 1 in articles)
+    clauses, seen = splitter.letter.clauses, Counter[str]()
+    firsts = [n for n, one in enumerate(clauses) if one.cited == "Điều 1" and n]
+    for n, one in enumerate(clauses):
+        cited = f"{one.cited} của Quyết định" if firsts and n < firsts[0] else one.cited
+        seen[cited] += 1
+        again = f" (lần thứ {seen[cited]})" if seen[cited] > 1 else ""
+        clauses[n] = one._replace(cited=cited + again)
+    return splitter.letter
+
+
+def _cleaned(line: str) -> str:
+    """Return a line without what Word and PDF add: unseen marks, bullets, an Eth for a Đ."""
+    line = " ".join(line.replace("**", "").replace("\u00d0", "Đ").split())
+    line = re.sub("^[\ue000-\uf8ff]", "-", line)
+    seen = "".join(c for c in line if unicodedata.category(c) not in {"Cc", "Cf"})
+    return unicodedata.normalize("NFC", seen).strip()
+
+
+def _is_open(line: str) -> bool:
+    """Tell whether the next line may go on with this one's sentence."""
+    return bool(line) and not (_ENDED.search(line) or line.isupper())
+
+
+def _articles(lines: Sequence[str]) -> dict[int, re.Match[str]]:
+    """Return the lines that begin an article, by index; a reference to one begins none."""
+    marks, before = [], ""
+    for n, line in enumerate(lines):
+        mark = _ARTICLE.match(line)
+        if mark and not _LEADS_TO_ARTICLE.search(before):
+            is_bare = mark["bare"] is not None
+            if not is_bare or mark["text"][:1].isupper():
+                marks.append((n, mark, is_bare or _is_open(before)))
+        before = before if line.isdecimal() else line  # the number of a page
+    numbers = [int(re.sub(r"\D", "", mark["n"])) for _, mark, _ in marks]
+    found, last = {}, 0
+    for (n, mark, doubtful), number, then in zip(marks, numbers, [*numbers[1:], 0], strict=False):
+        in_order = last < number < then or (number == 1 != last and then == number + 1)
+        is_next = number != then and (number == last + 1 or not mark["n"].isdecimal())
+        if not doubtful or in_order or is_next:
+            found[n], last = mark, number
+    return found
+
+
+_Levels = Sequence[tuple[str, re.Pattern[str]]]
+
+
+def _levels(lines: Sequence[str], *, has_articles: bool) -> _Levels:
+    """Return what a letter's divisions are called and how they begin, the highest first."""
+    if has_articles:
+        return (("Điều", _ARTICLE), *_LOWER_LEVELS)
+    tops = [
+        (word, pattern)
+        for word, pattern, first in (("Phần", _PART, "A"), ("Mục", _SECTION, "I"))
+        if any((mark := pattern.match(line)) and mark["n"] == first for line in lines)
     ]
-    return letter
+    return (*tops, *_LOWER_LEVELS) if tops else (("Mục", _SECTION), *_LOWER_LEVELS)
+
+
+def _follows(number: str, last: str | None) -> bool:
+    """Tell whether a number or letter is the next after another, or the first after None."""
+    own = number.rpartition(".")[2]
+    if last is None:
+        return own in {"1", "a", "A", "I"}
+    if own.isdecimal():
+        return own == str(int(last.rpartition(".")[2]) + 1)
+    return any(last in order and own in order[order.index(last) + 1 :][:1] for order in _ORDERS)
+
+
+class _Splitter:
+    """Takes a letter line by line."""
+
+    def __init__(self, levels: _Levels) -> None:
+        self.letter = PastedLetter([], [], [])
+        self._levels = levels
+        self._open: dict[int, tuple[str, str]] = {}
+        """The word and number of the clause that is being read and those above it, by depth."""
+        self._last: dict[int, str] = {}
+        self._before = ""
+        self._in_basis = False
+
+    def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
+        """File a line; `article` is its mark if it begins one."""
+        begun = (0, article) if article else self._begun(line)
+        if begun:
+            self._begin(*begun)
+        elif not self._open or self._is_between(line, before_article=before_article):
+            self._open = {}
+            self._outside(line)
+        else:
+            own = self.letter.clauses[-1].lines
+            last = own[-1] if own and len(own[-1]) < _LONGEST_JOINED else ""
+            if line[0].islower() and _is_open(last) and not last.isdecimal():
+                own[-1] += f" {line}"
+            else:
+                own.append(line)
+        if line.endswith("./."):
+            self._open = {}
+        if not line.isdecimal():
+            self._before = line
+
+    def _begun(self, line: str) -> tuple[int, re.Match[str]] | None:
+        """Return the depth and the mark of the clause that a line begins, if it begins one."""
+        for depth, (word, pattern) in enumerate(self._levels):
+            mark = pattern.match(line)
+            if not mark or pattern is _ARTICLE or not (self._open or word in {"Phần", "Mục"}):
+                continue
+            if pattern is _SUBPARAGRAPH and not mark["text"][0].isupper():
+                continue  # such as 1.5 điểm
+            last = self._last.get(depth)
+            is_next = _follows(mark["n"], last) or (
+                pattern is _SUBPARAGRAPH and _follows(mark["n"], None)
+            )
+            refers = _LEADS_TO_NUMBER.search(self._before)
+            if not _is_open(self._before) or (is_next and not refers):
+                return depth, mark
+        return None
+
+    def _begin(self, depth: int, mark: re.Match[str]) -> None:
+        word, number = self._levels[depth][0], mark["n"]
+        above = {n: one for n, one in self._open.items() if n < depth}
+        if mark.re is _SUBPARAGRAPH and above.get(depth - 1) != ("khoản", number.split(".")[0]):
+            word = "khoản"
+            above.pop(depth - 1, None)
+        elif mark.re is _POINT and above.get(depth - 1, ("",))[0] == word:
+            word = "tiết"
+        self._open = above | {depth: (word, number)}
+        self._last = {n: one for n, one in self._last.items() if n < depth} | {depth: number}
+        cited = " ".join(" ".join(one) for one in self._open.values())
+        own = [mark["text"]] if mark["text"] else []
+        self.letter.clauses.append(PastedClause(cited, mark["label"].strip(), own))
+
+    def _is_between(self, line: str, *, before_article: bool) -> bool:
+        """Tell whether a line begins what belongs to no clause: a heading, or the signature."""
+        if _SIGNED.match(line) or (line.isupper() and before_article and not _ENDED.search(line)):
+            return True
+        heading = _HEADING.match(line)
+        if heading is None or _LEADS_TO_ARTICLE.search(self._before) or line[0].islower():
+            return False
+        title = heading["title"]
+        return not _ENDED.search(line) and (before_article or not title or title.isupper())
+
+    def _outside(self, line: str) -> None:
+        bases = self.letter.legal_bases
+        if line.lstrip("- ").startswith("Căn cứ") and not self.letter.clauses:
+            bases.append(line.lstrip("- "))
+        elif self._in_basis and not _AFTER_BASES.match(line):
+            bases[-1] += f" {line}"
+        else:
+            self.letter.left_out.append(line)
+            self._in_basis = False
+            return
+        self._in_basis = not line.endswith((";", ".")) and len(bases[-1]) < _LONGEST_JOINED

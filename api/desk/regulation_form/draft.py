@@ -10,12 +10,11 @@ An entry that names an award, a grade or a condition holds the name of its row, 
 
 import re
 import tomllib
-import unicodedata
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
-from api.desk.regulation_form.citations import split_letter
+from api.desk.regulation_form.citations import clause_id, split_letter
 from api.desk.regulation_form.entries import RuleEntry, Table
 from api.desk.regulation_form.outline import (
     ABOUT,
@@ -42,6 +41,8 @@ UP = "up:"
 """Begins the value of a button that moves a row up by one."""
 PASTED = "clauses.pasted"
 """The field for a letter's text, until it is split into clauses."""
+LEFT_OUT = "clauses.left_out"
+"""The lines of that text which went into no clause."""
 MOST_CLAUSES = 2_000
 KEEP = RuleEntry("keep", "Giữ ca này: nó đúng với văn bản của cơ quan", "check")
 """What a case that came with an example needs before it goes into the file."""
@@ -304,7 +305,7 @@ class Draft:
 
     def split_pasted(self) -> None:
         """Replace the wording by the clauses of the text that was pasted, if it has any."""
-        letter = split_letter(unicodedata.normalize("NFC", self.value(PASTED)))
+        letter = split_letter(self.value(PASTED))
         if not 0 < len(letter.clauses) <= MOST_CLAUSES:
             return
         self.set(PASTED)
@@ -314,8 +315,12 @@ class Draft:
             self.set(f"{row}.cited", clause.cited)
             self.set(f"{row}.text", "\n".join(clause.lines))
             self.keep_rest(row, {"label": clause.label})
-        if not self.value(bases := "paper.0.paper.legal_bases"):
+        bases, taken = "paper.0.paper.legal_bases", "clauses.legal_bases"
+        if self.value(bases).splitlines() in ([], self.values(taken)):  # nobody typed them
             self.set(bases, "\n".join(letter.legal_bases))
+            self.set(taken, *letter.legal_bases)
+        kept = {*self.value(bases).splitlines()}
+        self.set(LEFT_OUT, *(b for b in letter.legal_bases if b not in kept), *letter.left_out)
 
 
 def _tables_of(text: str, known: Mapping[str, str], *, borrowed: bool) -> Table:
@@ -325,6 +330,8 @@ def _tables_of(text: str, known: Mapping[str, str], *, borrowed: bool) -> Table:
     tables[COMMENT] = "\n".join(comment.strip() for comment in comments)
     if tables["paper"]["subject"] == tables["title"]:
         del tables["paper"]["subject"]  # so that it follows the title
+    if tables["paper"]["year"] == tables["paper"].get("date", tables["valid_from"]).year:
+        del tables["paper"]["year"]  # so that it follows the days
     if tables.get("replaces") not in known:
         tables.pop("replaces", None)
     return {n: table for n, table in tables.items() if not (borrowed and n in _OF_ONE_OFFICE)}
@@ -334,9 +341,11 @@ def _take_clauses(tables: Table) -> dict[str, str]:
     """Move topics and rules by hand from the clauses into tables; return citations by id."""
     clauses, cited = tables.get("clauses", []), dict[str, str]()
     tables[ABOUT], tables[BY_HAND.table] = {}, []
+    taken = set[str]()
     for clause in clauses:
         called = clause.get("cited") or f"mục {clause['id']}"
-        called += f" ({clause['id']})" if called in cited.values() else ""
+        called += f" ({clause['id']})" if clause_id(called).lower() in taken else ""
+        taken.add(clause_id(called).lower())
         clause["cited"] = cited[clause["id"]] = called
         tables[ABOUT] |= {about.replace(".", ":"): called for about in clause.pop("about", ())}
         if clause.pop("by_hand", False):

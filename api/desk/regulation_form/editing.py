@@ -15,7 +15,7 @@ from api.asking import Asked, reader
 from api.desk.fields import Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
 from api.desk.recording import Id, opened_form, send
-from api.desk.regulation_form.draft import KEEP, PASTED, Draft
+from api.desk.regulation_form.draft import KEEP, LEFT_OUT, PASTED, Draft
 from api.desk.regulation_form.entries import RuleEntry
 from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, FormTopic, Step
 from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
@@ -135,8 +135,10 @@ def _copied(ledger: Ledger, source: str, known: Mapping[str, str], *, corrects: 
     is_example = bool(rules.paper and rules.paper.example)
     draft = Draft.of(ledger.regulations.text(source), known, borrowed=is_example)
     draft.set("paper.0.replaces", source if corrects else "")
-    for name in () if corrects else ("paper.number", "paper.date", "valid_from", "valid_to"):
-        draft.set(f"paper.0.{name}")
+    if not corrects:
+        for name in ("paper.number", "paper.date", "paper.year", "valid_from", "valid_to"):
+            draft.set(f"paper.0.{name}")
+        draft.keep_rest("", draft.rest("") | {"checked_on": None})
     return draft
 
 
@@ -234,6 +236,7 @@ def step_page(request: Request, ledger: Asked, hat: Worn, id: Id, name: str) -> 
         to_mend=to_mend,
         wrong=[*_described(draft, faults)],
         topics=[_drawn(draft, written, topic, faults, outcomes) for topic in step.topics],
+        left_out=draft.values(LEFT_OUT),
         pasted=FormField(
             PASTED, "area", "Dán toàn bộ văn bản vào đây", value=draft.value(PASTED),
             faults=tuple(faults.get(PASTED, ())),
@@ -326,8 +329,13 @@ def _title(draft: Draft, topic: FormTopic, row: str) -> str:
 def _outcomes(draft: Draft) -> dict[str, CaseOutcome]:
     """Return how each case comes out under the rules so far, also those that are not kept."""
     written = WrittenDraft(draft, all_cases=True)
-    by_words = {outcome.says: outcome for outcome in written.checked.cases}
-    return {row: by_words[says] for row, says in written.cases.items() if says in by_words}
+    found: dict[str, CaseOutcome] = {}
+    for says in {*written.cases.values()}:
+        rows = [row for row, words in written.cases.items() if words == says]
+        outcomes = [outcome for outcome in written.checked.cases if outcome.says == says]
+        if len(rows) == len(outcomes):  # else it is not known which of them could not be run
+            found |= dict(zip(rows, outcomes, strict=True))
+    return found
 
 
 def _described(draft: Draft, faults: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, str]]:

@@ -111,6 +111,10 @@ class RuleEntry:
     def _read(self, typed: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
         given = typed[-1]
         close = given.replace(" ", "")
+        if self.kind in {"points", "minus", "count"} and close.endswith("%"):
+            if not self.at.endswith("_percent"):
+                raise Invalid(f"ô này không ghi theo phần trăm, mà «{given[:40]}» có dấu %")
+            close = close.removesuffix("%")
         match self.kind:
             case "checks" | "ordered":
                 return [[*dict.fromkeys(typed)]]
@@ -125,9 +129,9 @@ class RuleEntry:
             case "minus":
                 return [-_points(close.lstrip("-−"))]
             case "count":
-                if not re.fullmatch(r"[0-9]{1,6}%?", close):
+                if not re.fullmatch(r"[0-9]{1,6}", close):
                     raise Invalid(f"«{given[:40]}» không phải là số nguyên, như 3")
-                return [int(close.removesuffix("%"))]
+                return [int(close)]
             case "day":
                 return [_day(close)]
             case "day_of_year" | "fraction":
@@ -154,7 +158,7 @@ def _comma(number: object) -> str:
 
 
 def _points(typed: str) -> Decimal:
-    plain = with_point(typed.removesuffix("%"))
+    plain = with_point(typed)
     if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,2})?", plain):
         raise Invalid(f"«{typed[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
     return Decimal(plain).quantize(Decimal("0.01"))

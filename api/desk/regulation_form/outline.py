@@ -143,6 +143,7 @@ PAPER = _plain(
         "paper.legal_bases", "Căn cứ pháp lý", "lines", "Để trống thì sổ lấy ở văn bản dán vào.",
     ),
     RuleEntry("paper.subject", "Trích yếu", "area", "Chỉ ghi nếu khác tên quy định.", seldom=True),
+    RuleEntry("paper.year", "Năm ký", "count", "Chỉ ghi nếu không rõ ngày ký.", seldom=True),
     RuleEntry("paper.author", "Cơ quan soạn thảo", seldom=True),
     RuleEntry("paper.signer", "Chức vụ người ký", seldom=True),
     RuleEntry("paper.purpose", "Mục đích", "area", seldom=True),

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from api.desk.regulation_form.citations import clause_id
+from api.desk.regulation_form.citations import clause_id, is_below
 from api.desk.regulation_form.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
 from api.desk.regulation_form.entries import Path, RuleEntry, Table
 from api.desk.regulation_form.outline import (
@@ -184,7 +184,7 @@ class WrittenDraft:
         """Give it an id that the ledger does not have, and complete what is said of its paper."""
         tables, draft = self.tables, self._draft
         paper = tables.setdefault("paper", {})
-        day = paper.get("date") or tables.get("valid_from")
+        day = paper.get("date") or ("year" not in paper and tables.get("valid_from"))
         paper["year"] = day.year if day else paper.get("year", 2000)
         paper.setdefault("subject", tables.get("title", "?"))
         issuer = re.sub("uy ban nhan dan|ubnd", "", fold_marks(paper.get("issuer", "")))
@@ -204,7 +204,7 @@ class WrittenDraft:
             clauses.append(self._clauses[key])
         clause = self._clauses[key]
         if "id" not in clause:
-            below = [line for name, line in self._wording.items() if name.startswith(f"{key}.")]
+            below = [line for name, line in self._wording.items() if is_below(name, key)]
             clause["text"] = "\n".join(filter(None, [clause.get("text"), *below])) or None
             self._give_id(clause)
         return clause
