@@ -44,7 +44,7 @@ def regulations_page(request: Request, ledger: Asked, caller: By) -> Response:
 def regulation_page(request: Request, ledger: Asked, caller: By, regulation: Code) -> Response:
     """Return a regulation: who issued it, its summary, its worked cases and its clauses."""
     answer = regulation_view(ledger, regulation)
-    title = answer.regulation.title
+    title = ledger.regulations.title(regulation)
     return render(
         request,
         "regulation.html",

@@ -351,10 +351,17 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
     return names.within(text, on) if isinstance(names, NamesView) else text
 
 
+def regulation_title(code: str) -> str:
+    """Return a regulation's title, which tells a correction from the version before."""
+    drawing = _DRAWN.get(None)
+    return drawing.ledger.regulations.title(code) if drawing else rules_of(code).title
+
+
 def regulation_said(code: str) -> str:
     """Return what officials call a regulation; its code if this ledger does not have it."""
     try:
-        return rules_of(code).known_as
+        rules = rules_of(code)
+        return rules.known_as if rules.is_shipped else f"«{regulation_title(code)}»"
     except Unknown:
         return f"quy định {code}"
 
@@ -496,6 +503,7 @@ def _environment() -> Environment:
         facts=rows,
         page=_DrawnPage(),
         rules_of=rules_of,
+        regulation_title=regulation_title,
         out_of_date=out_of_date,
         clause_link=clause_link,
         event_clause=event_clause,

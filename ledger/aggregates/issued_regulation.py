@@ -42,7 +42,8 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        instead = f", thay thế quy định {self.replaces}" if self.replaces else ""
+        old = f"quy định {self.replaces}" if self.replaces in SHIPPED else "bản đã ban hành trước"
+        instead = f", thay thế {old}" if self.replaces else ""
         return f"Ban hành «{self.title}»{instead}, theo {self.document.printed}"
 
 

@@ -113,7 +113,7 @@ class RegulationAdopted(
         if self.served_until is None:
             return ""
         until = self.served_until
-        now = f"; {replacement(self.instead)}"
+        now = "; đã có bản thay thế" if self.title else f"; {replacement(self.instead)}"
         return (
             f". LƯU Ý: quy định này chỉ áp dụng đến hết ngày {viet_day(until)}"
             f"{now if self.instead else ''}"

@@ -1,5 +1,6 @@
 """Adoptions (áp dụng quy định): which regulations the desk offers, and which one it proposes."""
 
+from collections import Counter
 from datetime import date
 
 from ledger.aggregates.season import Season
@@ -13,11 +14,15 @@ def regulations_named(ledger: Ledger, season: str = "") -> dict[str, str]:
     """Return regulations by title, the latest first; for a season, those that it can adopt."""
     offered = _offered(ledger, _season(ledger, season).council if season else "")
     replaced = {rules.replaces for rules in offered}
+    titles = Counter(rules.title for rules in offered)
     named = {}
     for rules in offered:
         remark = "" if rules.paper and not rules.paper.example else f"; {rules.status}"
         remark += "; đã có bản thay thế" if rules.id in replaced else ""
-        named[rules.id] = f"{rules.title} (từ {viet_day(rules.valid_from)}{remark})"
+        title = ledger.regulations.title(rules.id)
+        if rules.paper and title == rules.title and titles[title] > 1:
+            title += f", {rules.paper.number_and_day}"
+        named[rules.id] = f"{title} (từ {viet_day(rules.valid_from)}{remark})"
     return named
 
 

@@ -4,7 +4,6 @@ import re
 
 from ledger.rulebook.construction import SourcePaper
 from ledger.rulebook.regulation import Regulation
-from ledger.values import viet_day
 
 _KINDS = {
     "QH": "Luật", "NĐ": "Nghị định", "TT": "Thông tư", "NQ": "Nghị quyết", "QĐ": "Quyết định",
@@ -43,9 +42,6 @@ def _basis(written: str) -> str:
 
 def _cited(paper: SourcePaper) -> str:
     """Return a document as it is cited: kind, number, day, who issued it, and its subject."""
-    number = paper.number or ""
-    if number and "/" not in number.removesuffix(f"/{paper.year}"):
-        number += f"/{paper.symbol}"
     subject = re.sub(r"(?i)^v/v\b", "về việc", paper.subject.strip()).rstrip(" ;.")
     first, _, rest = subject.partition(" ")
     if f"{first} {rest}".lower().startswith(("ban hành", "về ")):
@@ -56,8 +52,7 @@ def _cited(paper: SourcePaper) -> str:
         subject = f"«{subject}»"
     parts = (
         _kind(paper.symbol),
-        number and f"số {number}",
-        f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}",
+        paper.number_and_day,
         f"của {paper.issuer}",
         subject,
     )

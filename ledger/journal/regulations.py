@@ -31,6 +31,8 @@ class Adoptable(NamedTuple):
     rules: Regulation
     ended: Ended | None
     relies_on: dict[str, int]
+    title: str | None = None
+    """What an issued one is called."""
 
     def adopted_by(
         self, season: Season, from_day: date, document: DocumentRef | None = None
@@ -43,7 +45,7 @@ class Adoptable(NamedTuple):
             document=document,
             valid_from=self.rules.valid_from,
             ended=self.ended,
-            title=None if self.rules.is_shipped else self.rules.title,
+            title=self.title,
         )
 
 
@@ -67,6 +69,18 @@ class Regulations:
         if id not in self._read:
             self._read[id] = from_text(self.text(id))
         return self._read[id]
+
+    def title(self, id: str) -> str:  # noqa: A002 — the word that fits
+        """Return a regulation's title, with what tells it from those of that title it replaces."""
+        versions = [rules := self.by_id(id)]
+        while (old := versions[-1].replaces) and self.by_id(old).title == rules.title:
+            versions.append(self.by_id(old))
+        if len(versions) == 1:
+            return rules.title
+        paper, before = (one.paper and one.paper.number_and_day for one in versions[:2])
+        if paper != before:
+            return f"{rules.title} ({paper})"
+        return f"{rules.title} (bản sửa lần {len(versions) - 1})"
 
     def text(self, id: str) -> str:  # noqa: A002 — the word that fits
         """Return the file whose SHA-256 is a regulation's digest. Unknown: none has this id."""
@@ -96,7 +110,7 @@ class Regulations:
                 "với mã khác"
             )
         ended = ending(rules, self.successor(rules, council))
-        return Adoptable(rules, ended, {state.stream: state.version})
+        return Adoptable(rules, ended, {state.stream: state.version}, self.title(id))
 
     def successor(
         self, rules: Regulation, council: str | None, cut: Cut | None = None

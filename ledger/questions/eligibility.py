@@ -365,7 +365,10 @@ def _under_previous(
     if not (differ or graded):
         return None
     shipped = before.is_shipped and rules.is_shipped
-    former, present = (f"quy định {r.id}" if shipped else r.known_as for r in (before, rules))
+    former, present = (
+        f"quy định {one.id}" if shipped else one.known_beside(other)
+        for one, other in ((before, rules), (rules, before))
+    )
     return UnderPrevious(
         regulation=before.id,
         since=since,

@@ -8,6 +8,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.regulation_files.idle_rules import idle_rules
+from ledger.rulebook.construction import with_symbol
 from ledger.rulebook.eligibility import exclusion
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.regulation import (
@@ -126,7 +127,7 @@ def _paper(rules: Regulation) -> _Lines:
     if paper := rules.paper:
         if paper.example:
             yield rules.status, None
-        number = f"số {paper.number or '…'}/{paper.symbol}"
+        number = f"số {with_symbol(paper.number or '…', paper.symbol)}"
         day = f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}"
         yield f"Văn bản {number} {day} của {paper.issuer}: {paper.subject}", None
         for what, given in (
@@ -141,7 +142,7 @@ def _paper(rules: Regulation) -> _Lines:
     last = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
     yield f"Áp dụng từ ngày {viet_day(rules.valid_from)}{last}", None
     if rules.replaces:
-        yield f"Thay thế quy định {rules.replaces}", None
+        yield f"Thay thế một quy định có trước (mã {rules.replaces})", None
     if rules.checked_on:
         yield f"Đã đối chiếu với nguồn ngày {viet_day(rules.checked_on)}", None
     if source := rules.paper or rules.construction:
@@ -259,12 +260,15 @@ def _awards(rules: Regulation) -> _Lines:
 
 def _grades(rules: Regulation) -> _Lines:
     for grade in rules.grades:
+        takes_all = grade is rules.grades[-1] and not (grade.no_zero or grade.at_most)
         parts = [
-            _threshold(grade) or "các đơn vị còn lại",
+            _threshold(grade) or ("các đơn vị còn lại" if takes_all else "không đòi mốc điểm"),
             grade.no_zero and "không có tiêu chí nào bị 0 điểm",
             _share(rules, grade.at_most),
         ]
         yield f"{grade.name}: {_listed(parts)}", grade.clause
+    if rules.grades and (least := _threshold(rules.grades[-1])):
+        yield f"Đơn vị không đạt {least}: không thuộc loại nào", None
 
 
 def _ties(rules: Regulation) -> _Lines:
@@ -447,7 +451,7 @@ _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ..
     ("quorum", "Số đơn vị phải dự họp", _quorum, "Cuộc họp không cần đủ một số đơn vị nào."),
     ("council", "Số thành viên Hội đồng phải dự họp", _council, "Sổ không xét số người dự."),
     ("leadership", "Nhiệm kỳ cụm trưởng, khối trưởng", _leadership, "Không có hạn nhiệm kỳ."),
-    ("deadlines", "Thời hạn trong năm", _deadlines, "Không việc nào bị tính là chậm."),
+    ("deadlines", "Thời hạn trong năm", _deadlines, "Không việc nào có hạn cố định trong năm."),
     ("leads", "Thời hạn trước hội nghị tổng kết", _leads, "Không có hạn thông báo, họp trước."),
     ("windows", "Thời hạn hằng tháng", _windows, "Không có hạn chuyển văn bản phê bình."),
     ("idle", "Có ghi nhưng không có tác dụng", idle_rules, None),

@@ -9,10 +9,20 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.values import Day, Value
+from ledger.values import Day, Value, viet_day
 
 Source = Annotated[str, Field(pattern=r"^[A-Z0-9-]+$")]
 """The name of a source in a construction's list."""
+
+
+def with_symbol(number: str, symbol: str) -> str:
+    """Return a document's whole number, whether or not its symbol was written with it.
+
+    >>> with_symbol("12", "QĐ-UBND"), with_symbol("12/2026", "HD"), with_symbol("12/HD", "HD")
+    ('12/QĐ-UBND', '12/2026/HD', '12/HD')
+    """
+    _, slash, last = number.rpartition("/")
+    return number if slash and not last.isdecimal() else f"{number}/{symbol}"
 
 
 class SourcePaper(Value):
@@ -31,6 +41,12 @@ class SourcePaper(Value):
     not_found: tuple[str, ...] = ()
     example: bool = False
     """Whether the regulation is invented, which every page and paper under it says."""
+
+    @property
+    def number_and_day(self) -> str:
+        """Return its number and its day, or its year, as far as they are known."""
+        number = f"số {with_symbol(self.number, self.symbol)} " if self.number else ""
+        return number + (f"ngày {viet_day(self.date)}" if self.date else f"năm {self.year}")
 
 
 class RoleRebound(Value):

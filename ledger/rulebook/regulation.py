@@ -757,6 +757,15 @@ class Regulation(Value):
             return f"«{self.title}»"
         return f"Hướng dẫn năm {self.paper.year} của {self.paper.issuer}"
 
+    def known_beside(self, other: "Regulation") -> str:
+        """Return what it is called in a sentence that also names another, maybe of its title."""
+        if self.known_as != other.known_as or not (self.paper and other.paper):
+            return self.known_as
+        if self.paper.number_and_day != other.paper.number_and_day:
+            return f"{self.known_as} ({self.paper.number_and_day})"
+        is_later = self.replaces and other.replaces != self.id
+        return f"{self.known_as} ({'bản sửa' if is_later else 'bản trước'})"
+
     @cached_property
     def discipline(self) -> Mapping[str, DisciplineRung]:
         """Each form of discipline by its code."""

@@ -104,10 +104,7 @@ def out_of_date(
     since = ended.last_day + timedelta(days=1)
     if rules.is_shipped:
         return OutOfDate(rules.id, since, ended.because, ended.instead)
-    instead = ended.instead
-    if successor:
-        instead = f"«{successor.title}»"
-        instead += f", bản {successor.id}" if successor.title == rules.title else ""
+    instead = successor.known_beside(rules) if successor else ended.instead
     return OutOfDate(f"«{rules.title}»", since, ended.because, instead)
 
 

@@ -15,6 +15,7 @@ from api.desk.regulation_form.editing import _outcomes
 from api.desk.regulation_form.outline import AWARDS, TOPICS
 from api.desk.regulation_form.written import WrittenDraft
 from ledger.regulation_files.copies import copy_of
+from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import Duty, from_text, regulation
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 
@@ -173,3 +174,20 @@ def test_two_cases_in_the_same_words_show_each_its_own_outcome():
     draft.set(f"{wrong}.facts.points", "1")
     outcomes = _outcomes(draft)
     assert (outcomes[right].passed, outcomes[wrong].passed) == (True, False)
+
+
+def test_the_summary_says_who_gets_a_grade_without_a_threshold_and_who_gets_none():
+    draft = Draft.of(PROVINCE, {})
+    best, *_, last = draft.rows(TOPICS["grades"])
+    for row in (best, last):
+        draft.set(f"{row}.threshold_percent")
+    draft.set(f"{best}.threshold")
+    draft.set(f"{best}.at_most.share", "1/5")
+    draft.set(f"{last}.threshold", "10")
+    draft.set("paper.0.paper.number", "12/QĐ-UBND")
+    said = {
+        s.key: [one.says for one in s.lines] for s in summary(from_text(WrittenDraft(draft).text))
+    }
+    assert "không đòi mốc điểm; không quá 1/5" in said["grades"][0]
+    assert said["grades"][-1] == "Đơn vị không đạt từ 10,00 điểm: không thuộc loại nào"
+    assert "số 12/QĐ-UBND ngày" in " ".join(said["paper"])

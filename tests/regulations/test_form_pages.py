@@ -116,6 +116,7 @@ def test_a_correction_names_the_old_version_and_its_adoption_shows_what_moves(of
     slip = clerk.read(f"{DESK}/acts/season.adopt-regulation?season=2026")
     change = press(clerk, slip, "check").main.one("section", **{"aria-labelledby": "change"}).text
     for says in (
+        "(bản sửa lần 1)",
         "14/07/2026",
         "19/07/2026",
         "970,50",

@@ -57,10 +57,16 @@ def test_a_regulation_is_rehearsed_issued_adopted_with_the_season_and_replaced(o
     assert (listed.issued.by.person, len(view.cases)) == (STANDING.person, 14)
     status = directory(ledger).seasons[0].regulation_status
     assert "không còn áp dụng từ ngày 01/07/2026; nay áp dụng quy định «Quy chế hoạt" in status
-    assert status.endswith(f"», bản {NEW}")  # both have the same title
+    assert status.endswith("» (bản sửa)")  # both have the same title and paper
     third = CORRECTED.replace(NEW, "sua-lan-hai")
     refusal = office.refused(Refused, "regulation.issue", STANDING, text=third, document=PAPER)
     assert f"hãy ghi là thay thế {NEW}" in refusal.says
+    again = third.replace(f'replaces = "{ID}"', f'replaces = "{NEW}"')
+    office.put("regulation.issue", STANDING, text=again, document=PAPER)
+    assert ledger.regulations.title("sua-lan-hai").endswith("(bản sửa lần 2)")
+    anew = again.replace("sua-lan-hai", "moi").replace(NEW, "sua-lan-hai")
+    office.put("regulation.issue", STANDING, text=anew.replace("ví dụ 01", "9"), document=PAPER)
+    assert ledger.regulations.title("moi").endswith("(số 9/QĐ-UBND ngày 12/01/2026)")
     assert check_ledger(office.stand.owner, quick=True) == []
 
 

@@ -136,6 +136,7 @@ def test_all_bonuses_for_exceeding_plans_have_a_limit_of_their_own():
     )  # fmt: skip
     of = summing(table, total="1000", highest="1030", surplus_highest="20")
     figures = {c: of.leaves[c].settled(c, None, Measured(A, "115"))[0] for c in measured}
+    assert "MIN(MAX(SUM(A1)-60" in total_formula(of, {"A": 0}, 0)  # the others have no points yet
     tally = of.tally(figures | {"E": D(780), "T1": D(5), "T2": D(5)})
     assert (tally.base, tally.bonus, tally.total) == (1000, 30, 1030)
     assert [limit.says for limit in tally.limits] == [

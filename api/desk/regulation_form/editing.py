@@ -36,6 +36,7 @@ from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import summary
 from ledger.regulation_files.worked_cases import CaseOutcome
+from ledger.rulebook.construction import with_symbol
 from ledger.rulebook.regulation import from_text
 
 ACT = "regulation.issue"
@@ -212,7 +213,7 @@ def _signed_paper(draft: Draft) -> dict[str, str]:
     parts = ("issuer", "number", "symbol", "date")
     issuer, number, symbol, day = (draft.value(f"paper.0.paper.{part}") for part in parts)
     kind = _PAPERS.get(symbol.partition("-")[0], "Văn bản")
-    printed = f"{kind} số {number}/{symbol}{f' ngày {day}' if day else ''}"
+    printed = f"{kind} số {with_symbol(number, symbol)}{f' ngày {day}' if day else ''}"
     given = {"document.printed": printed, "document.issuer": issuer, "document.date": day}
     return given if number else dict.fromkeys(given, "")
 
