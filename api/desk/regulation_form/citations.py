@@ -49,7 +49,7 @@ def clause_id(citation: str) -> str:
     >>> clause_id("điểm 1.2 khoản 1 mục III phần B"), clause_id("mục B.III.1.2")
     ('B.III.1.2', 'B.III.1.2')
     """
-    left, parts, paragraph = unicodedata.normalize("NFC", citation), [], ""
+    left, parts, paragraph = unicodedata.normalize("NFC", citation), list[str](), ""
     for top in (_OF_ARTICLE, _OF_SECTION):
         if not parts and any(re.search(pattern, left, re.IGNORECASE) for pattern in top):
             for pattern in (*top, *_BELOW):
