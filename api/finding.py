@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 
+from starlette.exceptions import HTTPException
 from starlette.routing import BaseRoute, Match, Route, Router
 from starlette.types import Receive, Scope, Send
 
@@ -39,12 +40,18 @@ class FoundByPath:
         if scope["type"] == "http":
             found = _reached([self._first], scope["path"].split("/"))
             routes = [end for node in found for end in self._ends.get(id(node), ())]
+            allowed: set[str] = set()
             for _, route in sorted(routes, key=lambda end: end[0]):
                 match, child = route.matches(scope)
                 if match is Match.FULL:
                     scope.update(child)
                     await in_turn(route, scope, receive, send)
                     return
+                if match is Match.PARTIAL:
+                    allowed |= route.methods or set()
+            if len(allowed) > 1:  # the router would name only the methods of the first route
+                allowed |= {"HEAD"} if "GET" in allowed else set()
+                raise HTTPException(405, headers={"Allow": ", ".join(sorted(allowed))})
         await self._otherwise(scope, receive, send)
 
 

@@ -30,6 +30,11 @@ def strings(given: Any) -> Iterator[str]:
             yield from strings(one)
 
 
+def asks(says: str) -> bool:
+    """Tell whether a message demands something; one on the order of days only names an event."""
+    return "phải" in says.partition(" của việc phải có trước: «")[0]
+
+
 def wrong_with(
     action: Action, where: dict[str, Any], body: BaseModel, answer: LedgerError
 ) -> list[str]:
@@ -42,7 +47,7 @@ def wrong_with(
             continue
         if part_of(action.body, error.path) is None:
             wrong.append(f"{error.path}: không có trong yêu cầu")
-        elif error.path == (name,) and getattr(body, str(name)) is None and "phải" in error.says:
+        elif error.path == (name,) and getattr(body, str(name)) is None and asks(error.says):
             marks = action.body.model_fields[str(name)].metadata
             if name != "on_behalf_of" and not any(
                 isinstance(m, Needed | NeededWhen) for m in marks

@@ -30,6 +30,12 @@ def test_a_path_that_takes_no_get_takes_no_head(fresh):
     assert (refused.status_code, refused.headers["allow"]) == (405, "GET, HEAD")
 
 
+def test_a_path_with_two_routes_allows_the_methods_of_both(fresh):
+    token = {"Authorization": f"Bearer {fresh.people.token('p-thanhtra')}"}
+    refused = fresh.client.put("/v1/regulations", headers=token)
+    assert (refused.status_code, refused.headers["allow"]) == (405, "GET, HEAD, POST")
+
+
 @pytest.mark.parametrize("method", ["GET", "HEAD"])
 def test_a_file_that_the_client_has_is_not_sent_again(fresh, method):
     kept = f"/v1/files/{send(fresh, PDF).json()['sha256']}"
