@@ -85,7 +85,8 @@ def adopt(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fac
         no(422, under)
     if meeting and kind != "PLEDGE" and not quorate(meeting):
         no(422, "A.I.3")
-    return [fact(stream(act), "paper adopted", cluster=cluster, kind=kind, replaces=replaces)]
+    adopted = {"cluster": cluster, "kind": kind, "replaces": replaces, "came": day}
+    return [fact(stream(act), "paper adopted", **adopted)]
 
 
 def models(known: list[Fact], cluster: str) -> dict[int, tuple[str, str]]:
