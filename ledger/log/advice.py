@@ -1,4 +1,4 @@
-"""Messages for operators: what is safe, what has stopped and what to do (docs/operating.md)."""
+"""Messages for operators: what is safe, what has stopped and what to do (docs/incidents.md)."""
 
 from typing import NamedTuple
 

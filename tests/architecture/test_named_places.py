@@ -41,3 +41,26 @@ def test_every_module_that_the_code_names_in_words_exists():
     code = [path for part in ("api", "ledger") for path in (ROOT / part).rglob("*.py")]
     named = {(name, path) for path in code for name in MODULE.findall(path.read_text("utf-8"))}
     assert [f"{path.relative_to(ROOT)}: {name}" for name, path in named if not found(name)] == []
+
+
+def anchors(guide: Path) -> set[str]:
+    headings = re.findall(r"^#+ (.*)", guide.read_text("utf-8"), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def test_every_link_of_a_guide_leads_to_a_file_and_a_heading():
+    broken = []
+    for guide in (ROOT / name for name in GUIDES):
+        for file, anchor in re.findall(r"\]\(([\w./-]*)(?:#([^)]+))?\)", guide.read_text("utf-8")):
+            target = guide.parent / file if file else guide
+            if not target.exists() or (anchor and anchor not in anchors(target)):
+                broken.append(f"{guide.name}: {file}#{anchor}")
+    assert broken == []
+
+
+def test_every_section_that_a_message_names_exists():
+    code = "".join(path.read_text("utf-8") for path in (ROOT / "ledger").rglob("*.py"))
+    named = re.findall(r"(docs/[\w-]+\.md), mục «([^»]+)»", code)
+    assert named
+    for guide, heading in named:
+        assert f"## {heading}\n" in (ROOT / guide).read_text("utf-8")

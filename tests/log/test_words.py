@@ -10,8 +10,8 @@ from ledger.log.advice import ALARMS, TROUBLES
 
 ROOT = Path(__file__).parents[2]
 SECTION = re.search(
-    r"^## Nhật ký minh bạch\n(.*?)^## ",
-    (ROOT / "docs/operating.md").read_text("utf-8"),
+    r"^## Nhật ký minh bạch\n(.*?)(?:^## |\Z)",
+    (ROOT / "docs/incidents.md").read_text("utf-8"),
     re.MULTILINE | re.DOTALL,
 )[1]
 RAISED = {"Alarm": ALARMS, "Trouble": TROUBLES}
