@@ -12,7 +12,7 @@ VERIFY_LEDGERS ?= 0
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run test check slow seeds bench regold verify lock
+.PHONY: help setup run test check slow seeds bench regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -45,6 +45,9 @@ bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
 
 regold: setup ## ghi mẫu vàng của sự kiện mới (đổi mẫu đã có thì cần ADR)
 	$(PYTHON) -m tests.golden
+
+pictures: setup ## chụp lại ảnh của hướng dẫn sử dụng và README từ mùa mẫu (cần Chromium)
+	$(PYTEST) -q tests/demo/pictures.py
 
 verify: setup ## kiểm tra toàn bộ sổ cái
 	.venv/bin/thidua verify

@@ -21,6 +21,7 @@ from api.pages import (
     duties,
     event_list,
     events,
+    guide,
     log,
     proving,
     regulations,
@@ -43,7 +44,7 @@ def join(app: FastAPI) -> None:
         start.router, seasons.router, calendars.router, awards.router, results.router,
         changed_awards.router, duties.router, event_list.router, comparing.router, events.router,
         disputes.router, log.router, search.router, suppositions.router, proving.router,
-        regulations.router,
+        regulations.router, guide.router,
     ):  # fmt: skip
         app.router.routes += router.routes
     app.mount("/static", _Static(directory=str(files(__name__) / "static")), name="static")

@@ -5,6 +5,8 @@ from datetime import date
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from api.pages.guide import TITLE as GUIDE
+from api.pages.guide import guide_for
 from api.pages.menu import READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
@@ -131,6 +133,7 @@ def _links(role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
         pages += _pages(role, f"/seasons/{season}")
     if role.role in {Role.STANDING_BODY, Role.ADMIN}:
         pages.append(("Quy định", "/regulations"))
+    pages.append((GUIDE, guide_for(role.role)))
     return [MenuLink(name, path) for name, path in pages]
 
 

@@ -38,6 +38,7 @@ PAGES = [
     "/seasons/2024/papers", "/seasons/2024/clusters/C1/papers",
     "/seasons/2024/disputes", "/seasons/2024/units/PA/compare?with=PB",
     "/regulations", "/regulations/ha-dong-2024", "/regulations/ha-dong-2024/compare",
+    "/guide/unit",
 ]  # fmt: skip
 
 

@@ -1,0 +1,56 @@
+"""`make pictures`: photograph the demo season for the guide and the README.
+
+It uses the fixtures of the browser tests, so pytest runs it; no run of the suite collects it.
+"""
+
+from datetime import date
+
+import pytest
+
+from api.pages.guide import CHAPTERS
+from tests.demo.stopping import season_until
+from tests.pages.test_browser import CHROMIUM
+from tests.server import CLONE
+
+CARD = "/seasons/2024/units/PA/scorecard"
+SCENES = {
+    "unit": (6, "p-pf", "/desk/PF:MEMBER/acts/scorecard.submit", "table.self"),
+    "head": (
+        13, "p-pc", "/desk/PC:HEAD/seasons/2024/clusters/CUM-06/review?criterion=I.3", "#open",
+    ),
+    "offices": (13, "p-thanh-tra", "/desk/TTQ:INSPECTORATE/inspections", ".hat"),
+    "standing-body": (23, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".hat"),
+    "council": (23, "p-hoi-dong", "/seasons/2024/disputes/YK-01/hearing", "h1"),
+    "inspector": (28, "p-giam-sat", CARD, "h1"),
+}  # fmt: skip
+"""For each page of the guide: the day of December, who looks, at what, and what stands on top."""
+
+
+@pytest.fixture(scope="module")
+def ledger(request, postgres, template):
+    assert CHROMIUM, "no Chromium: set CHROMIUM_PATH, or install Debian's package chromium"
+    with season_until(postgres, template, date(2024, 12, request.param)) as known:
+        yield known
+
+
+def photograph(page, path, top, size, file):
+    page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
+    assert page.goto(path).ok
+    page.evaluate("document.fonts.ready")
+    page.locator(top).evaluate("top => scrollBy(0, top.getBoundingClientRect().top)")
+    page.screenshot(path=CLONE / file)
+
+
+@pytest.mark.parametrize(
+    ("ledger", "name"), [(SCENES[name][0], name) for name in CHAPTERS], indirect=["ledger"]
+)
+def test_guide(open_page, name):
+    _, person, path, top = SCENES[name]
+    page = open_page(person=person, scripts=True)
+    photograph(page, path, top, (1024, 576), f"api/pages/static/guide/{name}.png")
+
+
+@pytest.mark.parametrize("ledger", [28], indirect=True)
+def test_readme(open_page):
+    page = open_page(person="p-giam-sat", scripts=True)
+    photograph(page, CARD, "header", (1100, 930), "docs/pictures/scorecard.png")
