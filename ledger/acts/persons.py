@@ -7,7 +7,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.administrators import keep_administrator
 from ledger.acts.lookups import registered
 from ledger.acts.rights import ADMIN
-from ledger.aggregates.role_binding import BodyOfRole, RoleBinding, RoleOfPerson
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
 from ledger.fields import NEW_CODE
 from ledger.journal.journal import Act, Receipt
 from ledger.terms import Document, FromDay, ReasonText, ToDay
@@ -34,8 +34,9 @@ def grant(
     to_day: ToDay | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Let a person act in a role of a body, of a council, or as member of a unit."""
-    kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}
+    """Let a person act in a role of a body or a council, or for a unit: as member, or as office."""
+    kinds: dict[Role, tuple[str, ...]] = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}
+    kinds |= dict.fromkeys(ALSO_OF_UNITS, ("body", "council", "unit"))
     if role not in {Role.HEAD, Role.DEPUTY}:  # these the decision itself refuses
         registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
     return desk.decide(

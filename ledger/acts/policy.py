@@ -14,11 +14,17 @@ from ledger.actors import Actor, Role
 from ledger.acts.denials import why_not
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
 from ledger.acts.scope import Scope, cluster_of, resolve, stands
-from ledger.aggregates.body import Body
+from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.ledger import Ledger
-from ledger.questions.directory import bodies_of_kinds, councils_served, roles_of, standing_bodies
+from ledger.questions.directory import (
+    bodies_of_kinds,
+    councils_served,
+    roles_of,
+    standing_bodies,
+    units_as_offices,
+)
 from ledger.refusals import NotAllowed, Refused
 from ledger.topics import clause_about
 from ledger.values import viet_day
@@ -295,20 +301,7 @@ def in_whose_stead(
         return None
     if right.behalf.council and named == scope.council:
         return named
-    streams = [f"body/{named}", f"council/{named}"]
-    histories = ledger.journal.histories(streams)
-    body = Body.folded(streams[0], histories[streams[0]])
-    council = Council.folded(streams[1], histories[streams[1]])
-    if body.kind is None and not council.name:
-        raise Refused(
-            f"không có cơ quan, Hội đồng mang mã {named}{_to_name(ledger, right.behalf)}",
-            field="on_behalf_of",
-        )
-    if right.behalf.kinds and body.kind not in right.behalf.kinds:
-        raise Refused(
-            f"{named} không thuộc diện được {whom}{_to_name(ledger, right.behalf)}",
-            field="on_behalf_of",
-        )
+    _must_be_such(ledger, named, right.behalf, whom)
     serves = councils_served(ledger, named, on, standing_bodies(ledger, on))
     if _elsewhere(scope, serves):
         raise Refused(
@@ -317,6 +310,25 @@ def in_whose_stead(
             field="on_behalf_of",
         )
     return named
+
+
+def _must_be_such(ledger: Ledger, named: str, behalf: Behalf, whom: str) -> None:
+    """Refuse a code that is no body of the kinds asked for, nor a unit that is such an office."""
+    streams = [f"body/{named}", f"council/{named}"]
+    histories = ledger.journal.histories(streams)
+    body = Body.folded(streams[0], histories[streams[0]])
+    council = Council.folded(streams[1], histories[streams[1]])
+    if body.kind is None and not council.name:
+        if named in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
+            return
+        raise Refused(
+            f"không có cơ quan, Hội đồng mang mã {named}{_to_name(ledger, behalf)}",
+            field="on_behalf_of",
+        )
+    if behalf.kinds and body.kind not in behalf.kinds:
+        raise Refused(
+            f"{named} không thuộc diện được {whom}{_to_name(ledger, behalf)}", field="on_behalf_of"
+        )
 
 
 def _to_name(ledger: Ledger, behalf: Behalf) -> str:

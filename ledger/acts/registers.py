@@ -14,7 +14,7 @@ from ledger.acts.rights import (
     STANDING_BODY,
 )
 from ledger.aggregates.body import Body, BodyAbove, KindOfBody
-from ledger.aggregates.council import Council, LevelOfCouncil
+from ledger.aggregates.council import Council, KeptFrom, LevelOfCouncil
 from ledger.aggregates.organisation import Successors
 from ledger.aggregates.party_organisation import (
     Certificate,
@@ -36,7 +36,7 @@ from ledger.terms import (
     ToDay,
     UnitCode,
 )
-from ledger.values import Code
+from ledger.values import VIETNAM, Code
 
 COUNCIL_STREAM = "council/{council}"
 BODY_STREAM = "body/{body}"
@@ -120,6 +120,23 @@ def end_standing_body(
         Council,
         COUNCIL_STREAM.format(council=council),
         lambda c: c.end_standing_body(body, to_day=to_day, reason=reason, document=document),
+    )
+
+
+@act(
+    "council.keep-ledger-from",
+    "councils/{council}/ledger-beginnings",
+    says="Ghi ngày bắt đầu dùng sổ",
+    may=(STANDING_BODY,),
+    stream=COUNCIL_STREAM,
+)
+def keep_ledger_from(desk: Desk, council: CouncilCode, *, kept_from: KeptFrom) -> Receipt:
+    """Say once from which day the ledger is kept: duties that ended before it are not overdue."""
+    first_day = desk.ledger.journal.at(1).recorded_at.astimezone(VIETNAM).date()
+    return desk.decide(
+        Council,
+        COUNCIL_STREAM.format(council=council),
+        lambda c: c.keep_ledger_from(kept_from, first_day=first_day),
     )
 
 

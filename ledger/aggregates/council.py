@@ -1,6 +1,7 @@
 """Council (Hội đồng Thi đua - Khen thưởng): directs clusters; has a standing body by date.
 
     CouncilEstablished -> StandingBodyNamed -> StandingBodyEnded -> StandingBodyNamed …
+      LedgerKeptFrom                       once
 
 There is one standing body at a time (Thường trực Hội đồng; in the guidance phòng Nội vụ, C.2). A
 council's code is never used again. Stream: `council/<code>`.
@@ -18,7 +19,7 @@ from ledger.refusals import Refused
 from ledger.rulebook.binding import Bindings, in_order, viet_days
 from ledger.terms import BodyCode, Document, FromDay, Name, ToDay
 from ledger.topics import clause_about
-from ledger.values import DocumentRef, viet_day
+from ledger.values import DocumentRef, PastDay, viet_day
 
 DIRECTION = clause_about("cluster.members")
 STANDING_BODY = clause_about("council.standing-body")
@@ -93,6 +94,27 @@ class StandingBodyEnded(
         )
 
 
+KeptFrom = Annotated[
+    PastDay,
+    Called(
+        "Dùng sổ từ ngày",
+        "Việc hết hạn trước ngày này mà chưa ghi gì thì không bị tính là quá hạn. Không muộn hơn "
+        "ngày mở sổ.",
+        "2024-01-01",
+    ),
+]
+
+
+class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt đầu dùng sổ"):
+    """The council keeps its work in this ledger from a day on (dùng sổ từ ngày)."""
+
+    kept_from: KeptFrom
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        return f"Hội đồng dùng sổ này từ ngày {viet_day(self.kept_from)}"
+
+
 @dataclass(frozen=True, kw_only=True)
 class Council(State, kind="council", called="Hội đồng {0}"):
     """The council and its standing bodies by date."""
@@ -101,6 +123,7 @@ class Council(State, kind="council", called="Hội đồng {0}"):
     level: str = ""
     from_day: date | None = None
     bodies: Bindings[str] = field(default_factory=Bindings)
+    kept_from: date | None = None
 
     def standing_body(self, on: date) -> str | None:
         """Return the code of the standing body on a day; None when there is none."""
@@ -153,6 +176,23 @@ class Council(State, kind="council", called="Hội đồng {0}"):
             )
         return StandingBodyEnded(body=body, to_day=to_day, document=document, reason=reason)
 
+    def keep_ledger_from(self, kept_from: date, *, first_day: date) -> LedgerKeptFrom:
+        """Say once from which day the ledger is kept; `first_day` is that of its first event.
+
+        A later day would excuse what was missed while the ledger was in use.
+        """
+        self._established()
+        if self.kept_from is not None:
+            raise Refused(
+                f"đã ghi là dùng sổ từ ngày {viet_day(self.kept_from)}; việc này chỉ ghi một lần",
+                field="kept_from",
+            )
+        if kept_from > first_day:
+            raise Refused(
+                f"không được muộn hơn ngày mở sổ, {viet_day(first_day)}", field="kept_from"
+            )
+        return LedgerKeptFrom(kept_from=kept_from)
+
     def _established(self) -> None:
         if not self.name:
             raise Refused(f"chưa có Hội đồng mang mã {self.code(1)}", under=DIRECTION, field="code")
@@ -166,6 +206,8 @@ class Council(State, kind="council", called="Hội đồng {0}"):
                 return replace(self, bodies=self.bodies.bound(e.body, e.from_day, e.to_day))
             case StandingBodyEnded() as e:
                 return replace(self, bodies=self.bodies.cut(e.body, e.to_day))
+            case LedgerKeptFrom() as e:
+                return replace(self, kept_from=e.kept_from)
             case _:
                 return self
 

@@ -11,7 +11,7 @@ from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, RoleBinding
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
@@ -364,11 +364,24 @@ def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:
 
 
 def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
-    """Return the names of the bodies of some kinds that the ledger knows, by their codes."""
+    """Return the names of the bodies of some kinds, and of units that are such, by their codes."""
     with ledger.reading() as connection:
         rows = connection.execute(
             "select body, name from reading.body where kind = any(%s) order by body",
             ([kind.value for kind in kinds],),
+        ).fetchall()
+    return dict(rows) | units_as_offices(ledger, kinds)
+
+
+def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
+    """Return the names of the units at which somebody was given the role of such an office."""
+    roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
+    if not roles:
+        return {}
+    places = {r.body for person in people(ledger) for r in person.roles if r.role in roles}
+    with ledger.reading() as connection:
+        rows = connection.execute(
+            "select unit, name from reading.unit where unit = any(%s) order by unit", ([*places],)
         ).fetchall()
     return dict(rows)
 

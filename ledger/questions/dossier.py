@@ -13,6 +13,7 @@ from functools import cached_property, lru_cache
 from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.meeting import (
     CouncilConcurrenceGiven,
@@ -81,8 +82,8 @@ class AtOnce:
             f"{kind}/{season}/" for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter")
         ]
         self._known = journal.below(
-            "season/", "cluster/", "unit/", "reprimand/", REGULATIONS, f"guidance/{season}",
-            *of_season, until=cut,
+            "season/", "cluster/", "unit/", "reprimand/", "council/", REGULATIONS,
+            f"guidance/{season}", *of_season, until=cut,
         )  # fmt: skip
         self._by_kind: dict[str, list[str]] = defaultdict(list)
         for stream in self._known:
@@ -153,6 +154,8 @@ class Dossier:
     """Finds the regulations that the season adopted."""
     successors: Mapping[str, Regulation] = field(default_factory=dict)
     """What replaces issued regulations, by their ids."""
+    kept_from: date | None = None
+    """The day from which the council keeps the ledger, if it has said so."""
 
     @property
     def starts_on(self) -> date:
@@ -371,7 +374,9 @@ def dossier(
     ]
     ended = state.to_day is not None and state.to_day < _day(year.ends_on)
     others = [s for s in read.streams("cluster/") if s != own[1]] if ended else []
-    found = read.histories([*streams, *others])
+    council = f"council/{year.council}"
+    found = dict(read.histories([*streams, *others, council]))
+    kept_from = Council.folded(council, found.pop(council, ())).kept_from
     elsewhere = [r for s in others for r in standing(found[s])]
     regulations = regulations or regulations_in(read)
     texts = read.histories(read.streams(REGULATIONS)) if issued else {}
@@ -387,6 +392,7 @@ def dossier(
         by_class={} if by_class is None else by_class,
         by_id=regulations.by_id,
         successors=regulations.successors(texts, year.council),
+        kept_from=kept_from,
     )
 
 

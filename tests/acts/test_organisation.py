@@ -233,7 +233,7 @@ def test_a_season_goes_by_a_shipped_regulation_pinned_by_its_digest(office):
 
 def test_a_role_is_granted_of_what_exists(office):
     of = {"person": "q-70", "from_day": FIRST}
-    for body, role in (("PX99", "MEMBER"), (A, "COUNCIL"), ("KHONG", "OFFICE"), (A, "OFFICE")):
+    for body, role in (("PX99", "MEMBER"), (A, "COUNCIL"), ("KHONG", "OFFICE"), (A, "DISTRICT")):
         office.refused(Refused, "role.grant", ADMIN, body=body, role=role, **of)
     assert (
         "không cấp riêng"

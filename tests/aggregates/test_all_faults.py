@@ -539,7 +539,7 @@ ALONE = {
     """,
     "each rule is asked only where the one before it is kept": """
         Body.bind ClusterYear.introduce ClusterYear.remind
-        Council.name_standing_body Meeting.arrange Scorecard.score Season.adopt
+        Council.keep_ledger_from Council.name_standing_body Meeting.arrange Scorecard.score Season.adopt
     """,
     "the same decision as a unit's": "Body.dissolve Body.divide Body.inherit",
 }

@@ -54,6 +54,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "cluster.submit-scores": (("STANDING_BODY",), MANY),
     "cluster.verify-scores": (("COUNCIL", "STANDING_BODY"), MANY),
     "conduct.confirm-conditions": (("COUNCIL", "STANDING_BODY"), OWN_RULES),
+    "council.keep-ledger-from": (
+        ("STANDING_BODY",),
+        "said once, when an office begins; tests/acts/test_kept_from.py",
+    ),
     "erasure.order": (
         ("COUNCIL", "STANDING_BODY"),
         "erases what is stored, which no oracle of facts can know; tests/acts/test_erasures.py",

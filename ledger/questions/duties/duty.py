@@ -13,13 +13,14 @@ from ledger.values import viet_day
 
 State = Literal[
     "NOT_YET_DUE", "IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "AFTER_CUTOFF", "MISSING",
-    "OPEN", "DONE", "SPECIAL",
+    "OPEN", "DONE", "SPECIAL", "BEFORE_LEDGER",
 ]  # fmt: skip
 """How a duty stands. OPEN and DONE: no day is set for it, and it is not done, or is.
 
 AFTER_CUTOFF: information that came later than the day up to which it was to tell (R-19: the
 guidance names no day for sending it, so it is not late). MISSING: the day has passed, and it is not
-done. SPECIAL: done by the later day that special cases have.
+done. SPECIAL: done by the later day that special cases have. BEFORE_LEDGER: the day passed before
+the council began to keep the ledger, and nothing is recorded of it.
 """
 VIET_STATE: dict[State, str] = {
     "NOT_YET_DUE": "chưa đến hạn",
@@ -30,6 +31,7 @@ VIET_STATE: dict[State, str] = {
     "SPECIAL": "đã làm, muộn {days} ngày, còn trong hạn của trường hợp đặc biệt",
     "AFTER_CUTOFF": "đã có, sau mốc tính thông tin {days} ngày",
     "MISSING": "quá hạn {days} ngày, chưa làm",
+    "BEFORE_LEDGER": "trước khi dùng sổ",
     "OPEN": "chưa làm, không quy định thời hạn",
     "DONE": "đã làm, không quy định thời hạn",
 }
@@ -104,7 +106,7 @@ class Fulfilment:
     by: tuple[int, ...]
 
 
-def duty(
+def duty(  # noqa: PLR0913 — each is a fact of the duty
     of: Dossier,
     code: str,
     name: str,
@@ -114,10 +116,16 @@ def duty(
     done: Fulfilment | None,
     *,
     cutoff: bool = False,
+    begun: bool = False,
     **more: Any,  # noqa: ANN401 — fields of the duty
 ) -> Duty:
-    """Return a duty with its state on the dossier's day; `more` are further fields of it."""
+    """Return a duty with its state on the dossier's day; `more` are further fields of it.
+
+    `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
+    """
     state, days = _state(of.on, when, done, cutoff=cutoff)
+    if state == "MISSING" and not begun and when and of.kept_from and when.boundary < of.kept_from:
+        state, days = "BEFORE_LEDGER", 0
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
         done_on=done.on if done else None, done_by=done.by if done else (), **more,

@@ -173,7 +173,7 @@ def conferences(of: Dossier) -> Iterator[Duty]:
             continue  # the season has no such day, and nobody speaks of the conference
         owed = _head(of, when.last if when else None)
         if clause:
-            yield duty(of, code, name, clause, owed, when, _held(sitting))
+            yield duty(of, code, name, clause, owed, when, _held(sitting), begun=_met(sitting))
         if kind is not MeetingKind.YEAREND and of.asked("meeting.concurrence"):
             yield from _concurrence(of, code, kind, sitting)
 
@@ -181,6 +181,11 @@ def conferences(of: Dossier) -> Iterator[Duty]:
 def _held(sitting: Sitting | None) -> Fulfilment | None:
     held = sitting.valid if sitting else None
     return Fulfilment(held.facts.held_on, (held.position,)) if held else None
+
+
+def _met(sitting: Sitting | None) -> bool:
+    """Tell whether people met, with or without a quorum."""
+    return sitting is not None and sitting.held is not None
 
 
 def _concurrence(
@@ -313,8 +318,9 @@ def models(of: Dossier) -> Iterator[Duty]:
             for sent in (both if of.rules.is_shipped else [own])
         )
         yield duty(
-            of, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit
-        )
+            of, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit,
+            begun=bool(own),
+        )  # fmt: skip
 
 
 def periodic_reports(of: Dossier) -> Iterator[Duty]:
@@ -391,14 +397,16 @@ def results(of: Dossier) -> Iterator[Duty]:
     if of.rules.scoring.review and (clause := of.asked("score.report")):
         yield duty(
             of, "NOTICE_COUNCIL", "Báo cáo kết quả rà soát với Hội đồng", clause, owed, notice,
-            done_by_all(done_by(council[unit]) for unit in members), **counted,
+            done_by_all(done_by(council[unit]) for unit in members),
+            begun=any(council[unit] for unit in members), **counted,
         )  # fmt: skip
     if not (clause := of.agreement_clause):
         return
     lead = of.rules.lead("PREPARATORY")
     yield duty(
         of, "PREPARATORY", lead.name if lead else "Họp thống nhất điểm", clause, owed, preparatory,
-        _held(of.sitting(MeetingKind.PREPARATORY)), **counted,
+        _held(of.sitting(MeetingKind.PREPARATORY)),
+        begun=_met(of.sitting(MeetingKind.PREPARATORY)), **counted,
     )  # fmt: skip
     if not (of.rules.scoring.review and (clause := of.asked("meeting.concurrence"))):
         return
@@ -413,7 +421,7 @@ def results(of: Dossier) -> Iterator[Duty]:
     yield duty(
         of, "AGREED_REPORT", "Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị",
         clause, owed, Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
-        done_by_all(reports), **counted,
+        done_by_all(reports), begun=any(reports), **counted,
     )  # fmt: skip
 
 

@@ -1,0 +1,45 @@
+"""An office says once from which day it keeps the ledger; what it missed before is no finding."""
+
+from datetime import date, timedelta
+
+from ledger.questions.calendar import calendar, calendars, findings_of_cluster
+from ledger.refusals import Refused
+from ledger.values import VIETNAM
+from tests.acts.conftest import OFFICE, STANDING
+
+ACT = "council.keep-ledger-from"
+
+
+def test_only_duties_that_ended_before_the_day_with_nothing_recorded_are_not_overdue(office):
+    ledger = office.stand.ledger
+    office.put(
+        "reprimand.forward", OFFICE, season="2024", batch="2024-03", month="2024-03",
+        sent_on="2024-04-10", nil=True,
+    )  # fmt: skip
+
+    def found():
+        return {(f.finding, f.says) for f in findings_of_cluster(ledger, "2024", "C1").findings}
+
+    before, findings = {d.duty: d for d in calendar(ledger, "2024", "C1").duties}, found()
+    last_day = before["REPRIMANDS/2024-06"].due
+    office.put(ACT, STANDING, council="HD", kept_from=last_day)
+    after = {d.duty: d for d in calendar(ledger, "2024", "C1").duties}
+    months = [after[f"REPRIMANDS/2024-{month}"].state for month in ("03", "05", "06")]
+    assert months == ["LATE", "BEFORE_LEDGER", "MISSING"]
+    assert after["REPRIMANDS/2024-05"].state_name == "trước khi dùng sổ"
+    changed = {key for key in after if after[key] != before[key]}
+    assert changed == {k for k, d in before.items() if d.state == "MISSING" and d.due < last_day}
+    assert calendars(ledger, "2024")[0].duties == tuple(after.values())
+    assert found() < findings
+    assert {code.partition("_")[0] for code, _ in findings - found()} == {"MISSING"}
+
+
+def test_the_day_is_said_once_and_is_not_after_the_ledgers_first(office):
+    ledger = office.stand.ledger
+    first = ledger.journal.at(1).recorded_at.astimezone(VIETNAM).date()
+    ledger.today = lambda: first + timedelta(days=30)
+    late = office.refused(Refused, ACT, STANDING, council="HD", kept_from=first + timedelta(days=1))
+    assert "muộn hơn ngày mở sổ" in late.says
+    office.put(ACT, STANDING, council="HD", kept_from=first)
+    again = office.refused(Refused, ACT, STANDING, council="HD", kept_from=date(2024, 1, 1))
+    assert "chỉ ghi một lần" in again.says
