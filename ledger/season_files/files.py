@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, get_args
 from pydantic import ValidationError
 
 from ledger.aggregates.cluster import ClusterKind
-from ledger.aggregates.criteria import Criterion, LeafType, Treatment
+from ledger.aggregates.criteria import Criterion, Treatment
 from ledger.aggregates.criteria.criteria import scale_of
 from ledger.aggregates.scorecard.stages import SCORERS as SCORERS_NAMED
 from ledger.aggregates.unit import UnitKind
@@ -30,9 +30,16 @@ from ledger.rulebook.leadership import Leads
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
-from ledger.season_files.rules import a_rule, of_type
+from ledger.season_files.issued_criteria import (
+    COLUMNS,
+    DEFAULTS,
+    ReadCriterion,
+    criteria_rows,
+    read_criteria,
+)
+from ledger.season_files.rules import of_type
 from ledger.system_errors import why
-from ledger.tables.candidates import years_of
+from ledger.tables.candidates import at_header, choose, column_of, years_of
 from ledger.tables.cells import (
     DAY,
     BadCell,
@@ -45,19 +52,22 @@ from ledger.tables.cells import (
     points,
 )
 from ledger.tables.faults import FaultyFiles, FileFault
-from ledger.tables.headings import plain
+from ledger.tables.headings import Header, find_header, is_figure
 from ledger.tables.named_codes import accepting_names
+from ledger.tables.office_tables import OfficeRow, OfficeTable, ask_for_missing, read_sheets
 from ledger.tables.opening import open_sheets
-from ledger.tables.printed_sums import differs
+from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_forms import Issued, find_self_scores
-from ledger.tables.self_scores import CAP, MAXIMUM, SELF_SCORES
-from ledger.tables.sheets import Cell, UnreadableFile
+from ledger.tables.self_scores import FORM, SELF_SCORES
+from ledger.tables.sheets import Cell, Sheet, UnreadableFile
 from ledger.tables.table import (
     Column,
     FileRow,
     FileTable,
     Layout,
+    TablePart,
+    find_table,
     read_table,
     together,
     unreadable_table,
@@ -71,6 +81,7 @@ WHOLE_CLUSTER = "CHUNG"
 SCORERS = frozenset(SCORERS_NAMED)
 """The roles that may score a criterion; a body is named by its code."""
 
+_MISSING = "không có tệp này trong thư mục"
 _FROM = ("Từ ngày", "Ngày bắt đầu", "Từ")
 _TO = ("Đến ngày", "Đến hết ngày", "Ngày kết thúc", "Đến")
 _DECISION = ("Quyết định", "Số quyết định", "Văn bản")
@@ -80,15 +91,6 @@ _LEADS = {
     "cụm trưởng": "HEAD", "khối trưởng": "HEAD", "trưởng": "HEAD",
     "cụm phó": "DEPUTY", "khối phó": "DEPUTY", "phó": "DEPUTY",
 }  # fmt: skip
-
-
-def _a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
-    """Return a scorer's code; the roles may be written by name, or in any case."""
-    for role, name in SCORERS_NAMED.items():
-        if plain(cell) == plain(name):
-            return role
-    given = a_code(cell)
-    return given.upper() if given.upper() in SCORERS else given
 
 
 def _a_name(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
@@ -137,19 +139,34 @@ LEADERS = Layout(
         Column("to", a_day, blank=True, headings=_TO, asked=True),
     ),
 )
+_ISSUED = {column.name: column for column in COLUMNS}
+
+
+def _as_issued(name: str, *first: str, optional: bool = False, blank: bool = True) -> Column:
+    """Return a column of an issued table; `first` are the headings that rank before its own."""
+    column = _ISSUED[name]
+    headings = tuple(dict.fromkeys((*first, *column.headings)))
+    reader = points if name == "max" else column.reader
+    return column._replace(reader=reader, optional=optional, blank=blank, headings=headings)
+
+
+_CLUSTER = Column(
+    "cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")
+)
+_GROUP = _spare("group", a_code, "Nhóm tiêu chí", "Nhóm")
 CRITERIA = Layout(
     "criteria.csv",
     (
-        Column("cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")),
-        Column("code", a_criterion, headings=("Mã tiêu chí", "Mã", "Mục")),
-        Column("parent", a_criterion, blank=True, headings=("Thuộc mục", "Mục cha")),
-        Column("name", a_text, headings=("Tên tiêu chí", "Nội dung tiêu chí", "Tiêu chí", "Tên")),
-        Column("max", points, blank=True, headings=MAXIMUM, asked=True),
-        Column("type", a_choice(names=names_of(LeafType)), blank=True, headings=("Cách chấm",)),
-        Column("scored_by", _a_scorer, blank=True, headings=("Người chấm",)),
-        _spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
-        _spare("rule", a_rule, "Cách tính"),
-        _spare("cap", points, *CAP),
+        _CLUSTER,
+        _as_issued("code", "Mã tiêu chí", "Mã", blank=False),
+        _as_issued("parent"),
+        _as_issued("name", "Tên tiêu chí", "Nội dung tiêu chí", "Tiêu chí", "Tên", blank=False),
+        _as_issued("max"),
+        _as_issued("type"),
+        _as_issued("scored_by"),
+        _GROUP,
+        _as_issued("rule", optional=True),
+        _as_issued("cap", optional=True),
     ),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES)
@@ -217,6 +234,8 @@ class FoundFiles(NamedTuple):
 
     names: tuple[str, ...]
     contents: tuple[bytes | FileFault, ...]
+    left_out: tuple[str, ...] = ()
+    """Remarks on the files that were looked at in vain for a missing table."""
 
     def digest(self, *decided: object) -> str:
         """Return the hash of the bytes, and of what a person decided about them."""
@@ -248,8 +267,7 @@ class FoundFiles(NamedTuple):
         units = _table(UNITS, *given[UNITS], answers, years, of_cluster)
         by_name = {**of_cluster, "unit": _names(units, "unit")}
         leaders = _table(LEADERS, *given[LEADERS], answers, years, by_name)
-        criteria = _table(CRITERIA, *given[CRITERIA], answers, years, of_cluster)
-        criteria.remarks.extend(_differing_totals(criteria))
+        criteria = _criteria(*given[CRITERIA], answers, years, of_cluster["cluster"])
         issued = _issued(units, criteria)._replace(season=season["id"], years=years)
         if rules:
             inside = rules.scale.bonus_inside if season[_BOOLEAN] is None else season[_BOOLEAN]
@@ -257,12 +275,12 @@ class FoundFiles(NamedTuple):
             issued = issued._replace(summing=cache(summing))
         scores = [
             _self_scores(name, content, issued, answers)
-            for name, content in zip(self.names, self.contents, strict=True)
-            if name.startswith(PurePath(SELF_SCORES.file).stem)
+            for name, content in [*zip(self.names, self.contents, strict=True)][len(LAYOUTS) :]
         ]
         tables = (units, clusters, leaders, criteria, *scores)
         found = (*faults, *(fault for table in tables for fault in table.faults))
         remarks = tuple(f"{table.file}: {says}" for table in tables for says in table.remarks)
+        remarks += self.left_out
         return SeasonFiles(
             season, units, clusters, leaders, criteria, together(scores), found, remarks
         )
@@ -281,8 +299,73 @@ def find_files(directory: Path) -> FoundFiles:
         if isinstance(found[-1][1], FileFault) and found[-1][0] == SELF_SCORES.file:
             found.pop()  # there need be no common file then
         found += [_read(directory / name) for name in of_units]
+    left_out = _find_by_content(directory, found)
     named, contents = zip(*found, strict=True)
-    return FoundFiles(named, contents)
+    return FoundFiles(named, contents, left_out)
+
+
+def _find_by_content(
+    directory: Path, found: list[tuple[str, bytes | FileFault]]
+) -> tuple[str, ...]:
+    """Put files of any name in the place of missing ones; return remarks on those not taken."""
+    missing = {
+        name: n
+        for n, (name, content) in enumerate(found)
+        if isinstance(content, FileFault) and content.says == _MISSING
+    }
+    taken = {name for name, _ in found}
+    others = sorted(directory.iterdir()) if missing else []
+    fitting: dict[str, list[tuple[str, bytes | FileFault]]] = {name: [] for name in missing}
+    left_out = []
+    for path in others:
+        if not path.is_file() or path.name in taken or path.name.startswith((".", "~$")):
+            continue
+        name, raw = _read(path)
+        try:
+            kind = _kind_of(name, raw) if isinstance(raw, bytes) else ""
+            why_not = f"đã có tệp cho {kind}" if kind else "không nhận ra là bảng nào"
+        except UnreadableFile as unreadable:
+            kind, why_not = "", "; ".join(filter(None, (unreadable.says, unreadable.accepts)))
+        if kind in fitting:
+            fitting[kind].append((name, raw))
+        else:
+            left_out.append(f"{name}: bỏ qua tệp này, {LOOK_AGAIN}: {why_not}")
+    for kind, files in reversed(fitting.items()):
+        at = missing[kind]
+        if len(files) == 1 or (files and kind == SELF_SCORES.file):
+            found[at : at + 1] = files
+        elif files:
+            says = f"có nhiều tệp có thể là bảng này: {', '.join(name for name, _ in files)}"
+            found[at] = kind, FileFault(kind, 0, "", says, accepts="một tệp")
+        elif left_out:
+            found[at] = kind, FileFault(kind, 0, "", f"{_MISSING} ({'; '.join(left_out)})")
+    return tuple(left_out)
+
+
+def _kind_of(file: str, raw: bytes) -> str:
+    """Return the usual name of the file whose headings this one has; nothing if there is none.
+
+    A table of criteria in which a unit has filled in its points is a self-score.
+    """
+    if file.lower().endswith(".toml"):
+        return SEASON
+    sheets = open_sheets(file, raw).visible
+    for layout in (LEADERS, UNITS, CLUSTERS, SELF_SCORES, CRITERIA):
+        if any(_header_of(sheet, layout.columns) for sheet in sheets):
+            return layout.file
+    for sheet in sheets:
+        header = find_header(sheet.rows, FORM, frozenset(("name", "points")))
+        at = header.places.get("points") if header else None
+        if header and at is not None and any(map(is_figure, column_of(sheet, header, at))):
+            return SELF_SCORES.file
+    return CRITERIA.file if any(_header_of(sheet, COLUMNS) for sheet in sheets) else ""
+
+
+def _header_of(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
+    """Return the header of a sheet if it has all the needed columns."""
+    needed = frozenset(column.name for column in columns if not column.optional)
+    header = find_header(sheet.rows, {c.name: (c.name, *c.headings) for c in columns}, needed)
+    return header if header and needed <= header.places.keys() else None
 
 
 def read_files(directory: Path, answers: Answers = NOTHING_ANSWERED) -> SeasonFiles:
@@ -301,7 +384,7 @@ def _bytes(directory: Path, name: str) -> tuple[str, bytes | FileFault]:
         paths += [directory / f"{stem}{suffix}" for suffix in (".xlsx", ".xls", ".ods", ".txt")]
     there = [path for path in paths if path.is_file()]
     if not there:
-        return name, FileFault(name, 0, "", "không có tệp này trong thư mục")
+        return name, FileFault(name, 0, "", _MISSING)
     if len(there) > 1:
         both = ", ".join(path.name for path in there)
         return name, FileFault(name, 0, "", f"có nhiều tệp cùng tên: {both}", accepts="một tệp")
@@ -327,6 +410,85 @@ def _table(
     if isinstance(raw, FileFault):
         return FileTable(layout, readable=False, faults=[raw])
     return read_table(accepting_names(layout, by_name or {}), raw, file, answers, years=years)
+
+
+def _criteria(
+    file: str,
+    raw: bytes | FileFault,
+    answers: Answers,
+    years: Sequence[int],
+    clusters: Mapping[str, str],
+) -> FileTable:
+    """Return the criteria: as written if the file has every column, else as an issued table."""
+    if isinstance(raw, FileFault):
+        return FileTable(CRITERIA, readable=False, faults=[raw])
+    try:
+        sheets = open_sheets(file, raw)
+    except UnreadableFile as unreadable:
+        return unreadable_table(CRITERIA, file, unreadable)
+    layout = accepting_names(CRITERIA, {"cluster": clusters})
+    if not any(_header_of(sheet, layout.columns) for sheet in sheets.visible):
+        where = [
+            c._replace(optional=True) for c in layout.columns if c.name in {"cluster", "group"}
+        ]
+        table = read_sheets(sheets, (*COLUMNS, *where), answers, {}, years)
+        ask_for_missing(table, years)
+        if not table.missing or table.faults:
+            return _issued_table(table, clusters)
+    criteria = find_table(layout, sheets, answers, years=years)
+    criteria.remarks.extend(_differing_totals(criteria))
+    return criteria
+
+
+def _issued_table(table: OfficeTable, clusters: Mapping[str, str]) -> FileTable:
+    """Return an issued table as rows of `criteria.csv`, for each cluster that it is meant for."""
+    of_group: dict[tuple[str | None, str | None], list[OfficeRow]] = {}
+    key: tuple[str | None, str | None] = (None, None)
+    for row in () if table.missing else criteria_rows(table):
+        if row.text("cluster") or row.text("group"):  # else it is that of the row above
+            key = row.value("cluster") or key[0], row.value("group")
+        of_group.setdefault(key, []).append(row)
+    rows: list[FileRow] = []
+    for (cluster, group), given in of_group.items():
+        read = read_criteria(table, given).values()
+        for code in [cluster] if cluster or not read else _clusters_meant(table, clusters):
+            rows += (_as_row(one, code, group) for one in read)
+    table.name_left_out()
+    if not any("type" in part.places for part in table.parts):
+        table.remarks.append(f"{DEFAULTS}; muốn khác thì thêm cột «Cách chấm», «Người chấm»")
+    return FileTable(
+        CRITERIA,
+        () if table.faults else tuple(rows),
+        readable=not table.faults and bool(clusters),
+        faults=table.faults,
+        remarks=table.remarks,
+        named=table.file,
+    )
+
+
+def _clusters_meant(table: OfficeTable, clusters: Mapping[str, str]) -> list[str]:
+    """Return the clusters of a table that names none; of several, a person says which."""
+    if len(clusters) <= 1:
+        return [*clusters]
+    part = table.parts[0]
+    fault = at_header(table, part.sheet, part.header, 0, "không ghi là của cụm, khối nào")
+    candidates = {"tat-ca": "mọi cụm, khối", **clusters}
+    chosen = choose(table, fault, "Bảng tiêu chí này dùng cho cụm, khối nào?", candidates)
+    return [code for code in clusters if chosen in {code, "tat-ca"}]
+
+
+def _as_row(one: ReadCriterion, cluster: str | None, group: str | None) -> FileRow:
+    """Return a criterion as a row; an error is added if its code or name cannot be recorded."""
+    row, part = one.row, one.row.part
+    for column, reader in (("code", a_criterion), ("name", a_text)):
+        try:
+            reader(getattr(one, column))
+        except BadCell as bad:
+            row.table.unread(row, column, bad)
+    cells = {name: value or None for name, value in one._asdict().items() if name != "row"}
+    cells |= {"cluster": cluster, "group": group, "max": figure(one.max), "cap": figure(one.cap)}
+    headings = {h.column: h.says for h in part.headings if h.column}
+    return FileRow(row.number, cells, part=TablePart(part.sheet.name, part.places, headings))
 
 
 def _names(table: FileTable, column: str) -> dict[str, str]:

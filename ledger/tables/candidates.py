@@ -139,6 +139,26 @@ def with_chosen_columns(
     return None if is_open else header
 
 
+def with_named_column(
+    reading: FileReading, sheet: Sheet, header: Header, column: str, called: str
+) -> Header:
+    """Return the header with a column that it lacks, once a person said which unknown one it is.
+
+    `called` is the column's usual heading. Nothing is asked if no unknown column is filled.
+    """
+    places = {
+        letters(at): at
+        for at, heading in enumerate(header.headings)
+        if heading and at not in header.places.values() and any(column_of(sheet, header, at))
+    }
+    if not places:
+        return header
+    candidates = {key: header.label(at) for key, at in places.items()} | {NO: "không cột nào"}
+    fault = at_header(reading, sheet, header, min(places.values()), f"không thấy cột «{called}»")
+    chosen = choose(reading, fault, f"Cột nào là «{called}»?", candidates)
+    return header.with_place(column, places[chosen]) if chosen in places else header
+
+
 def years_of(starts_on: date | None, ends_on: date | None) -> tuple[int, ...]:
     """Return the years of a season; none if its days are not known."""
     return tuple(range(starts_on.year, ends_on.year + 1)) if starts_on and ends_on else ()

@@ -29,6 +29,7 @@ _PLAIN = re.compile(r"[0-9]{1,15}(?:[.,][0-9]+)?")
 _THOUSANDS = re.compile(r"[0-9]{1,3}(?:([., '])[0-9]{3})(?:\1[0-9]{3})*(?:(?!\1)[.,][0-9]+)?")
 _TWO_MEANINGS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
 _AFTER = re.compile(r"(?<=[0-9])\s*(?:điểm|đ|%)\.?$", re.IGNORECASE)
+_AT_MOST = re.compile(r"\(?\s*(?:tối đa|không quá)\s*[:)]?", re.IGNORECASE)
 _NONE = frozenset({"không", "không có", "không trừ", "không thưởng", "không cộng"})
 _OF = re.compile(r"(.+?)\s*/\s*([0-9]+(?:[.,][0-9]{1,2})?)")
 _BLANKS = str.maketrans({"\u00a0": " ", "\u202f": " ", "\u2009": " ", "\u2212": "-", "–": "-"})
@@ -175,6 +176,18 @@ def points(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal:
     if abs(number) > MOST_POINTS:
         raise BadCell("nằm ngoài khoảng từ -9999,99 đến 9999,99", POINTS)
     return number.quantize(Decimal("0.01")) + Decimal("0.00")  # −0.00 becomes 0.00
+
+
+def bare_maximum(cell: Cell) -> Cell:
+    """Return a maximum without the words that call it one.
+
+    >>> bare_maximum("250 điểm (tối đa)"), bare_maximum("(Tối đa 20 điểm)")
+    ('250 điểm', '20 điểm')
+    """
+    if not isinstance(cell, str) or not any(map(str.isdigit, cell)):
+        return cell
+    bare, found = _AT_MOST.subn(" ", unicodedata.normalize("NFC", cell))
+    return bare.strip().rstrip(")").strip() if found else cell
 
 
 def scored(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal | PointsOutOf | None:

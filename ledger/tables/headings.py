@@ -27,6 +27,10 @@ _TOTAL = re.compile(
 _OF_A_YEAR = re.compile(r"(?: nam(?: hoc)?)? 20\d\d(?: 20\d\d)?$")
 YEARLY = ("points", "max", "level", "award")
 """Columns whose headings may end in a year, as in «Điểm tự chấm năm 2024»."""
+_NUMBER = r"(?:[IVXL]+|[A-Za-zđĐ]|[0-9]{1,2})(?:\.?(?<![0-9])[0-9]{1,2}|\.[a-zđ]|\.[IVXL]+)*"
+_NUMBER_AND_WORDS = re.compile(
+    rf"({_NUMBER})(?:[.)/]\s*(?![0-9])|\s*[-–:]\s+|(?<=\.[0-9])\s+)(\w.+)", re.DOTALL
+)
 _IN_BRACKETS = re.compile(r"\([^()]*\)")
 
 
@@ -67,6 +71,31 @@ def numbered(cell: Cell) -> str:
     ('1.2', '1.2', 'I.1', 'a')
     """
     return words(cell).replace(",", ".").strip(".) ")
+
+
+def is_number(cell: Cell) -> bool:
+    """Tell whether a cell has the number of a row, and nothing else.
+
+    >>> is_number("II."), is_number("a1.1"), is_number(1.2), is_number("STT"), is_number(250)
+    (True, True, True, False, False)
+    """
+    return re.fullmatch(_NUMBER, numbered(cell)) is not None
+
+
+def number_and_words(number: Cell, name: Cell) -> tuple[str, str]:
+    """Return the number and the words of a row, also where one of its two cells has both.
+
+    >>> number_and_words("", "I.1. Thu ngân sách"), number_and_words("B - Điểm trừ", "")
+    (('I.1', 'Thu ngân sách'), ('B', 'Điểm trừ'))
+    >>> number_and_words("", "1.000 hộ dân"), number_and_words("", "Y tế")
+    (('', '1.000 hộ dân'), ('', 'Y tế'))
+    """
+    given = [text for text in (words(number), words(name)) if text]
+    if len(given) == 1 and not is_number(given[0]):
+        both = _NUMBER_AND_WORDS.fullmatch(given[0])
+        if both and not is_figure(given[0]):
+            return both[1], both[2]
+    return numbered(number), words(name)
 
 
 def is_total(cell: Cell) -> bool:

@@ -9,7 +9,6 @@ from ledger.tables.workbooks import KINDS, ZIP, read_workbook
 
 _WORKBOOKS = (ZIP, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 _OTHERS = {
-    b"%PDF": "là tệp PDF, không phải bảng tính",
     b"PK\x05\x06": "là tệp nén trống",
     b"Rar!\x1a": "là tệp nén, không phải bảng tính",
     b"7z\xbc\xaf": "là tệp nén, không phải bảng tính",
@@ -26,6 +25,9 @@ def open_sheets(file: str, raw: bytes) -> Sheets:
     check_size(raw)
     if raw.startswith(_WORKBOOKS):
         return read_workbook(file, raw)
+    if raw.startswith(b"%PDF"):
+        accepts = "xin tệp Word hoặc Excel gốc ở nơi soạn văn bản, hoặc gõ lại bảng vào tệp mẫu"
+        raise UnreadableFile("là tệp PDF, không phải bảng tính", accepts)
     for begins, says in _OTHERS.items():
         if raw.startswith(begins):
             raise UnreadableFile(says, KINDS)

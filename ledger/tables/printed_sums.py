@@ -4,7 +4,7 @@ from decimal import Decimal
 from functools import lru_cache
 
 from ledger.refusals import Invalid
-from ledger.tables.cells import measured
+from ledger.tables.cells import bare_maximum, measured
 from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell
 from ledger.values import viet
@@ -22,6 +22,7 @@ def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
     >>> figure("1.020"), figure("98/100"), figure("#REF!")
     (Decimal('1020.00'), Decimal('98.00'), None)
     """
+    cell = bare_maximum(cell)
     given = cell.partition("/")[0].strip() if isinstance(cell, str) else cell
     try:
         return round(Decimal(measured(given, Answers(decimal or ","))), 2)

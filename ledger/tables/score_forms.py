@@ -21,7 +21,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.rulebook.scale import Summing
-from ledger.tables.candidates import at_header, choose, with_chosen_columns
+from ledger.tables.candidates import at_header, choose, with_chosen_columns, with_named_column
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
@@ -32,6 +32,7 @@ from ledger.tables.headings import (
     is_figure,
     is_foot,
     is_total,
+    number_and_words,
     numbered,
     plain,
 )
@@ -50,7 +51,7 @@ from ledger.tables.score_columns import (
     total_in_words,
 )
 from ledger.tables.score_lines import read_lines
-from ledger.tables.self_scores import FORM, SELF_SCORES
+from ledger.tables.self_scores import FORM, POINTS, SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.summaries import SAYS, read_summary
 from ledger.tables.table import (
@@ -101,10 +102,16 @@ def find_self_scores(
         return find_table(layout, sheets, answers, years=issued.years, read=read)
     needed = frozenset(("name", "points"))
     forms = [(s, h) for s in sheets.visible if (h := find_header(s.rows, FORM, needed))]
-    forms = [(s, h) for s, h in forms if "points" in h.places and {"name", "number"} & {*h.places}]
-    if not forms or read_summary(sheets) is not None:
-        return _no_scores(sheets, answers)
+    forms = [(s, h) for s, h in forms if {"name", "number"} & {*h.places}]
     reading = TableReading(SELF_SCORES, sheets.file, answers)
+    if read_summary(sheets) is not None:
+        return _no_scores(sheets, answers)
+    if not any("points" in h.places for _, h in forms):
+        forms = [(s, with_named_column(reading, s, h, "points", POINTS[0])) for s, h in forms]
+    forms = [(s, h) for s, h in forms if "points" in h.places]
+    if not forms:
+        reading.whole = False
+        return reading.table() if reading.faults else _no_scores(sheets, answers)
     reading.remarks.extend(sheets.remarks)
     marks = _marks(sheets)
     season = marks.values.get("season", issued.season)
@@ -266,6 +273,9 @@ class _Form:
             return
         name, number = self._cell(row, "name"), self._cell(row, "number")
         criterion = self._criterion(row, numbered(number), plain(name))
+        apart, says = number_and_words(number, name)
+        if criterion is None and says != words(name):
+            criterion = self._criterion(row, apart, plain(says))
         if criterion is None:
             label = name or number or row_words(row)
             if is_total(label) or _BEGINS_A_TOTAL.match(plain(label)):
@@ -287,7 +297,7 @@ class _Form:
 
     def _is_heading(self, line: ScoreLine) -> bool:
         """Tell whether a line only says «Điểm trừ», and so may stand above its criterion."""
-        name = plain(self._cell(line.row, "name"))
+        name = plain(number_and_words(*(self._cell(line.row, c) for c in ("number", "name")))[1])
         return name != plain(line.criterion.name) and self._only(name) is not None
 
     def _criterion(self, row: SheetRow, number: str, name: str) -> Criterion | None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns
+from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns, with_named_column
 from ledger.tables.cells import (
     BadCell,
     NearName,
@@ -244,9 +244,17 @@ def find_table(
     found = [(sheet, find_header(sheet.rows, known, needed)) for sheet in sheets.visible]
     whole = [(s, h) for s, h in found if h and needed <= h.places.keys()]
     partly = [(s, h) for s, h in found if h]
+    reading = TableReading(layout, sheets.file, answers)
+    for sheet, header in () if whole else partly:
+        name, *others = needed - header.places.keys()
+        if not others:
+            named = with_named_column(reading, sheet, header, name, known[name][:2][-1])
+            whole += [(sheet, named)] if name in named.places else []
+    if not whole and reading.faults:
+        reading.whole = False
+        return reading.table()
     if not whole:
         return _no_table(layout, sheets, *(partly or found or [(Sheet("", ()), None)])[0])
-    reading = TableReading(layout, sheets.file, answers)
     reading.remarks.extend(sheets.remarks)
     for sheet, header in reading.meant(whole, years):
         (read or TableReading.read)(reading, sheet, header)

@@ -17,8 +17,9 @@ from typing import IO, Any
 
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets, check_unpacked
 from ledger.tables.sheets import Cell, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile, letters
+from ledger.tables.word_tables import DOCUMENT, read_word
 
-KINDS = "sổ tính .xlsx, .xls, .ods, hoặc văn bản .csv, .txt"
+KINDS = "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt"
 MEMORY, SECONDS = 1_500 * MEGABYTE, 60
 """The most address space and processor time for reading one workbook."""
 
@@ -27,7 +28,7 @@ ZIP = b"PK\x03\x04"
 
 _NO_SHEETS = {
     "password": ("có đặt mật khẩu", "bỏ mật khẩu rồi lưu lại"),
-    "word": ("là văn bản Word, không phải bảng tính", KINDS),
+    "word": ("là văn bản Word kiểu cũ (.doc)", "mở bằng Word, chọn «Lưu thành» kiểu .docx"),
     "other": ("không phải bảng tính", KINDS),
 }
 _NAMED = 10
@@ -37,8 +38,8 @@ _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
 def read_workbook(file: str, raw: bytes) -> Sheets:
     """Return the sheets of a workbook. UnreadableFile: it is damaged, locked or too large."""
-    if raw.startswith(ZIP):
-        _check_package(raw)
+    if raw.startswith(ZIP) and DOCUMENT in _checked_parts(raw):
+        return read_word(file, raw)
     process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
         [sys.executable, "-I", str(_PROGRAM), str(MEMORY), str(SECONDS)],
         stdin=subprocess.PIPE,
@@ -74,8 +75,8 @@ def _feed(pipe: IO[bytes], raw: bytes) -> None:
         return  # the process ended early; its exit code says why
 
 
-def _check_package(raw: bytes) -> None:
-    """Refuse what is no workbook, or would unpack to too much."""
+def _checked_parts(raw: bytes) -> set[str]:
+    """Return the names in a package; refuse what has no tables, or would unpack to too much."""
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             parts = package.infolist()
@@ -85,13 +86,14 @@ def _check_package(raw: bytes) -> None:
     names = {part.filename for part in parts}
     if b"encryption-data" in manifest or any(part.flag_bits & 1 for part in parts):
         raise UnreadableFile(*_NO_SHEETS["password"])
-    if "word/document.xml" in names:
-        raise UnreadableFile(*_NO_SHEETS["word"])
+    if DOCUMENT in names:
+        return names
     if "ppt/presentation.xml" in names or (kind and b"spreadsheet" not in kind):
         raise UnreadableFile(*_NO_SHEETS["other"])
     if not any(name.startswith("xl/") or name == "content.xml" for name in names):
         raise UnreadableFile("là tệp nén, không phải bảng tính", KINDS)
     check_unpacked(sum(part.file_size for part in parts))
+    return names
 
 
 def _beginning(package: zipfile.ZipFile, name: str) -> bytes:

@@ -7,7 +7,7 @@ Nothing is recorded here: the form is checked and recorded like one that was typ
 
 from api.desk.filling import criteria, proposals, ratings, reprimands, self_scores
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import IGNORED, OfficeTable, read_sheets
+from ledger.tables.office_tables import IGNORED, OfficeTable, read_sheets
 
 __all__ = [
     "IGNORED",

@@ -4,10 +4,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from api.desk.filling.reading import OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
+from ledger.tables.office_tables import OfficeTable
 
 
 class FileDifference(NamedTuple):

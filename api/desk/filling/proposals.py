@@ -2,11 +2,11 @@
 
 from api.desk.fields import GIVEN, Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import OfficeTable
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.cells import a_text
+from ledger.tables.office_tables import OfficeTable
 from ledger.tables.proposals import HEADINGS, read_proposals
 
 ACT = "award.propose-all"

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from api.desk.fields import Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import IGNORED, OfficeRow, OfficeTable, SheetLayout
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
@@ -20,6 +19,7 @@ from ledger.tables.cells import a_text
 from ledger.tables.damage import no_value
 from ledger.tables.headings import Header, is_total, plain
 from ledger.tables.names import unit_named
+from ledger.tables.office_tables import IGNORED, OfficeRow, OfficeTable, SheetLayout
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import letters
 

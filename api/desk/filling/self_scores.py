@@ -6,7 +6,6 @@ from decimal import Decimal, InvalidOperation
 
 from api.desk.fields import GIVEN, Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.reading import OfficeTable, SheetLayout
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.rulebook.formulas import Lookup, PassFail
@@ -14,6 +13,7 @@ from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.meant_points import meant
+from ledger.tables.office_tables import OfficeTable, SheetLayout
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM
 from ledger.values import viet, with_point

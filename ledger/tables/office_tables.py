@@ -9,16 +9,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from ledger.tables import Answers, Column, FileFault, FileQuestion, Sheet, Sheets
-from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns
+from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns, with_named_column
 from ledger.tables.cells import BadCell, Unclear, words
 from ledger.tables.damage import damage
-from ledger.tables.faults import questions_of
+from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.headings import LOOKED_AT, MOVED, Header, find_header, plain
 from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
 from ledger.tables.meant_rows import NONE_OF_SEASON, meant_rows
-from ledger.tables.sheets import Cell, SheetRow, letters
-from ledger.tables.table import split_by_comma
+from ledger.tables.questions import Answers, FileQuestion
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, letters
+from ledger.tables.table import Column, split_by_comma
 
 IGNORED = "-"
 """What a person chose for a column that is not to be read."""
@@ -234,6 +234,18 @@ def read_sheets(
     if not missing:
         _settle(table, years)
     return table
+
+
+def ask_for_missing(table: OfficeTable, years: Sequence[int]) -> None:
+    """Ask which column is the only one that a table lacks, where no page lets a person name it."""
+    if len(table.missing) != 1 or not table.parts:
+        return
+    (name,), (part,) = table.missing, table.parts
+    called = next(column.headings[0] for column in table.columns if column.name == name)
+    header = with_named_column(table, part.sheet, part.header, name, called)
+    if name in header.places:
+        table.parts, table.missing = (part.with_header(header),), ()
+        _settle(table, years)
 
 
 def _settle(table: OfficeTable, years: Sequence[int]) -> None:
