@@ -18,6 +18,7 @@ from api.desk import (
     inspections,
     letterheads,
     meetings,
+    next_season_sheet,
     office_files,
     own_cards,
     papers,
@@ -40,7 +41,7 @@ def join(app: FastAPI) -> None:
         season_files, office_files,
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
-        own_cards, council_sessions,
+        own_cards, council_sessions, next_season_sheet,
         criteria_tables, editing, grade_sheet,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

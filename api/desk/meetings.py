@@ -28,6 +28,7 @@ from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.ledger import Ledger
 from ledger.questions.cluster_meeting import ClusterMeeting, MemberThere, cluster_meeting
+from ledger.questions.coming_season import a_year_later
 from ledger.questions.directory import names_in_season
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
@@ -230,8 +231,8 @@ def _elected(
     for n, role in enumerate(("HEAD", "DEPUTY")):
         yield f"introduced.{n}.{GIVEN}", "role"
         yield f"introduced.{n}.role", role
-    if answer.season.isdecimal():
-        yield "for_season", str(int(answer.season) + 1)
+    if later := a_year_later(answer.season):
+        yield "for_season", later
 
 
 def cleaned(typed: Typed) -> Typed:

@@ -15,11 +15,13 @@ from api.desk.hats import Hat
 from api.desk.proposals import proposed
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
+from ledger.aggregates.cluster import Cluster
 from ledger.desk import shared
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed
 from ledger.ledger import Ledger
 from ledger.refusals import NotAllowed
+from ledger.values import viet_day
 
 
 class ActSheet(NamedTuple):
@@ -68,7 +70,8 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
     action = action_for(hat, act)
     owner = shared.owner(ledger, hat.actor, act, place)
     if owner is None:
-        raise NotAllowed(f"việc «{action.says}» ở đây không thuộc vai trò đang dùng")
+        says = f"việc «{action.says}» ở đây không thuộc vai trò đang dùng"
+        raise NotAllowed(says + _term_ahead(ledger, hat.actor, place))
     if waiting := shared.waiting(ledger, owner, act, place):
         return waiting._replace(by=hat.actor)
     typed = new_form(ledger, hat.actor, action, place)
@@ -76,3 +79,12 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
     return Form(
         "", hat.actor, act, place, typed, 0, at.recorded_at, None, cut.position, owner=owner
     )
+
+
+def _term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
+    """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
+    stream = f"cluster/{place.get('cluster')}"
+    terms = Cluster.folded(stream, ledger.journal.histories([stream])[stream]).leadership.terms
+    own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
+    ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
+    return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

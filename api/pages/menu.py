@@ -12,6 +12,8 @@ from ledger.ledger import Ledger
 from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
+NEXT_SEASON = "/seasons/{season}/next-season"
+"""The page of the desk on which the season after one is opened."""
 READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
 """Roles that only read, so they have no desk."""
 

@@ -7,21 +7,25 @@ from urllib.parse import urlencode
 
 from api.pages.guide import TITLE as GUIDE
 from api.pages.guide import guide_for
-from api.pages.menu import READERS, MenuLink, board_of, desk
+from api.pages.menu import NEXT_SEASON, READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
 from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
 from ledger.ledger import Ledger
+from ledger.projections.eligibility import known_now
 from ledger.questions.board import act_for
 from ledger.questions.calendar import DutyView, duties_of_cluster
+from ledger.questions.coming_season import opened_after
 from ledger.questions.present_roles import AtWork, PresentRole, at_work
 from ledger.questions.turns import Turn, turns
 
 SHOWN = 5
 """How many duties, and how many turns, a role shows on the start page."""
 
+_OPEN_NEXT = "season.open-next"
 _ON_DISAGREEMENTS = frozenset({Role.COUNCIL, Role.STANDING_BODY, Role.INSPECTOR})
 _ON_TIME = frozenset({Role.STANDING_BODY, Role.INSPECTOR, Role.DISTRICT})
 """Who looks after disagreements, and after what is late, beyond one cluster."""
@@ -68,7 +72,8 @@ def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
             known[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
         mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
         calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
-        links, more = _links(role, season, board_of(role, at.roles, season)), len(mine[SHOWN:])
+        links = _links(ledger, role, season, board_of(role, at.roles, season))
+        more = len(mine[SHOWN:])
         by = Actor(person=person, body=role.body, role=role.role)
         scopes = scopes_of(ledger, by, [season]) if mine and season else ()
         forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, scopes, d))}
@@ -126,22 +131,41 @@ def _form(role: PresentRole, scopes: Sequence[Scope], duty: DutyView) -> str:
     return f"{address(f'{desk(role)}/acts/{act}')}?{known}"
 
 
-def _links(role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
+def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:
+    """Return where a role opens the season after one; None if it may not, or that is done."""
+    if role.role is not Role.STANDING_BODY or season not in role.seasons:
+        return None
+    path = desk(role) + NEXT_SEASON.format(season=season)
+    return None if opened_after(ledger, season) else MenuLink(ACTIONS[_OPEN_NEXT].says, path)
+
+
+def _links(ledger: Ledger, role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
     """Return the pages of a role: its desk, then what it reads most."""
     pages = [] if role.role in READERS else [("Việc cần làm", board)]
     if season:
+        pages += _of_unit(ledger, season, role.body) if role.role is Role.MEMBER else ()
         pages += _pages(role, f"/seasons/{season}")
     if role.role in {Role.STANDING_BODY, Role.ADMIN}:
         pages.append(("Quy định", "/regulations"))
     pages.append((GUIDE, guide_for(role.role)))
-    return [MenuLink(name, path) for name, path in pages]
+    onward = next_season_link(ledger, role, season) if season else None
+    return [*(MenuLink(name, path) for name, path in pages), *([onward] if onward else ())]
+
+
+def _of_unit(ledger: Ledger, season: str, unit: str) -> Iterable[tuple[str, str]]:
+    """Yield the pages of a unit, as far as the season has something to show on them."""
+    card = f"scorecard/{season}/{unit}"
+    has_card = card in ledger.journal.streams(card)
+    if has_card:
+        yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
+    with ledger.glancing() as connection:
+        is_known = has_card or unit in known_now(connection, season, [unit]).known
+    if is_known:
+        yield "Điều kiện xét khen thưởng", f"/seasons/{season}/units/{unit}/eligibility"
 
 
 def _pages(role: PresentRole, season: str) -> Iterable[tuple[str, str]]:
     of_cluster = f"{season}/clusters/{role.cluster}"
-    if role.role is Role.MEMBER:
-        yield "Phiếu chấm điểm", f"{season}/units/{role.body}/scorecard"
-        yield "Điều kiện xét khen thưởng", f"{season}/units/{role.body}/eligibility"
     if role.cluster:
         yield "Bảng điểm của cụm, khối", f"{of_cluster}/standings"
         yield "Lịch của cụm, khối", f"{of_cluster}/calendar"

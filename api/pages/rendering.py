@@ -36,6 +36,7 @@ from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
+from ledger.events import viet_stream
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.clauses import rules_at_hand, rules_of_clause
@@ -340,7 +341,12 @@ def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     """Return the sentence about an event, with the names of its day in place of codes."""
     if not isinstance(names, NamesView):
         return event.says
-    return names.within(event.says, event.on, [paper.printed for paper in event.documents])
+    says = _COPIED.sub(lambda stream: f"{viet_stream(stream[0])},", event.says)
+    return names.within(says, event.on, [paper.printed for paper in event.documents])
+
+
+_COPIED = re.compile(r"(?<=chép từ )criteria(?:/[\w.-]+){3}")
+"""The criteria set of which another is a copy, as the sentence of its event names it."""
 
 
 def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> str:

@@ -17,6 +17,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, Sees, reader
 from api.pages.moves import moves_of
+from api.pages.places import next_season_link
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.waterfall import way_of
 from ledger.events import EnteredInError
@@ -27,6 +28,7 @@ from ledger.questions.directory import directory, names_in_season, names_now
 from ledger.questions.eligibility import Eligibility, eligibilities_at, eligibility
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.history import History, history
+from ledger.questions.present_roles import at_work
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.questions.standings import standings
 from ledger.rulebook.regulation import ScoringSteps
@@ -89,7 +91,11 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
     if known is None:
         raise unknown_season(ledger, season)
     page = Page(known.name, *cut)
-    return render(request, "season.html", page, season=known, names=names_now(ledger))
+    caller = getattr(request.state, "caller", None) if cut == (None, None) else None
+    roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
+    onward = [link for role in roles if (link := next_season_link(ledger, role, season))]
+    names = names_now(ledger)
+    return render(request, "season.html", page, season=known, names=names, onward=onward)
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/standings")

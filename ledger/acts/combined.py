@@ -84,7 +84,10 @@ class Gathering(Journal):
         kept: Kept = []
         offset = len(self._made)
         made = would_record(self, [_keeping(act, kept) for act in acts], under)
-        self.acts += [_decided(a, d, offset) for a, d in zip(acts, kept, strict=True)]
+        self.acts += [
+            replace(_decided(act, decided, offset), on_behalf_of=act.under(under).on_behalf_of)
+            for act, decided in zip(acts, kept, strict=True)
+        ]
         self._made += made
         return Receipt(tuple(made))
 

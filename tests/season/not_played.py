@@ -82,5 +82,9 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
     "season.load": (("STANDING_BODY",), BEGINS),
+    "season.open-next": (
+        ("STANDING_BODY",),
+        "does what several acts of the season do, as one; tests/desk/test_next_season.py",
+    ),
 }
 """The roles that may put each act, and the reason."""

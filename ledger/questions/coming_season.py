@@ -1,0 +1,169 @@
+"""Query: what the next season (năm sau) takes over from this one, unless somebody changes it."""
+
+import re
+from collections.abc import Iterator, Mapping
+from datetime import date, timedelta
+from itertools import chain, count
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster, LeadershipIntroduced
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.ledger import Ledger
+from ledger.questions.answer import unknown_season
+from ledger.rulebook.binding import years_later
+from ledger.rulebook.leadership import VIET_LEADS, Leads
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.validity import ending, out_of_date
+
+_ONE_DAY = timedelta(days=1)
+_YEAR = re.compile(r"(?<!\d)20\d\d(?!\d)|(?<=20\d\d[-–/])\d\d(?!\d)")
+
+
+class ComingCluster(NamedTuple):
+    """A cluster on the next season's first day, with its likely leaders and its present criteria.
+
+    `staying` are the roles for which nobody was introduced: this season's unit is proposed.
+    """
+
+    state: Cluster
+    leaders: Mapping[Leads, str]
+    staying: tuple[Leads, ...]
+    criteria: tuple[CriteriaSet, ...]
+
+
+class ComingSeason(NamedTuple):
+    """The season after one. `members` has each unit that can take part, with its cluster or None.
+
+    `this_ends_on` is the last day of the season before it.
+    """
+
+    code: str
+    name: str
+    starts_on: date
+    ends_on: date
+    this_ends_on: date
+    regulation: str | None
+    clusters: Mapping[str, ComingCluster]
+    members: Mapping[str, str | None]
+
+
+def a_year_later(text: str) -> str:
+    """Return a season's code or name with each year in it raised by one; empty if it has none.
+
+    >>> [a_year_later(one) for one in ("2026", "Năm học 2026-2027", "NH2026-27", "2024-2", "A")]
+    ['2027', 'Năm học 2027-2028', 'NH2027-28', '2025-2', '']
+    """
+    later, years = _YEAR.subn(lambda year: f"{int(year[0]) + 1:02d}", text)
+    return later if years else ""
+
+
+def opened_after(ledger: Ledger, season: str) -> Season | None:
+    """Return the first later season of the same council and kind; None if none is opened."""
+    seasons = ledger.kept.answer({"season"}, "all seasons", lambda: _seasons(ledger))
+    if (this := seasons.get(season)) is None or this.ends_on is None:
+        return None
+    same = (s for s in seasons.values() if (s.council, s.kind) == (this.council, this.kind))
+    later = [s for s in same if s.starts_on and s.starts_on > this.ends_on]
+    return min(later, key=lambda s: s.starts_on or date.max, default=None)
+
+
+def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
+    """Return the next season, by default a year after this one. Unknown: there is no such one."""
+    seasons = _seasons(ledger)
+    this = seasons.get(season)
+    if this is None or this.starts_on is None or this.ends_on is None:
+        raise unknown_season(ledger, season)
+    after = this.ends_on + _ONE_DAY
+    school = this.kind == "SCHOOL"
+    first = starts_on or (max(after, years_later(this.starts_on, 1)) if school else after)
+    last = years_later(after, 1) - _ONE_DAY
+    likely = a_year_later(season) or str(first.year)
+    codes = chain([likely], (f"{likely}-{n}" for n in count(2)))
+    code = next(one for one in codes if one not in seasons or not seasons[one].starts_on)
+    plain = f"Năm học {first.year}-{last.year}" if school else f"Năm thi đua {last.year}"
+
+    clusters = [Cluster.folded(*one) for one in ledger.journal.below("cluster/").items()]
+    ours = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
+    cluster_of = {unit: c.code(1) for c in clusters for unit in c.roster(first)}
+    units = (Unit.folded(*one) for one in ledger.journal.below("unit/").items())
+    members = {
+        unit: cluster_of.get(unit)
+        for unit in sorted(one.code(1) for one in units if one.exists(first))
+        if unit not in cluster_of or cluster_of[unit] in ours
+    }
+    sets = [CriteriaSet.folded(*one) for one in ledger.journal.below(f"criteria/{season}/").items()]
+    coming = {}
+    for cluster, state in sorted(ours.items()):
+        leaders, staying = _leaders(state, this, code, first)
+        criteria = tuple(one for one in sets if one.latest and one.code(2) == cluster)
+        coming[cluster] = ComingCluster(state, leaders, staying, criteria)
+    regulation = _regulation(ledger, this, first)
+    name = a_year_later(this.name) or plain
+    return ComingSeason(code, name, first, last, this.ends_on, regulation, coming, members)
+
+
+def _seasons(ledger: Ledger) -> dict[str, Season]:
+    states = (Season.folded(*one) for one in ledger.journal.below("season/").items())
+    return {state.code(1): state for state in states}
+
+
+def _leaders(
+    cluster: Cluster, this: Season, code: str, first: date
+) -> tuple[dict[Leads, str], tuple[Leads, ...]]:
+    """Return who is assigned already, or was introduced, or else leads now; and the last roles."""
+    members, season = cluster.roster(first), this.code(1)
+    introduced = {
+        r.facts.role: r.facts.unit
+        for r in cluster.past
+        if isinstance(r.facts, LeadershipIntroduced)
+        and (r.facts.season == code or (r.facts.meeting or "").startswith(f"meeting/{season}/"))
+    }
+    leaders: dict[Leads, str] = {}
+    for role in VIET_LEADS:
+        if (unit := cluster.holder(role, first, code) or introduced.get(role)) in members and unit:
+            leaders[role] = unit
+    staying: list[Leads] = []
+    for role in VIET_LEADS:
+        unit = cluster.holder(role, this.within(first), season)
+        if role not in leaders and unit and unit in members and unit not in leaders.values():
+            leaders[role] = unit
+            staying.append(role)
+    return leaders, tuple(staying)
+
+
+def _regulation(ledger: Ledger, this: Season, first: date) -> str | None:
+    """Return a season's last regulation, or the one that has replaced it by a day."""
+    if not this.regulations:
+        return None
+    rules, seen = ledger.regulations.by_id(this.regulations[-1].regulation), set[str]()
+    while rules.id not in seen:
+        seen.add(rules.id)
+        successor = _successor(ledger, rules, this.council)
+        if successor and successor.valid_from <= first:
+            rules = successor
+    return rules.id
+
+
+def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | None:
+    """Return what replaces a regulation: the office's own, also of a shipped one, comes first."""
+    for state in reversed(ledger.regulations.issued()):
+        if state.issued and state.issued.replaces == rules.id and state.council in {None, council}:
+            return ledger.regulations.by_id(state.code(1))
+    ended = ending(rules)
+    return ledger.regulations.by_id(ended.instead) if ended and ended.instead else None
+
+
+def regulation_remarks(
+    ledger: Ledger, this: Season, regulation: str | None, ends_on: date
+) -> Iterator[str]:
+    """Yield in Vietnamese that the next season's regulation is another, or ends before it does."""
+    if regulation is None:
+        yield "năm nay chưa áp dụng quy định nào, nên năm sau cũng chưa có quy định"
+        return
+    rules = ledger.regulations.by_id(regulation)
+    if this.regulations and this.regulations[-1].regulation != regulation:
+        yield f"năm sau theo quy định khác năm nay: «{rules.title}» ({rules.status})"
+    if late := out_of_date(rules, ends_on, ledger.regulations.successor(rules, this.council)):
+        yield late.words()
