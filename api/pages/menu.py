@@ -9,6 +9,7 @@ from starlette.requests import Request
 from api.sign_in.identity import Caller
 from ledger.actors import Role
 from ledger.ledger import Ledger
+from ledger.questions.directory import season_in_words
 from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
@@ -46,7 +47,8 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
     path: str = request.scope["path"]
     named = _OF_SEASON.match(path)
     season = named[1] if named else running
-    pages = _pages(season, log=ledger.log is not None)
+    called = season_in_words(ledger, season, "Năm") if season else ""
+    pages = _pages(season, called, log=ledger.log is not None)
     desks = {desk(role): role for role in roles if role.role not in READERS}
     return Menu(
         tuple(MenuLink(n, p, p == path) for n, p in pages),
@@ -55,7 +57,7 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
             for p, role in desks.items()
         ),
         roles[0].viet,
-        MenuLink(f"Năm {named[1]}", f"/seasons/{named[1]}") if named else None,
+        MenuLink(called, f"/seasons/{named[1]}") if named else None,
     )
 
 
@@ -78,11 +80,11 @@ def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None
     return f"{desk(role)}/seasons/{season}/work" if named else f"{desk(role)}/work"
 
 
-def _pages(season: str | None, *, log: bool) -> list[tuple[str, str]]:
+def _pages(season: str | None, called: str, *, log: bool) -> list[tuple[str, str]]:
     """Return the names and addresses of the pages for all readers."""
     at = f"/seasons/{season}"
     of_season = [
-        (f"Năm {season}", at),
+        (called, at),
         ("Ý kiến khác nhau", f"{at}/disputes"),
         ("Khen thưởng", f"{at}/awards"),
         ("Việc muộn, còn thiếu", f"{at}/duties"),

@@ -18,7 +18,7 @@ from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
 from ledger.questions.board import act_for
 from ledger.questions.calendar import DutyView, duties_of_cluster
-from ledger.questions.coming_season import opened_after
+from ledger.questions.coming_season import awaits_next
 from ledger.questions.present_roles import AtWork, PresentRole, at_work
 from ledger.questions.turns import Turn, turns
 
@@ -132,11 +132,11 @@ def _form(role: PresentRole, scopes: Sequence[Scope], duty: DutyView) -> str:
 
 
 def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:
-    """Return where a role opens the season after one; None if it may not, or that is done."""
+    """Return where a role opens the season after one; None if it may not, or is not to now."""
     if role.role is not Role.STANDING_BODY or season not in role.seasons:
         return None
     path = desk(role) + NEXT_SEASON.format(season=season)
-    return None if opened_after(ledger, season) else MenuLink(ACTIONS[_OPEN_NEXT].says, path)
+    return MenuLink(ACTIONS[_OPEN_NEXT].says, path) if awaits_next(ledger, season) else None
 
 
 def _links(ledger: Ledger, role: PresentRole, season: str | None, board: str) -> list[MenuLink]:

@@ -41,7 +41,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.cuts import IsoDay, WrittenMoment
-from ledger.questions.directory import NamesView
+from ledger.questions.directory import NamesView, season_in_words
 from ledger.questions.explanation import Explanation
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
@@ -163,6 +163,8 @@ def render(
     query = request.scope["query_string"].decode("latin-1")
     place = getattr(given.get("form"), "place", {})
     season = request.path_params.get("season") or place.get("season")
+    if season and not failed:
+        page = _with_season_named(page, request.app.state.ledger, season)
     _DRAWN.set(_Drawing(page, request.app.state.ledger, season))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
@@ -177,6 +179,17 @@ def render(
     if position is not None:
         response.headers["Ledger-Position"] = str(position)
     return response
+
+
+def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
+    """Return a page whose title and trail call a school year by its years, not by its code."""
+    coded, named = f"năm {season}", season_in_words(ledger, season)
+
+    def said(text: str) -> str:
+        return text.removesuffix(coded) + named if text.endswith(coded) else text
+
+    trail = tuple((said(name), path) for name, path in page.trail)
+    return page._replace(title=said(page.title), trail=trail)
 
 
 def _for_reader(
@@ -232,6 +245,12 @@ def rules_of(under: str | None = None) -> Regulation:
     if drawing is None:
         return regulation(under or DEFAULT)
     return drawing.ledger.regulations.by_id(under) if under else drawing.rules
+
+
+def season_said(code: str, word: str = "năm") -> str:
+    """Return a season after a word such as «Năm thi đua»; a school year is told by its years."""
+    drawing = _DRAWN.get(None)
+    return season_in_words(drawing.ledger, code, word) if drawing else f"{word} {code}"
 
 
 def layer_said(code: str | None) -> str:
@@ -493,6 +512,7 @@ def _environment() -> Environment:
         said=said,
         award=award_said,
         layer=layer_said,
+        season=season_said,
         stage=stage_said,
         batch=batch_named,
         called=called,

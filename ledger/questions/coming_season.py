@@ -61,12 +61,19 @@ def a_year_later(text: str) -> str:
 
 def opened_after(ledger: Ledger, season: str) -> Season | None:
     """Return the first later season of the same council and kind; None if none is opened."""
-    seasons = ledger.kept.answer({"season"}, "all seasons", lambda: _seasons(ledger))
+    seasons = _kept_seasons(ledger)
     if (this := seasons.get(season)) is None or this.ends_on is None:
         return None
     same = (s for s in seasons.values() if (s.council, s.kind) == (this.council, this.kind))
     later = [s for s in same if s.starts_on and s.starts_on > this.ends_on]
     return min(later, key=lambda s: s.starts_on or date.max, default=None)
+
+
+def awaits_next(ledger: Ledger, season: str) -> bool:
+    """Tell whether a season has begun, and none is opened after it."""
+    this = _kept_seasons(ledger).get(season)
+    begun = this is not None and this.starts_on is not None and this.starts_on <= ledger.today()
+    return begun and opened_after(ledger, season) is None
 
 
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
@@ -102,6 +109,10 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     regulation = _regulation(ledger, this, first)
     name = a_year_later(this.name) or plain
     return ComingSeason(code, name, first, last, this.ends_on, regulation, coming, members)
+
+
+def _kept_seasons(ledger: Ledger) -> dict[str, Season]:
+    return ledger.kept.answer({"season"}, "all seasons", lambda: _seasons(ledger))
 
 
 def _seasons(ledger: Ledger) -> dict[str, Season]:

@@ -114,10 +114,26 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
 
 def season_called(ledger: Ledger, season: str) -> str:
     """Return what papers call a season: «năm 2026», under own rules also «năm học 2026-2027»."""
-    listed = season_listed(ledger, season)
-    if listed.kind != "SCHOOL" or ledger.regulations.by_id(listed.regulation).is_shipped:
-        return f"năm {season}"
-    return f"năm học {listed.starts_on.year}-{listed.ends_on.year}"
+    return season_in_words(ledger, season_listed(ledger, season).season)
+
+
+def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
+    """Return a season's code after a word such as «Năm thi đua», or else its school year."""
+
+    def school_years() -> dict[str, str]:
+        with ledger.glancing() as connection:
+            rows = connection.execute(
+                "select season, regulation, starts_on, ends_on from reading.season"
+                " where kind = 'SCHOOL' and starts_on is not null"
+            ).fetchall()
+        return {
+            code: f"{first.year}-{last.year}"
+            for code, under, first, last in rows
+            if not ledger.regulations.by_id(under).is_shipped
+        }
+
+    years = ledger.kept.answer({"season"}, "school years", school_years).get(season)
+    return f"{word.partition(' ')[0]} học {years}" if years else f"{word} {season}"
 
 
 def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:

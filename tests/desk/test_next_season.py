@@ -70,7 +70,7 @@ def test_a_ward_goes_into_next_year_in_three_clicks_and_both_heads_work(office, 
     assert "dài hơn nhiệm kỳ" not in checked
     (cluster,) = season_listed(office.stand.ledger, "2027").clusters
     assert (cluster.head, cluster.deputy, cluster.members) == (A, B, len(UNITS))
-    assert OPEN_NEXT not in clerk.open("/seasons/2026")
+    assert OPEN_NEXT not in clerk.open("/seasons/2026") + clerk.open("/")
     assert "Năm sau đã được mở" in clerk.open("/desk/PNV:STANDING_BODY/seasons/2026/next-season")
 
     incoming = seated(member(A))
@@ -139,6 +139,10 @@ def test_a_school_year_follows_a_school_year(office, seated):
     )  # fmt: skip
     state = Cluster.folded("cluster/C1", office.stand.journal.history("cluster/C1"))
     assert state.holder("HEAD", later.starts_on, "2027") == HEAD_UNIT
+    clerk = seated(STANDING)
+    assert "Năm học 2027-2028, xếp theo" in clerk.open("/seasons/2027/clusters/C1/standings")
+    assert "năm học 2027-2028" in clerk.page.root.one("title").text
+    assert clerk.address("Năm học 2027-2028") == "/seasons/2027"
 
 
 def test_without_heads_the_standing_body_keeps_the_criteria(office, seated):
