@@ -12,7 +12,7 @@ VERIFY_LEDGERS ?= 0
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run test check slow seeds bench regold pictures verify lock
+.PHONY: help setup run start test check slow seeds bench regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -23,6 +23,9 @@ setup: ## cài đặt vào .venv; không làm gì nếu không có gì thay đ�
 
 run: setup ## chạy sổ cái tại HOST:PORT (mặc định 127.0.0.1:8000)
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua serve
+
+start: setup ## chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ
+	@exec $(PYTHON) scripts/run.py .venv/bin/thidua start
 
 test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 -m "not slow and not browser"

@@ -14,7 +14,7 @@ from ledger.journal.passwords import file_of, kept
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.merkle.reading import MerkleError
-from ledger.settings import Settings
+from ledger.settings import FIRST_START, Settings
 from ledger.signing.promises import PromiseReader, last_promised
 
 _COMPARED = 100
@@ -51,7 +51,7 @@ def refuse_leftover(settings: Settings, owner: str) -> None:
     if settings.database_url is not None:
         return
     given = _given(settings)
-    if not (says := given or _office(settings)):
+    if not (says := given or (not _awaits_office(settings) and _office(settings))):
         return
     events = recorded(owner)
     if not events or (given and events < last_promised(settings.data / "promises")):
@@ -102,7 +102,13 @@ def recorded(owner: str) -> int | None:
 def is_office(settings: Settings, origins: set[str]) -> bool:
     """Say whether settings or key names show that this is an office's ledger, not a demo."""
     named = any(not origin.startswith("thidua.local/") for origin in origins)
-    return not settings.demo and bool(_office(settings) or settings.origin or named)
+    told = not settings.demo and bool(_office(settings) or settings.origin or named)
+    return told or _awaits_office(settings)
+
+
+def _awaits_office(settings: Settings) -> bool:
+    """Say whether `thidua start` made this ledger, which is empty until its first page is used."""
+    return (settings.data / FIRST_START).exists()
 
 
 def _given(settings: Settings) -> str | None:

@@ -14,6 +14,8 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 _CLONE = Path(__file__).resolve().parent.parent
 # PostgreSQL refuses to run as root, and other accounts can rarely enter root's home directory.
 _ROOTS_PLACE = Path("/var/lib/thidua")
+FIRST_START = "first-start"
+"""The file in a data directory whose office's ledger waits for its first administrator."""
 
 
 def default_data_directory() -> Path:
@@ -33,6 +35,12 @@ def default_data_directory() -> Path:
     lasting = _ROOTS_PLACE / "so"
     earlier = [] if lasting.exists() else ledgers_in(_ROOTS_PLACE, f"{_CLONE.name}-*")
     return earlier[0] if len(earlier) == 1 else lasting
+
+
+def office_data_directory() -> Path:
+    """Return where `thidua start` keeps an office's ledger: beside the demo's, never inside it."""
+    demo = default_data_directory()
+    return demo.with_name(".data-office" if demo.name == ".data" else f"office-{demo.name}")
 
 
 def ledgers_in(place: Path, pattern: str = "*") -> list[Path]:

@@ -16,6 +16,7 @@ from api.asking import Asked, reader
 from api.desk.cited_again import with_details
 from api.desk.fields import Filled
 from api.desk.hats import Hat, Worn
+from api.desk.made_codes import with_code
 from api.desk.places import concerned
 from api.desk.rows import DROP, list_of, with_rows
 from api.desk.sent import Sent, SentForm
@@ -202,7 +203,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         return _to(hat, form, "?unsure")
     files = uploads.listed(ledger, form)
     try:
-        body = body_from(form, form.typed, files)
+        body = body_from(form, with_code(ledger, form.act, form.typed), files)
         receipt = record_as_seen(
             ledger.expecting(file.sha256 for file in files),
             form.act,

@@ -14,6 +14,7 @@ from api.asking import Asked, reader
 from api.desk.charges import charged, with_tariff
 from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
+from api.desk.made_codes import as_proposed, with_code_folded
 from api.desk.places import about_one, chosen, concerned, lacking
 from api.desk.proposals import proposed, without_what_stands
 from api.desk.sheets import SHEETS
@@ -85,6 +86,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
     typed = proposed(action, choices, {**asked, **known})
     typed = with_tariff(typed, act, charged(ledger, act, where), choices)
+    typed = as_proposed(ledger, act, choices.season, typed, asked)
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
     return slip(request, ledger, hat, form, Filled(typed))
@@ -99,6 +101,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     besides = about_one(action, filled)
     choices = Choices(ledger, hat.actor, action, {**form.place, **besides})
     fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)
+    fields = with_code_folded(ledger, form.act, fields)
     at = f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
     fields = tuple(
         replace(field, hint=f"{at}/{field.values[0]}.ics") if field.kind == "address" else field

@@ -11,6 +11,7 @@ from pydantic import BaseModel
 from api.bodies import PartlyReadError, strict_json
 from api.desk.fields import SEEN, Filled
 from api.desk.filled import body_of, left_empty, name_of, names_of_faults
+from api.desk.made_codes import with_code
 from api.desk.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
@@ -148,7 +149,7 @@ def _attempt(
     """Return what some typed text would record, now or at an earlier position."""
     ledger = ledger.expecting(one.sha256 for one in uploads)
     try:
-        body = body_from(form, typed, uploads)
+        body = body_from(form, with_code(ledger, form.act, typed), uploads)
     except RequestValidationError as error:
         faults = [
             Fault(

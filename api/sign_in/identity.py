@@ -4,6 +4,7 @@ The request itself names the role in which the person acts. The ledger decides w
 """
 
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 from starlette.requests import Request
@@ -78,11 +79,13 @@ class Identity:
         public: str | None = None,
         provider: Provider | None = None,
         linked_only: bool = False,
+        data: Path | None = None,
     ) -> None:
         """Take what recognises people, and the public address of the service if it has one.
 
         `provider` is where browsers sign in. `linked_only`: an account at the office's issuer is
-        nobody until it is linked, whatever its subject.
+        nobody until it is linked, whatever its subject. `data` is the data directory, which has
+        the one-time address of an empty ledger.
         """
         self.issuers = tuple(issuers)
         self.sessions = sessions
@@ -91,6 +94,7 @@ class Identity:
         self.public = public
         self.provider = provider
         self.linked_only = linked_only
+        self.data = data
 
     @property
     def secure(self) -> bool:
@@ -114,6 +118,7 @@ class Identity:
         harmless = self.demo is None or choosing.barred or choosing.demo_only(ledger)
         harmless = harmless or person_choice.has_ended(ledger)
         by_code = not self.linked_only and any(not self._is_demo(i.name) for i in self.issuers)
+        by_code = by_code and not accounts.started_by_page(ledger)
         warnings = ("" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else "")
         return "\n".join(filter(None, warnings))
 
@@ -201,6 +206,7 @@ def identity(settings: Settings) -> Identity:
         public=settings.public_url,
         provider=provider,
         linked_only=settings.linked_only,
+        data=settings.data,
     )
 
 

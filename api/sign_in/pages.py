@@ -13,7 +13,7 @@ from api.asking import Asked
 from api.pages.rendering import Page, render
 from api.pages.start import groups
 from api.problems import NotServed
-from api.sign_in import open_sessions, own_account, passwords, stopping_letters, unsent
+from api.sign_in import first_page, open_sessions, own_account, passwords, stopping_letters, unsent
 from api.sign_in.entrance import CALLBACK, LEFT, callback, enter, own_path
 from api.sign_in.identity import Identity
 from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
@@ -37,7 +37,7 @@ To = Annotated[str, Query(max_length=8000)]
 def join(app: FastAPI) -> None:
     """Add the pages on signing in to an application."""
     app.router.routes += router.routes
-    for module in (passwords, own_account, open_sessions, unsent, stopping_letters):
+    for module in (first_page, passwords, own_account, open_sessions, unsent, stopping_letters):
         app.router.routes += module.router.routes
 
 

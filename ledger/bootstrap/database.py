@@ -19,7 +19,7 @@ from ledger.log.alarm import CannotRun
 from ledger.projections import tables
 from ledger.projections.rebuilding import Rebuild, Report
 from ledger.projections.shipped import PROJECTIONS, projections
-from ledger.settings import Settings
+from ledger.settings import Settings, ledgers_in, office_data_directory
 
 
 @contextmanager
@@ -30,6 +30,7 @@ def owned(settings: Settings, *, there: bool = False, restores: bool = False) ->
     CannotRun: an earlier restore was interrupted here; only another restore may continue.
     """
     refuse_missing_owner(settings)
+    _name_office_ledger(settings)
     refuse_second(settings, there=there, logged=not restores)
     with database(settings.database_url, settings.data, programs=settings.pg_bin) as owner:
         if not restores:
@@ -38,6 +39,13 @@ def owned(settings: Settings, *, there: bool = False, restores: bool = False) ->
         if there:
             refuse_missing(owner)
         yield owner
+
+
+def _name_office_ledger(settings: Settings) -> None:
+    """Warn if a command names no ledger, and so takes the demo's although the office has one."""
+    if settings.database_url is None and "data" not in settings.model_fields_set:
+        for office in ledgers_in(office_data_directory().parent, office_data_directory().name):
+            warn(f"lệnh này dùng sổ trong {settings.data}; sổ của cơ quan: THIDUA_DATA={office}")
 
 
 def refuse_missing_owner(settings: Settings) -> None:

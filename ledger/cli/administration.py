@@ -1,10 +1,11 @@
 """Commands for the owner of the database and the operator of the service.
 
-Migrate, rebuild, erasure, init, appoint-admin, serve, token.
+Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 """
 
 import sys
 from datetime import date, datetime
+from shlex import quote
 from typing import Annotated
 
 import typer
@@ -13,6 +14,7 @@ from ledger import demo
 from ledger.aggregates.council import Level
 from ledger.bootstrap import (
     Addresses,
+    CannotRun,
     addresses,
     keyring,
     open_ledger,
@@ -21,20 +23,24 @@ from ledger.bootstrap import (
     rebuild,
     upgrade,
 )
+from ledger.bootstrap.opening import configured
 from ledger.cli.opening import day, recording, say
 from ledger.cli.writing import role
 from ledger.database_checks import is_office
+from ledger.desk.local_accounts import LOCAL
+from ledger.first_start.address import new_address
 from ledger.journal.erasure import reapply
 from ledger.ledger import Ledger
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.season_files import init
 from ledger.season_files.founding import appoint_administrator
-from ledger.settings import Settings
+from ledger.settings import FIRST_START, Settings, office_data_directory
 from ledger.signing.keys import origin_of
 from ledger.values import DocumentRef, viet_day
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
+_WORKER = (sys.executable, "-m", "ledger.cli.worker")
 
 
 def register(app: typer.Typer) -> None:
@@ -44,6 +50,7 @@ def register(app: typer.Typer) -> None:
     app.add_typer(erasure, name="erasure")
     app.command("init")(init_command)
     role.command("appoint-admin")(appoint_command)
+    app.command("start")(start_command)
     app.command("serve")(serve_command)
     app.command("token")(token_command)
 
@@ -168,6 +175,41 @@ def _say_how_to_enter(person: str, body: str) -> None:
     )
 
 
+def start_command() -> None:
+    """Chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ."""
+    from api.main import serve  # noqa: PLC0415 — only this command needs the web
+
+    given = Settings()
+    named = given.database_url is not None or "data" in given.model_fields_set
+    data = given.data if named else office_data_directory()
+    settings = given.model_copy(
+        update={"data": data, "demo": False, "issuer": given.issuer or LOCAL}
+    )
+    # With an issuer or a public address no other command creates an embedded database.
+    creating = settings.model_copy(update={"issuer": None, "public_url": None})
+    with configured(creating, as_owner=True) as ledger:
+        found = demo.seed_state(ledger)
+    if found in {"BEGUN", "TOLD"}:
+        raise CannotRun(
+            "sổ này có mùa mẫu nên không dùng cho dữ liệu thật được: hãy bỏ THIDUA_DATA và "
+            "DATABASE_URL, hoặc cho chúng trỏ tới một nơi còn trống"
+        )
+    if found == "EMPTY":
+        (data / FIRST_START).touch(0o600)
+
+    def greeting(ledger: Ledger) -> str:
+        kept = f"Dữ liệu nằm trong {data}; các lệnh khác cần THIDUA_DATA={quote(str(data))}"
+        if ledger.journal.head()[0]:
+            (data / FIRST_START).unlink(missing_ok=True)
+            return f"Mở {settings.address} trong trình duyệt để đăng nhập.\n{kept}"
+        return (
+            "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
+            f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{kept}"
+        )
+
+    raise typer.Exit(serve(settings, greet=greeting, worker=_WORKER))
+
+
 def serve_command() -> None:
     """Chạy sổ cái tại HOST:PORT; sổ trống và không có DATABASE_URL thì nạp mùa mẫu trước."""
     from api.main import serve  # noqa: PLC0415 — only this command needs the web
@@ -190,8 +232,7 @@ def serve_command() -> None:
             owner.close()
             typer.echo("", err=True)
 
-    worker = [sys.executable, "-m", "ledger.cli.worker"]
-    raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, worker))
+    raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
 
 
 def _tell_day(on: date) -> None:

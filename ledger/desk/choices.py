@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
 from ledger.acts.erasures import APPROVES
+from ledger.acts.new_codes import person_code
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
@@ -35,6 +36,7 @@ from ledger.desk.meetings import kinds_for
 from ledger.desk.open_matters import takes
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
+from ledger.questions.accounts import started_by_page
 from ledger.questions.answer import reason_of
 from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
@@ -495,6 +497,8 @@ class Choices(KnownPlace):
         """
         if act == "batch" and today:
             return self.free_batch(f"{today.year}-{today.month:02d}")
+        if act == "person" and started_by_page(self._ledger):
+            return person_code()
         if act == "season.open":
             year, taken = self._ledger.today().year, {*self._taken("season")}
             return next(code for n in count(year) if (code := str(n)) not in taken)

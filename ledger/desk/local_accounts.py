@@ -17,6 +17,8 @@ from psycopg.errors import UniqueViolation
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
+from ledger.journal.accounts import IssuerAccount, kept
+from ledger.journal.statements import Write
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
 from ledger.refusals import Faults
@@ -42,6 +44,7 @@ _ACCEPT = (
     " invitation = null, invited_until = null"
     " where invitation = %s and invited_until > clock_timestamp() returning id"
 )
+_READY = "insert into ledger.local_accounts (id, name, password) values (%s, %s, %s)"
 _EMAIL = "update ledger.accounts set email = %s where issuer = %s and subject = %s"
 _EMAILS = "select subject, email from ledger.accounts where issuer = %s and email is not null"
 _EMAIL_OF = "select email from ledger.accounts where issuer = %s and person = %s"
@@ -130,13 +133,7 @@ def accept(
     Refused: with everything that is wrong with the name, the password or the address.
     """
     faults, chosen, email = Faults(), known_as(name), email.strip()
-    faults.check(
-        len(chosen) in NAME_LENGTHS and chosen.isprintable(),
-        f"cần từ {NAME_LENGTHS[0]} đến {NAME_LENGTHS[-1]} ký tự",
-        field="name",
-    )
-    _check_email(faults, email)
-    passwords.check_new(faults, password, again, chosen)
+    _check_chosen(faults, chosen, password, again, email)
     faults.refuse()
     stored = passwords.hashed(password)
     with ledger.glancing() as connection:
@@ -150,6 +147,34 @@ def accept(
         connection.execute(_EMAIL, (email or None, LOCAL, row[0]))
     account = account_of(ledger, LOCAL, row[0])
     return account.person if account else None
+
+
+def with_password(
+    faults: Faults, person: str, *, name: str, password: str, again: str, email: str
+) -> tuple[str, list[Write]]:
+    """Return a ready account: the mark for the event that links it, and the rows written with it.
+
+    Refused: with the faults given, and all that is wrong with the name, password or address.
+    """
+    chosen, email = known_as(name), email.strip()
+    _check_chosen(faults, chosen, password, again, email)
+    faults.refuse()
+    account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
+    return account.mark, [
+        kept(account),
+        (_READY, (account.subject, chosen, passwords.hashed(password))),
+        (_EMAIL, (email or None, LOCAL, account.subject)),
+    ]
+
+
+def _check_chosen(faults: Faults, name: str, password: str, again: str, email: str) -> None:
+    faults.check(
+        len(name) in NAME_LENGTHS and name.isprintable(),
+        f"cần từ {NAME_LENGTHS[0]} đến {NAME_LENGTHS[-1]} ký tự",
+        field="name",
+    )
+    _check_email(faults, email)
+    passwords.check_new(faults, password, again, name)
 
 
 def signed_in(

@@ -11,6 +11,8 @@ from ledger.refusals import Invalid
 from ledger.values import code
 
 STREAM = "account/{person}"
+STARTED = "ledger.start"
+"""The command that founded a ledger from its first page."""
 _EVER = (
     "select from ledger.events where originator_id >= 'account/' and originator_id < 'account0'"
     " limit 1"
@@ -21,7 +23,8 @@ def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
     """Return the person behind an account; None if the ledger knows no such person.
 
     An account that is linked to nobody is the person whose code is its subject, if the ledger knows
-    that person and has linked no account at this issuer to them.
+    that person and has linked no account at this issuer to them. On a ledger that began with its
+    first page it is nobody.
     """
     if not ledger.kept.answer({"account"}, "ever linked", lambda: ever_linked(ledger)):
         return subject if is_known(ledger, subject) else None
@@ -33,7 +36,7 @@ def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
             return account.person
     if any(account.issuer == issuer for account in linked) or not is_known(ledger, subject):
         return None
-    return subject
+    return None if started_by_page(ledger) else subject
 
 
 def person_in_browser(ledger: Ledger, issuer: str, subject: str) -> str | None:
@@ -44,7 +47,7 @@ def person_in_browser(ledger: Ledger, issuer: str, subject: str) -> str | None:
     """
     if linked := account_of(ledger, issuer, subject):
         return linked.person
-    if not is_known(ledger, subject) or accounts_of(ledger, subject):
+    if not is_known(ledger, subject) or accounts_of(ledger, subject) or started_by_page(ledger):
         return None
     today = ledger.today()
     administers = any(
@@ -81,6 +84,14 @@ def ever_linked(ledger: Ledger) -> bool:
     """Return whether any account was ever linked; once true, that stays so."""
     with ledger.glancing() as connection:
         return connection.execute(_EVER).rowcount > 0
+
+
+def started_by_page(ledger: Ledger) -> bool:
+    """Return whether the ledger was founded from its first page, where nobody chooses a code."""
+    journal = ledger.journal
+    return ledger.kept.answer(
+        {"council"}, STARTED, lambda: any(first.command == STARTED for first in journal.chosen([1]))
+    )
 
 
 def is_known(ledger: Ledger, person: str) -> bool:

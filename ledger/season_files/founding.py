@@ -74,8 +74,15 @@ def init(
         return first
     if ledger.journal.head()[0]:
         raise Refused(ALREADY)
-    plan = Plan({})
-    stream = f"council/{council}"
+    plan = founding_plan(by, council, council_name, body_name, level, on)
+    return ledger.journal.record(first_acts(plan), under=under, content=content)
+
+
+def founding_plan(
+    by: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
+) -> Plan:
+    """Plan a council, the author's body as its standing body, and the author's role there."""
+    plan, stream, body = Plan({}), f"council/{council}", by.body
     plan.put(
         Council,
         stream,
@@ -92,16 +99,19 @@ def init(
     plan.put(Body, f"body/{body}", lambda state: state.bind(council, from_day=on), on=on)
     plan.put(
         RoleBinding,
-        f"role/{person}",
-        lambda state: state.grant(body, Role.ADMIN, from_day=on),
+        f"role/{by.person}",
+        lambda state: state.grant(body, by.role, from_day=on),
         on=on,
     )
-    first_act, *others = plan.acts()
-    return ledger.journal.record(
-        [replace(first_act, decision=_only_at_first(first_act)), *others],
-        under=under,
-        content=content,
-    )
+    return plan
+
+
+def first_acts(plan: Plan) -> list[Act[Any]]:
+    """Return the acts of a founding plan, one for each stream; only an empty ledger takes them."""
+    streams = [planned.stream for planned in plan.planned]
+    together = sorted(plan.planned, key=lambda planned: streams.index(planned.stream))
+    first, *others = replace(plan, planned=together).acts()
+    return [replace(first, decision=_only_at_first(first)), *others]
 
 
 def appoint_administrator(

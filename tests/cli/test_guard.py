@@ -137,9 +137,9 @@ def commands(group, *words):
 
 
 def test_of_every_command_it_is_known_whether_it_records():
-    """`serve` records the demonstration, behind the guard of its own start; `log succeed` is for a ledger behind."""
+    """`serve` and `start` record behind the guard of the service's start; `log succeed` is for a ledger behind."""
     assert sorted(commands(get_command(cli.app))) == sorted(
-        {*RECORDING, *NOTHING_RECORDED, "log succeed", "serve"}
+        {*RECORDING, *NOTHING_RECORDED, "log succeed", "serve", "start"}
     )
 
 

@@ -1,0 +1,57 @@
+"""The registers' forms on a ledger that began with its first page: no code is asked for.
+
+The code comes from the name when the form is checked, unless one was typed. Other ledgers go on
+with their numbered codes, which stand on their papers.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from api.desk.fields import FormField
+from ledger.acts.new_codes import NewCodes
+from ledger.desk.forms import Typed
+from ledger.ledger import Ledger
+from ledger.questions.accounts import started_by_page
+from ledger.questions.directory import directory
+from ledger.values import viet_day
+
+_NAMING = frozenset({
+    "body.register", "cluster.establish", "council.establish", "party-organisation.register",
+    "unit.register",
+})  # fmt: skip
+"""The acts that register something under a code and a name."""
+_FOR_THE_SEASON = _NAMING | {"role.grant"}
+_HINT = "Bỏ trống thì sổ đặt mã theo tên. Viết liền, không dấu."
+
+
+def as_proposed(
+    ledger: Ledger, act: str, season: str, typed: Typed, asked: Mapping[str, str]
+) -> Typed:
+    """Return a new form without a numbered code, and beginning on the season's first day."""
+    if act not in _FOR_THE_SEASON or not started_by_page(ledger):
+        return typed
+    typed = [(name, value) for name, value in typed if name != "code" or name in asked]
+    first = next((s.starts_on for s in directory(ledger).seasons if s.season == season), None)
+    if "from_day" in asked:
+        return typed
+    return [*typed, ("from_day", viet_day(first or ledger.journal.at(1).on))]
+
+
+def with_code_folded(
+    ledger: Ledger, act: str, fields: Sequence[FormField]
+) -> tuple[FormField, ...]:
+    """Return a form's fields with that of the code last, in a fold."""
+    if act not in _NAMING or not started_by_page(ledger):
+        return tuple(fields)
+    code = tuple(replace(f, required=False, hint=_HINT) for f in fields if f.name == "code")
+    others = (field for field in fields if field.name != "code")
+    return (*others, FormField("own-code", "fold", "Tự đặt mã", parts=code))
+
+
+def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
+    """Return what was typed, with a code made from the name if it has none."""
+    given = dict(typed)
+    if act not in _NAMING or given.get("code", "").strip() or not started_by_page(ledger):
+        return typed
+    code = NewCodes(ledger).of(given.get("name", ""))
+    return [*((name, value) for name, value in typed if name != "code"), ("code", code)]

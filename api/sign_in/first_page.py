@@ -1,0 +1,96 @@
+"""The first page of an empty ledger (mở sổ): the office, then its bodies and its first person."""
+
+from collections.abc import Mapping
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked
+from api.bodies import Route
+from api.pages.rendering import Page, render
+from api.sign_in.entrance import enter
+from api.sign_in.identity import Identity
+from api.sign_in.passwords import Typed, faults_of
+from ledger.first_start.address import PATH, opens
+from ledger.first_start.office_founding import checked_name, found_office
+from ledger.first_start.usual_bodies import OFFICE_KINDS, proposed_first_day, proposed_names
+from ledger.refusals import Conflict, Faults, Refused, Unknown
+from ledger.values import viet_day
+
+_USED = (
+    "địa chỉ này không dùng được nữa. Nếu sổ đã mở, hãy đăng nhập; nếu chưa, hãy dùng địa chỉ mà "
+    "lệnh mở sổ in ra ở lần chạy gần nhất"
+)
+
+
+def _unused(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> None:
+    """Let only the one-time address pass. Unknown: it is another one, or the ledger is founded."""
+    identity: Identity = request.app.state.identity
+    if identity.data is None or not opens(ledger, identity.data, secret):
+        raise Unknown(_USED)
+
+
+async def _typed(request: Request) -> dict[str, str]:
+    """Return the fields of the form, which the route has read within its limits."""
+    form = await request.form()
+    return {name: value for name, value in form.items() if isinstance(value, str)}
+
+
+router = APIRouter(
+    prefix=f"{PATH}/{{secret}}",
+    include_in_schema=False,
+    route_class=Route,
+    dependencies=[Depends(_unused)],
+)
+
+
+@router.get("")
+def ask_office(request: Request) -> Response:
+    """Return the form that asks which office this is."""
+    return _page(request, "office", {})
+
+
+@router.post("")
+def found(
+    request: Request,
+    ledger: Asked,
+    typed: Annotated[dict[str, str], Depends(_typed)],
+    step: Typed = "",
+) -> Response:
+    """Propose the bodies of the office; when they come back, found the ledger and sign in."""
+    faults = Faults()
+    office = checked_name(faults, typed, "office")
+    faults.check(typed.get("kind") in OFFICE_KINDS, "hãy chọn một loại", field="kind")
+    try:
+        faults.refuse()
+    except Refused as refused:
+        return _page(request, "office", typed, faults_of(refused))
+    kind, today = OFFICE_KINDS[typed["kind"]], ledger.today()
+    if step != "founding":
+        first = viet_day(proposed_first_day(kind, today))
+        proposed = {"from_day": first, "kept_from": viet_day(today), "standing": "1"}
+        return _page(request, "founding", typed | proposed | proposed_names(office, kind))
+    try:
+        person = found_office(ledger, kind, typed)
+    except (Refused, Conflict) as refused:
+        if isinstance(refused, Conflict) or ledger.journal.head()[0]:
+            raise Unknown(_USED) from None
+        return _page(request, "founding", typed, faults_of(refused))
+    return enter(request, person)
+
+
+def _page(
+    request: Request, step: str, typed: Mapping[str, str], faults: Mapping[str, str] | None = None
+) -> Response:
+    return render(
+        request,
+        "sign_in/first_page.html",
+        Page("Mở sổ của cơ quan"),
+        status=422 if faults else 200,
+        step=step,
+        kinds=OFFICE_KINDS,
+        typed=typed,
+        faults=faults or {},
+    )

@@ -1,0 +1,110 @@
+"""Found an office's ledger from its first page: bodies, the first person, and their account.
+
+All of it is one transaction, so no ledger is ever founded that nobody can sign in to.
+"""
+
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from datetime import date
+from functools import partial
+
+from ledger.actors import Actor, Role
+from ledger.acts.names import REGISTER
+from ledger.acts.new_codes import NewCodes, person_code
+from ledger.aggregates.account import Accounts
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.council import Council
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.desk import local_accounts
+from ledger.first_start.usual_bodies import OfficeKind
+from ledger.journal.journal import Mandate
+from ledger.journal.names import named
+from ledger.ledger import Ledger
+from ledger.questions.accounts import STARTED, STREAM
+from ledger.refusals import Faults, Invalid
+from ledger.season_files.founding import first_acts, founding_plan
+from ledger.season_files.plan import Plan
+from ledger.tables.damage import damage_typed
+from ledger.values import line, viet_day
+
+COUNCIL, STANDING = "HDTDKT", "THUONG-TRUC"
+"""The codes of the council and of its standing body."""
+_NEEDED = ("COUNCIL", BodyKind.STANDING_BODY.value, BodyKind.DISTRICT.value, "person")
+_OPTIONAL = (BodyKind.PARTY_COMMITTEE.value, BodyKind.CITY.value, BodyKind.OFFICE.value)
+_NAME_LENGTH = 200
+_YEARS_BACK = 5
+_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
+
+
+def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> str:
+    """Record what was typed on the first page, and return the code of the first person.
+
+    `typed` has the names of the council and of bodies by their kinds, `from_day`, `kept_from`,
+    `person`, `standing`, and the account's `name`, `password`, `again` and `email`.
+    Refused: with everything that is wrong; or the ledger is not empty. Nothing was recorded then.
+    """
+    today, person, faults = ledger.today(), person_code(), Faults()
+    given = (*_NEEDED, *(field for field in _OPTIONAL if typed.get(field, "").strip()))
+    names = {field: checked_name(faults, typed, field) for field in given}
+    first, kept_from = (_day(faults, typed, field, today) for field in ("from_day", "kept_from"))
+    chosen = {field: typed.get(field, "") for field in ("name", "password", "again", "email")}
+    mark, account = local_accounts.with_password(faults, person, **chosen)
+
+    by = Actor(person=person, body=STANDING, role=Role.ADMIN)
+    full_name, council = names.pop("person"), names.pop("COUNCIL")
+    standing = names.pop(BodyKind.STANDING_BODY.value)
+    plan = founding_plan(by, COUNCIL, council, standing, kind.level, first)
+    keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=today)
+    plan.put(Council, f"council/{COUNCIL}", keeping, on=first)
+    if typed.get("standing"):
+        role = partial(RoleBinding.grant, body=STANDING, role=Role.STANDING_BODY, from_day=first)
+        plan.put(RoleBinding, f"role/{person}", role, on=first)
+    _plan_bodies(plan, names, NewCodes(ledger, (COUNCIL, STANDING)), first)
+    naming = partial(NameRegister.name, person=person, known=False, erased=False)
+    plan.put(NameRegister, REGISTER.format(council=COUNCIL), naming, on=today)
+    plan.put(Accounts, STREAM.format(person=person), lambda a: a.link(mark), on=today)
+    ledger.journal.record(
+        first_acts(plan),
+        under=Mandate(by=by, on=first, command=STARTED),
+        content=STARTED.encode(),
+        writes=[named(COUNCIL, person, full_name), *account],
+    )
+    return person
+
+
+def _plan_bodies(plan: Plan, names: Mapping[str, str], codes: NewCodes, first: date) -> None:
+    """Plan bodies by their kinds; all but the one above the office serve its council."""
+    for kind, name in names.items():
+        stream = f"body/{codes.of(name)}"
+        register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=first)
+        plan.put(Body, stream, register, on=first)
+        if kind != BodyKind.CITY:
+            plan.put(Body, stream, partial(Body.bind, council=COUNCIL, from_day=first), on=first)
+
+
+def checked_name(faults: Faults, typed: Mapping[str, str], field: str) -> str:
+    """Return the name in a field; if it cannot be one, add the fault and return nothing."""
+    try:
+        name = line(typed.get(field, ""))
+    except Invalid as invalid:
+        faults.check(sound=False, says=invalid.says, field=field)
+        return ""
+    faults.check(len(name) <= _NAME_LENGTH, f"dài quá {_NAME_LENGTH} ký tự", field=field)
+    if damage := damage_typed(name):
+        faults.check(sound=False, says=f"tên {damage}", field=field)
+    return name
+
+
+def _day(faults: Faults, typed: Mapping[str, str], field: str, today: date) -> date:
+    """Return the day in a field; if it is none of the last years, add the fault."""
+    earliest = date(today.year - _YEARS_BACK, 1, 1)
+    if written := _DAY.fullmatch(typed.get(field, "").strip()):
+        with suppress(ValueError):
+            day = date(int(written[3]), int(written[2]), int(written[1]))
+            if earliest <= day <= today:
+                return day
+    says = f"cần một ngày từ {viet_day(earliest)} đến hôm nay, {viet_day(today)}"
+    faults.check(sound=False, says=says, field=field)
+    return today

@@ -1,0 +1,99 @@
+"""From the one-time address of an empty ledger to its checklist."""
+
+from datetime import date
+
+import pytest
+from starlette.testclient import TestClient
+
+from api.app import create_app
+from api.sign_in.identity import Identity
+from api.sign_in.sessions import BrowserSessions
+from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS, put
+from ledger.aggregates.body import BodyKind
+from ledger.desk import local_accounts
+from ledger.first_start.address import new_address
+from ledger.first_start.checklist import checklist
+from ledger.questions.accounts import person_behind, person_in_browser
+from ledger.questions.directory import bodies_of_kinds, people
+from tests.desk.test_ward_journey import Clerk
+from tests.pages.conftest import HTML
+
+PASSWORD = "bảy con cò đậu sau vườn nhà"
+ME = {"person": "Nguyễn Văn Mẫu", "name": "van.mau", "password": PASSWORD, "again": PASSWORD}
+OWN = "/desk/THUONG-TRUC:STANDING_BODY"
+
+
+@pytest.fixture
+def clerk(stand, tmp_path) -> Clerk:
+    stand.ledger.today = lambda: date(2026, 12, 26)
+    identity = Identity([], BrowserSessions(), data=tmp_path)
+    return Clerk(TestClient(create_app(stand.ledger, identity)))
+
+
+def register_units(clerk: Clerk, ledger) -> None:
+    """Register units and a block with neither a code nor a first day typed, and one with a code."""
+    for _ in range(2):
+        clerk.open(OWN, "Đăng ký đơn vị")
+        clerk.record({"name": "Trường Hoa Sen"})
+    clerk.open(OWN, "Đăng ký đơn vị")
+    clerk.record({"name": "Trường Mai", "code": "TM"})
+    units = ("unit/TM", "unit/TRUONG-HOA-SEN", "unit/TRUONG-HOA-SEN-2")
+    assert ledger.journal.streams("unit/") == units
+    paper = {"document.printed": "Quyết định số 16/QĐ-UBND"}
+    clerk.open(OWN, "Thành lập cụm")
+    clerk.record(paper | {"name": "Khối các trường", "kind": "KHOI"})
+    clerk.open(OWN, "Đưa đơn vị vào")
+    clerk.record(paper | {"unit": "Trường Mai", "from_day": "01/01/2026"})
+
+
+def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk, stand, tmp_path):
+    ledger, client = stand.ledger, clerk.client
+    earlier, address = new_address(tmp_path), new_address(tmp_path)
+    office = {"office": "Phường Mẫu", "kind": "WARD"}
+    assert client.get(earlier, headers=HTML).status_code == 404
+    assert client.post(earlier, data=office, headers=HTML).status_code == 404
+
+    clerk.open(address)
+    clerk.press("Tiếp tục", office)
+    wrong = {**office, "step": "founding", "kept_from": "27/12/2026", "password": "ngắn"}
+    refused = client.post(address, data=wrong, headers=HTML)
+    assert refused.status_code == 422
+    for says in ("Dùng sổ từ ngày: cần một ngày", "Mật khẩu: cần ít nhất", "Họ và tên: nội dung"):
+        assert says in refused.text
+    assert ledger.journal.head()[0] == 0
+
+    home = clerk.press("Mở sổ", ME)
+    assert "Chuẩn bị sổ: còn 7 việc" in home
+    assert f"THIDUA_DATA={tmp_path}" in home
+    assert client.get(address, headers=HTML).status_code == 404
+    assert client.post(address, data=wrong, headers=HTML).status_code == 404
+    (first,) = people(ledger)
+    assert [(r.role, r.from_day) for r in first.roles] == [
+        (Role.ADMIN, date(2026, 1, 1)), (Role.STANDING_BODY, date(2026, 1, 1)),
+    ]  # fmt: skip
+    assert bodies_of_kinds(ledger, [BodyKind.DISTRICT]) == {"UBND-PHUONG-MAU": "UBND phường Mẫu"}
+    assert checklist(ledger).council.kept_from == date(2026, 12, 26)
+    assert ledger.names("HDTDKT", [first.person])[first.person].name == ME["person"]
+    assert local_accounts.signed_in(ledger, "van.mau", PASSWORD).person == first.person
+
+    clerk.click("Ghi thể thức văn bản")
+    clerk.press("Lưu", {"place": "Mẫu"})
+    clerk.open("/", "Mở năm thi đua")
+    shipped = clerk.page.main.one("select", name="regulation").all("option")[-1]
+    clerk.record({"regulation": shipped.text})
+    assert "còn 4 việc" in clerk.open("/")
+
+    register_units(clerk, ledger)
+    home = clerk.open("/")
+    assert "Còn thiếu của: Khối các trường." in home
+    assert "Chưa mời ai của: Trường Mai." in home
+
+    admin = Actor(person=first.person, body="THUONG-TRUC", role=Role.ADMIN)
+    role = ACTIONS["role.grant"].body(body="TM", role="MEMBER", from_day="2026-01-01")
+    put(ledger, "role.grant", {"person": "co.mai"}, role, by=admin)
+    assert person_behind(ledger, "https://dangnhap.example.vn", "co.mai") is None
+    assert person_in_browser(ledger, "https://dangnhap.example.vn", "co.mai") is None
+    assert checklist(ledger).missing["people"]
+    local_accounts.invite(ledger, "co.mai", by=admin)
+    assert "còn 2 việc" in clerk.open("/")
