@@ -22,12 +22,14 @@ from api.desk.subjects import subjects
 from api.desk.verifying import cards_to_verify
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS, Action
+from ledger.acts.rights import LEADS
 from ledger.aggregates.reprimand import batch_named
 from ledger.desk import shared
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form
 from ledger.desk.uploads import listed
 from ledger.ledger import Ledger
+from ledger.questions.coming_season import opened_after
 from ledger.questions.directory import names_now, names_over_time
 from ledger.refusals import Unknown
 
@@ -84,9 +86,15 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     choices = Choices(ledger, hat.actor, action, place.codes)
     # A batch that the address does not name is only today's: it says nothing about the month.
     known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
+    if (
+        "season" in action.names
+        and hat.actor.role in LEADS
+        and opened_after(ledger, choices.season)
+    ):
+        asked.setdefault("season", choices.season)  # without it, the act is the next head's
     typed = proposed(action, choices, {**asked, **known})
     typed = with_tariff(typed, act, charged(ledger, act, where), choices)
-    typed = as_proposed(ledger, act, choices.season, typed, asked)
+    typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
     return slip(request, ledger, hat, form, Filled(typed))

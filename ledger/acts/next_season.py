@@ -23,7 +23,8 @@ from ledger.acts.scope import resolve
 from ledger.acts.seasons import SEASON, open_season
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.criteria import CriteriaSet, problems
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.criteria.criteria import problems
 from ledger.aggregates.season import EndsOn, RegulationCode, Season, StartsOn
 from ledger.fields import NEW_CODE, Called
 from ledger.journal.journal import Receipt

@@ -48,8 +48,8 @@ def test_the_days_of_what_happened_are_told_from_those_that_may_lie_ahead():
     }
     assert own == {
         *((name, False) for name in (
-            "adopted_on", "as_of", "date", "ended_on", "first_day", "held_on", "known_on",
-            "month", "occurred_on", "offence_from", "offence_to", "opened_on", "received_on",
+            "adopted_on", "as_of", "date", "ended_on", "first_day", "held_on", "kept_from",
+            "known_on", "month", "occurred_on", "offence_from", "offence_to", "opened_on", "received_on",
             "registered_on", "sent_on",
         )),
         *((name, True) for name in (

@@ -12,6 +12,7 @@ from ledger.refusals import Refused
 from tests.acts.conftest import (
     ADMIN,
     CITY,
+    DEPUTY_UNIT,
     FIRST,
     HEAD,
     HEAD_UNIT,
@@ -83,6 +84,12 @@ def test_a_ward_goes_into_next_year_in_three_clicks_and_both_heads_work(office, 
     for season, head in (("2027", actor(f"n-{A}", A, "HEAD")), ("2026", HEAD)):
         ward.put("scorecard.submit", member(LAST), season=season, unit=LAST, lines=lines())
         ward.put("scorecard.open-review", head, season=season, unit=LAST)
+    outgoing = seated(HEAD)
+    outgoing.open(f"/desk/{HEAD_UNIT}:HEAD", "Ủy quyền cho cụm phó")
+    outgoing.record({
+        "deputy": f"Phường {DEPUTY_UNIT}", "scope": "Nộp hồ sơ", "from_day": "26/12/2026",
+        "to_day": "31/12/2026", "document.printed": "Giấy ủy quyền số 1",
+    })  # fmt: skip
     own = seated(member(LAST))
     own.open("/", "Phiếu chấm điểm")
     own.open("/", "Điều kiện xét khen thưởng")
