@@ -18,6 +18,7 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.party import RatedUnit
 from ledger.code_names import names_of
 from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.uploads import Upload
@@ -95,6 +96,8 @@ class FormField:
     """Whether it is rarely needed, and stands in a fold."""
     form: str = ""
     """Which form it is in, on a page with several."""
+    names: tuple[str, ...] = ()
+    """The kinds of things that are chosen in it, such as `unit`."""
 
     @property
     def id(self) -> str:
@@ -273,6 +276,7 @@ class _Drawing:
             "required": needed,
             "faults": tuple(self._filled.faults.get(name, ())),
             "seldom": last in _SELDOM and not needed,
+            "names": code.kinds if (code := names_something(field)) else (),
         }
         if models := variants(field.annotation):
             return self._union(models, name, given)
@@ -447,7 +451,8 @@ class _Drawing:
         if not any(name != marker for name in self._filled.below(begins)):
             given = " ".join(f.name[len(begins) :] for f in every(fields) if f.value)
         known = {f"{begins}{name}" for name in given.split()}
-        about = [f for f in fields if f.name in known and f.name.endswith(_ABOUT)]
+        ends = ".unit" if item is RatedUnit else _ABOUT
+        about = [f for f in fields if f.name in known and f.name.endswith(ends)]
         if not about or any(f.faults for f in about):
             return FormRow(number, fields, given, faults=self._faults_of(begins))
         left_out = (

@@ -46,7 +46,7 @@ from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.questions import answered, answers_in
-from ledger.workbooks.sheet import XLSX
+from ledger.workbooks.sheet import XLSX, workbook
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 
@@ -92,7 +92,7 @@ async def _sent(request: Request) -> SentTable:
 
 @router.get("/loads/{act}")
 def ask(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
-    """Return the page that takes a file; or first ask what the act concerns."""
+    """Return the page that takes a file; or its `template`; or first ask what the act concerns."""
     return _asking(request, ledger, hat, _kind(act), dict(request.query_params))
 
 
@@ -137,6 +137,9 @@ def _asking(
     action = action_for(hat, kind.act)
     place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=True)
     waits = bool(place.asked or place.lacking)
+    if "template" in asked and not (waits or fault):
+        table = kind.to_fill(Choices(ledger, hat.actor, action, place.codes))
+        return attached(f"Mẫu {kind.holds}.xlsx", workbook([table]))
     return render(
         request,
         "desk/place.html" if waits else "desk/load.html",
@@ -232,9 +235,13 @@ def marked(ledger: Asked, hat: Worn, act: str, id: Id) -> Response:  # noqa: A00
     """Return the file as a workbook with a note at each cell that has an error."""
     file = _file(ledger, hat, act, id)
     found = _Understood(ledger, hat, file)
-    name, book = with_notes(file.name, file.content, found.table.faults)
+    return attached(*with_notes(file.name, file.content, found.table.faults))
+
+
+def attached(name: str, content: bytes, media_type: str = XLSX) -> Response:
+    """Return a file that the browser saves under a name."""
     there = f"attachment; filename*=UTF-8''{quote(name)}"
-    return Response(book, media_type=XLSX, headers={"Content-Disposition": there})
+    return Response(content, media_type=media_type, headers={"Content-Disposition": there})
 
 
 class _Understood:

@@ -4,7 +4,7 @@ These are the names in the act's path: a season, a unit, a cluster, a meeting. W
 role or is the only one there is stands already; what depends on another choice is asked after it.
 """
 
-from collections.abc import Container, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from typing import get_args
@@ -12,7 +12,7 @@ from typing import get_args
 from pydantic import BaseModel
 
 from api.desk.fields import Filled, FormField, plain
-from api.pages.rendering import called
+from api.pages.rendering import ENVIRONMENT, called
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.whole_cluster import ScoredLine
@@ -45,6 +45,51 @@ _LABELS = {
     "shortcoming": "Kết luận hạn chế, khuyết điểm",
 }
 
+_MADE_BY = {
+    "batch": "reprimand.forward",
+    "body": "body.register",
+    "cluster": "cluster.establish",
+    "complaint": "complaint.receive",
+    "council": "council.establish",
+    "criterion": "criteria.issue",
+    "discipline": "conduct.record-discipline",
+    "dispute": "dispute.raise",
+    "group": "criteria.issue",
+    "inspection": "conduct.open-inspection",
+    "matter": "matter.open",
+    "meeting": "meeting.hold",
+    "organisation": "party-organisation.register",
+    "person": "role.grant",
+    "prosecution": "conduct.record-prosecution",
+    "replacement": "conduct.replace-condition",
+    "reprimand": "reprimand.forward",
+    "season": "season.open",
+    "shortcoming": "conduct.find-shortcoming",
+    "unit": "unit.register",
+}
+"""The act that puts a thing of each kind into the ledger."""
+
+
+def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
+    """Return the labels of required fields without a choice, each with the act that makes one."""
+    return {field.label: _maker(field.names) for field in _without_choice(fields)}
+
+
+def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
+    for one in fields:
+        if one.required and one.kind in {"select", "checks", "ordered"} and not one.choices:
+            yield one
+        elif one.required:
+            yield from _without_choice(one.parts)
+            yield from _without_choice(part for row in one.rows for part in row.fields)
+
+
+def _maker(kinds: Iterable[str]) -> Action | None:
+    return next((ACTIONS[_MADE_BY[kind]] for kind in kinds if kind in _MADE_BY), None)
+
+
+ENVIRONMENT.globals["unfillable"] = unfillable
+
 
 @dataclass
 class Place:
@@ -57,6 +102,8 @@ class Place:
     """What is still to be chosen."""
     lacking: list[str] = field(default_factory=list)
     """What the ledger does not have yet, although the act concerns one."""
+    made_by: Action | None = None
+    """The act that puts it there."""
 
 
 def lacking(action: Action, absent: Container[str]) -> str:
@@ -94,6 +141,7 @@ def chosen(
             names = {**names, **choices.event(code)}  # pages of events lead here
         if not names and not part.is_new:
             place.lacking.append(part.label)
+            place.made_by = _maker([name])
             break
         stands = code in names or (part.is_new and bool(code))
         proposed = code if stands else part.only or ("" if names else part.proposed)

@@ -16,7 +16,7 @@ from api.desk.filled import typed_from
 from api.desk.rows import APART
 from ledger.acts.act import Action
 from ledger.acts.award_procedure import CountedVotes
-from ledger.acts.party import RatedOrganisation
+from ledger.acts.party import RatedOrganisation, RatedUnit
 from ledger.acts.whole_cluster import ScoredLine
 from ledger.aggregates.calendar_feed import SECRET_LENGTH
 from ledger.aggregates.criteria import Criterion
@@ -244,6 +244,17 @@ def _ratings(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, 
             yield f"{row}.level", level
 
 
+def _ratings_of_units(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each unit without an official party rating, with its present level."""
+    for n, unit in enumerate(choices.names("unit")):
+        rating = choices.ratings.get(choices.organisation_of.get(unit, ""))
+        if rating is None or rating.status != "OFFICIAL":
+            yield f"{name}.{n}.{GIVEN}", "unit"
+            yield f"{name}.{n}.unit", unit
+            if rating:
+                yield f"{name}.{n}.level", rating.level
+
+
 _LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[str, str]]]] = {
     Addressee: _addressees,
     CountedVotes: _ballots,
@@ -251,6 +262,7 @@ _LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[
     DossierItem: _file_items,
     Quota: _quotas,
     RatedOrganisation: _ratings,
+    RatedUnit: _ratings_of_units,
     ScoredLine: _scores,
 }
 """Lists of which the ledger knows what they will be about, by the kind of their rows."""

@@ -14,7 +14,6 @@ from pathlib import Path as FilePath
 from pathlib import PurePath
 from tempfile import TemporaryDirectory
 from typing import Annotated, NamedTuple
-from urllib.parse import quote
 
 from fastapi import APIRouter, Depends, Path
 from starlette.concurrency import run_in_threadpool
@@ -24,6 +23,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.bodies import LimitedRequest
 from api.desk.hats import Hat, Worn
+from api.desk.office_files import attached
 from api.desk.sent import SentForm
 from api.pages.rendering import Page, render
 from api.problems import NotServed
@@ -38,18 +38,19 @@ from ledger.questions.foreseen_findings import findings_caused
 from ledger.refusals import Conflict, NotAllowed, Unknown
 from ledger.season_files import FaultyFiles, FileFault, Loaded, season_load
 from ledger.season_files.files import LAYOUTS, SEASON
-from ledger.tables import FileQuestion
+from ledger.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, to_fill
+from ledger.tables import FileQuestion, FileTable
 from ledger.tables.faults import questions_of
 from ledger.tables.limits import MEGABYTE, MOST_BYTES, check_unpacked
 from ledger.tables.noted import with_notes
 from ledger.tables.questions import answered, answers_in
-from ledger.workbooks.sheet import XLSX
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
 ACT = SEASON_LOAD.act
 _PATH = "/season-files"
-_MOST_FILES = 12
+_MOST_FILES = 60
+"""Each unit may send its self-score as a file of its own."""
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 
 
@@ -108,7 +109,13 @@ async def _sent(request: Request) -> SentFiles:
 
 @router.get(_PATH)
 def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
-    """Return the page that takes the files."""
+    """Return the page that takes the files; or one of them to fill in, if `template` names it."""
+    _allowed(hat)
+    name = request.query_params.get("template")
+    if name == SEASON:
+        return attached(SEASON, SEASON_TO_FILL.encode(), "text/plain; charset=utf-8")
+    if layout := next((one for one in LAYOUTS if one.file == name), None):
+        return attached(f"{PurePath(layout.file).stem}.xlsx", to_fill(FileTable(layout)))
     return _page(request, ledger, hat)
 
 
@@ -140,9 +147,7 @@ def marked(ledger: Asked, hat: Worn, id: Id, name: str) -> Response:  # noqa: A0
         raw = next((f.read_bytes() for f in directory.iterdir() if f.name == name), None)
     if raw is None or not faults:
         raise Unknown(f"trong các tệp này không có tệp {name[:80]} có lỗi")
-    title, book = with_notes(name, raw, faults)
-    there = f"attachment; filename*=UTF-8''{quote(title)}"
-    return Response(book, media_type=XLSX, headers={"Content-Disposition": there})
+    return attached(*with_notes(name, raw, faults))
 
 
 @router.post(_PATH + "/{id}")
@@ -224,6 +229,7 @@ def _page(
         done=done,
         caused=findings_caused(ledger, coming),
         wanted=[SEASON, *(layout.file for layout in LAYOUTS)],
+        templates={SEASON: "Năm thi đua", **TITLES},
         most=MOST_BYTES // MEGABYTE,
         kept_days=KEPT_DAYS,
     )

@@ -6,11 +6,15 @@ from typing import Annotated, NamedTuple
 
 from pydantic import Field
 
+from ledger.actors import Role
 from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import record_with_reviews
+from ledger.acts.combined import Combined
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import named_in_words, registered, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.new_codes import NewCodes
+from ledger.acts.registers import cover, register_organisation
 from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -23,6 +27,8 @@ from ledger.aggregates.party_rating import (
     StatusOfRating,
     UnitsCovered,
 )
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.events import Event
 from ledger.fields import Called, CodeOf
 from ledger.journal.journal import Act, Receipt
@@ -139,8 +145,108 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     desk.faults.once((r.organisation for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    return _all(desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper)
+
+
+class RatedUnit(Value):
+    """The level of a unit's party organisation, on a document that rates several."""
+
+    unit: UnitCode
+    level: LevelOfParty
+    seen: Annotated[LevelSeen | None, NeededWhen("khi đã có xếp loại dự kiến: ghi mức đang có")] = (
+        None
+    )
+
+
+@act(
+    "party-rating.record-units",
+    "seasons/{season}/party-ratings-of-units",
+    says="Ghi nhận xếp loại tổ chức đảng theo danh sách đơn vị",
+    about="party.rating",
+    may=PROVIDERS,
+)
+def record_units(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    ratings: Annotated[
+        tuple[RatedUnit, ...],
+        Called(
+            "Từng đơn vị",
+            "Mức xếp loại tổ chức đảng của từng đơn vị; để trống mức thì không ghi. "
+            "Đơn vị chưa có tổ chức đảng trong sổ thì được ghi là có tổ chức đảng riêng.",
+        ),
+        Field(min_length=1, max_length=2_000),
+    ],
+    status: StatusOfRating,
+    rated_by: RatedBy,
+    as_of: AsOfDay,
+    rated_by_body: RatingBody | None = None,
+    evaluator: Evaluator | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record the ratings of the organisations that cover some units, all of them or none.
+
+    A unit that none covers on `as_of` gets one of its own, managed by `rated_by_body`, or else by
+    the body whose act this is.
+    """
+    desk.faults.once((r.unit for r in ratings), field="ratings")
+    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    organisations = desk.states_below(PartyOrganisation, "party-organisation/")
+    covering = {unit: one.code(1) for one in organisations for unit in one.units(as_of)}
+    ever_covered = {b.what for one in organisations for b in one.coverages}
+    begins = min(desk.state(Season, f"season/{season}").starts_on or as_of, as_of)
+    whole, codes = Combined(desk), NewCodes(desk.ledger)
+    rated: dict[int, RatedOrganisation] = {}
+    first: dict[str, RatedUnit] = {}
+    for n, row in enumerate(ratings):
+        if row.unit not in covering:
+            with whole.part("ratings", n) as part:
+                from_day = as_of if row.unit in ever_covered else begins
+                covering[row.unit] = _own_organisation(part, row.unit, from_day, paper, codes)
+        if not (organisation := covering.get(row.unit)):
+            continue
+        other = first.setdefault(organisation, row)
+        if other is row:
+            rated[n] = RatedOrganisation.of(organisation, row.level, (), row.seen)
+        desk.faults.check(
+            other.level == row.level,
+            f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, nên phải cùng một mức",
+            under=clause_about("party.rating"),
+            path=("ratings", n, "level"),
+        )
+    with whole.part() as part:
+        _all(part, season, rated, paper)
+    return whole.record()
+
+
+def _own_organisation(
+    desk: Desk, unit: str, from_day: date, paper: RatingPaper, codes: NewCodes
+) -> str:
+    """Register a party organisation for one unit, and return its code."""
+    mandate = desk.mandate
+    registered_units(desk, [unit], "unit")
+    desk.faults.check(
+        mandate.by.role is not Role.PARTY_INSPECTION,
+        f"đơn vị {unit} chưa có tổ chức đảng trong sổ; hãy nhờ Thường trực Hội đồng đăng ký trước",
+        under=clause_about("party.condition"),
+        field="unit",
+    )
+    desk.faults.refuse()
+    name = f"Tổ chức đảng {desk.state(Unit, f'unit/{unit}').names.last}"
+    code, manager = codes.of(name), paper.rated_by_body or mandate.on_behalf_of or mandate.by.body
+    register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
+    cover(desk, code, unit=unit, from_day=from_day)
+    return code
+
+
+def _all(
+    desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
+) -> Receipt:
+    """Record some ratings, given by their rows in the body."""
     found = []
-    for n, rated in enumerate({r.organisation: r for r in ratings}.values()):
+    for n, rated in ratings.items():
         with desk.faults.at("ratings", n):
             one = _rated(desk, season, rated, paper, "ratings", n)
             found.append(one)

@@ -22,6 +22,7 @@ from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, Rating
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
@@ -370,6 +371,16 @@ class KnownPlace:
             for code, _ in sorted(self._organisations().items(), key=lambda one: one[1])
             if (rating := self.ratings.get(code)) is None or rating.status != "OFFICIAL"
         }
+
+    @cached_property
+    def organisation_of(self) -> Mapping[str, str]:
+        """Return for each unit the party organisation that covered it last."""
+        found = self._ledger.journal.below("party-organisation/")
+        organisations = (PartyOrganisation.folded(s, h) for s, h in found.items())
+        covered = sorted(
+            (b.from_day, b.what, o.code(1)) for o in organisations for b in o.coverages
+        )
+        return {unit: organisation for _, unit, organisation in covered}
 
     @cached_property
     def ratings(self) -> Mapping[str, Rating]:

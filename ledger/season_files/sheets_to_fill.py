@@ -78,6 +78,14 @@ TITLES = {
     "units.csv": "Đơn vị", "clusters.csv": "Cụm, khối", "leaders.csv": "Trưởng, phó",
     "criteria.csv": "Tiêu chí", "self_scores.csv": "Điểm tự chấm",
 }  # fmt: skip
+SEASON_TO_FILL = """\
+id = ""            # mã của năm thi đua, thường là số năm
+kind = "CALENDAR"  # CALENDAR: năm công tác; SCHOOL: năm học
+starts_on = ""     # ngày đầu, ghi ngày/tháng/năm
+ends_on = ""       # ngày cuối
+council = ""       # mã của Hội đồng đã có trong sổ
+regulation = ""    # mã của quy định áp dụng, như ở trang «Quy định»
+"""
 _LISTS: Mapping[tuple[str, str], Mapping[str, str]] = {
     ("units.csv", "kind"): names_of(UnitKind),
     ("clusters.csv", "kind"): names_of(ClusterKind),

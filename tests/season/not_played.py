@@ -79,6 +79,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
         ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
         MANY,
     ),
+    "party-rating.record-units": (
+        ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
+        "registers, covers and rates as the acts for each do; tests/desk/test_ratings_by_unit.py",
+    ),
     "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
     "season.load": (("STANDING_BODY",), BEGINS),

@@ -85,4 +85,4 @@ def _differences(
             yield FileDifference(code, was, will)
 
 
-KINDS[ACT] = FileKind(ACT, "bộ tiêu chí", COLUMNS, fill)
+KINDS[ACT] = FileKind(ACT, "bộ tiêu chí", COLUMNS, fill, ("STT", "Nội dung", "Điểm chuẩn"))

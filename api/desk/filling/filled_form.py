@@ -1,6 +1,6 @@
 """What an office's file puts into a form, and what its author should know before it does."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -8,6 +8,10 @@ from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.office_tables import OfficeTable
+from ledger.workbooks.book import Cell
+from ledger.workbooks.sheet import Tab, TabColumn
+
+_WIDTH = 26
 
 
 class FileDifference(NamedTuple):
@@ -52,6 +56,16 @@ class FileKind(NamedTuple):
     """What a file of this kind has, such as «điểm tự chấm»."""
     columns: tuple[Column, ...]
     fill: Callable[[OfficeTable, Choices, Typed], FilledForm]
+    headings: Sequence[str] = ()
+    """Those of its template; by default one for each column."""
+    known: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()
+    """The first cells of the rows that the template has already."""
+
+    def to_fill(self, choices: Choices) -> Tab:
+        """Return the template, for an office that has no such table yet."""
+        headings = self.headings or [(*c.headings, c.name)[0] for c in self.columns]
+        rows = [(*row, *[None] * (len(headings) - len(row))) for row in self.known(choices)]
+        return Tab("Mẫu", [TabColumn(heading, _WIDTH) for heading in headings], rows)
 
 
 KINDS: dict[str, FileKind] = {}

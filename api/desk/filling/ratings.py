@@ -7,6 +7,7 @@ the organisation's own rating and the superior's: a person then says which is to
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 
 from api.desk.fields import Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
@@ -23,7 +24,7 @@ from ledger.tables.office_tables import IGNORED, OfficeRow, OfficeTable, SheetLa
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import letters
 
-ACT = "party-rating.record-all"
+ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
 COLUMNS = (
     Column(
         "organisation", a_text,
@@ -56,20 +57,23 @@ _BY_WORDS: dict[str, PartyLevel] = _SHORT | {
 _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "0", "-", "–", "—", "không", "☐", "false"})
 _OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
+_OF_UNIT = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
 
 _UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
 _NAMED = 10
 """How many of the organisations that a file lacks are named."""
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
-    """Return the form of many ratings with the levels in a file."""
+def fill(
+    table: OfficeTable, choices: Choices, typed: Typed, *, by: str = "organisation"
+) -> FilledForm:
+    """Return the form of many ratings with the levels in a file; its rows are `by` unit or not."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
-    known = choices.names("organisation")
-    levels = _read(table, known)
+    known = choices.names(by)
+    levels = _read(table, known, by_unit=by == "unit")
     filled = Filled(typed)
-    rows = {filled.value(f"ratings.{n}.organisation"): n for n in filled.rows("ratings")}
+    rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
     others = [(name, value) for name, value in typed if name not in new]
     form = FilledForm([*others, *new.items()])
@@ -78,10 +82,11 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     for code, level in levels.items():
         if code in rows:
             continue
-        now = choices.ratings[code].level
+        organisation = choices.organisation_of[code] if by == "unit" else code
+        now = choices.ratings[organisation].level
         same += now == level
         if now != level:
-            given = {"organisation": code, "level": level}
+            given = {"organisation": organisation, "level": level}
             form.sent.append(
                 FileDifference(
                     known[code],
@@ -154,7 +159,7 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
 
 
-def _read(table: OfficeTable, names: Mapping[str, str]) -> dict[str, PartyLevel]:
+def _read(table: OfficeTable, names: Mapping[str, str], *, by_unit: bool) -> dict[str, PartyLevel]:
     """Return the level of each organisation in a file; other rows are checks, or left out."""
     levels: dict[str, PartyLevel] = {}
     for part in table.parts:
@@ -162,6 +167,9 @@ def _read(table: OfficeTable, names: Mapping[str, str]) -> dict[str, PartyLevel]
         for row in table.rows(part):
             name = row.text("organisation")
             code = unit_named(name, names)
+            if by_unit and not code:
+                name = _OF_UNIT.sub("", name)
+                code = unit_named(name, names)
             filled = [c for c in ("level", *PARTY_LEVELS) if row.text(c).lower() not in _NO_MARKS]
             if not code and any(map(is_total, row.cells)):
                 totals.append(row)
@@ -215,4 +223,19 @@ def _compare(row: OfficeRow, counted: Mapping[str, int]) -> None:
             row.table.remarks.append(on_line(row.part.sheet.name, row.number, says))
 
 
-KINDS[ACT] = FileKind(ACT, "xếp loại tổ chức đảng", COLUMNS, fill)
+def _listed(kind: str, choices: Choices) -> list[tuple[str]]:
+    return [(name,) for name in choices.names(kind).values()]
+
+
+_HOLDS, _LEVELS = "xếp loại tổ chức đảng", tuple(PARTY_LEVELS.values())
+KINDS[ACT] = FileKind(
+    ACT, _HOLDS, COLUMNS, fill, ("Tổ chức đảng", *_LEVELS), partial(_listed, "organisation")
+)
+KINDS[OF_UNITS] = FileKind(
+    OF_UNITS,
+    _HOLDS,
+    COLUMNS,
+    partial(fill, by="unit"),
+    ("Đơn vị", *_LEVELS),
+    partial(_listed, "unit"),
+)

@@ -310,5 +310,21 @@ def _figure(typed: str) -> Decimal | None:
         return None
 
 
-KINDS[ONE] = FileKind(ONE, "điểm tự chấm của đơn vị", COLUMNS, fill_one)
-KINDS[MANY] = FileKind(MANY, "điểm tự chấm của cả cụm, khối", COLUMNS, fill_many)
+def _to_score(choices: Choices) -> Iterator[tuple[str, str, str, Decimal]]:
+    """Yield unit, code, name and maximum of each line that can still be sent."""
+    units = choices.names_of_units
+    for unit in (
+        [choices.one_unit] if choices.one_unit else filter(choices.takes, choices.names("unit"))
+    ):
+        for code, leaf in choices.leaves_of(unit).items():
+            yield units[unit], code, leaf.name, leaf.max
+
+
+_TEMPLATE = (
+    "Đơn vị",
+    *(FORM[c][0] for c in ("number", "name", "max", "points", "measured", "evidence", "note")),
+)  # fmt: skip
+KINDS[ONE] = FileKind(ONE, "điểm tự chấm của đơn vị", COLUMNS, fill_one, _TEMPLATE, _to_score)
+KINDS[MANY] = FileKind(
+    MANY, "điểm tự chấm của cả cụm, khối", COLUMNS, fill_many, _TEMPLATE, _to_score
+)
