@@ -64,7 +64,7 @@ def _damaged() -> UnreadableFile:
 class _LocalNames(TreeBuilder):
     """Builds a tree without namespaces, which differ between ordinary and Strict files."""
 
-    def start(self, tag: str, attrs: dict[str, str], /) -> Element:  # type: ignore[override]
+    def start(self, tag: str, attrs: dict[str, str], /) -> Element:
         local = {name.rpartition("}")[2]: value for name, value in attrs.items()}
         return super().start(tag.rpartition("}")[2], local)
 
