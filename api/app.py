@@ -54,12 +54,13 @@ def create_app(
     health: ServiceHealth | None = None,
     incidents: Incidents | None = None,
     monitor_secret: str | None = None,
+    sends_mail: bool = False,
 ) -> FastAPI:
     """Return the application on an open ledger, which the caller closes.
 
     `pages`: serve the web pages beside /v1. Nothing from other sites is ever loaded, so FastAPI's
     own documentation pages are off. `health` and `incidents` are those of a running service;
-    `monitor_secret` opens /metrics to a program.
+    `monitor_secret` opens /metrics to a program. `sends_mail`: queued letters are delivered.
     """
     incidents = incidents or Incidents()
     app = FastAPI(
@@ -75,6 +76,7 @@ def create_app(
     app.state.identity = identity
     identity.sessions.ledger = ledger
     app.state.health = health
+    app.state.sends_mail = sends_mail
     app.state.monitor_secret = monitor_secret
     app.state.metrics = metrics = Metrics(lambda: app.state.ledger, incidents.unwell)
     app.openapi = describer(app)  # type: ignore[method-assign]

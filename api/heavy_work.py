@@ -66,6 +66,7 @@ _QUEUES = {
     r"POST /evidence": FILES,
     r"(GET|POST) /desk/.*/(season-files|loads/\{act\})/.*": FILES,
     r"POST /desk/.*/(season-files|loads/\{act\})": FILES,
+    r"(GET|POST) /desk/.*/unit-list/.*|POST /desk/.*/unit-list": FILES,
     r"POST /(sign-in/(password|invitations/.*)|account/(password|email|codes))": PASSWORDS,
     r"POST /sign-in/unsent": LARGE_BODIES,
 }

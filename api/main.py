@@ -383,6 +383,7 @@ def _serve(
                 health=health,
                 incidents=incidents,
                 monitor_secret=settings.monitor_secret,
+                sends_mail=mail is not None,
             )
             alive = partial(_notify, settings, "WATCHDOG=1") if settings.watchdog else lambda: None
             run(app, made, ready, crowded, stopped, alive=alive, stopping=stopping)
@@ -412,6 +413,7 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             health=health,
             incidents=incidents,
             monitor_secret=settings.monitor_secret,
+            sends_mail=_mail(settings) is not None,
         )
         with incidents, reporting_to(incidents):
             run(app, taken_socket(handed["socket"]), alive=incidents.alive, stopping=count_down)

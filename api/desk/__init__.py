@@ -18,6 +18,7 @@ from api.desk import (
     inspections,
     letterheads,
     meetings,
+    newcomers,
     next_season_sheet,
     office_files,
     own_cards,
@@ -29,6 +30,7 @@ from api.desk import (
     season_files,
     self_scores,
     slips,
+    unit_list,
 )
 from api.desk.regulation_form import editing
 
@@ -38,7 +40,7 @@ __all__ = ["join"]
 def join(app: FastAPI) -> None:
     """Add the desk's pages to an application."""
     for pages in (
-        season_files, office_files,
+        season_files, office_files, unit_list, newcomers,
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet,

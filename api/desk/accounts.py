@@ -9,13 +9,16 @@ from starlette.responses import Response
 from api.asking import Asked, reader
 from api.bodies import Route
 from api.desk.hats import Hat, Worn
+from api.desk.invitations import invited_page, service_address
 from api.pages.rendering import Page, render
 from api.sign_in.identity import Identity
 from ledger.actors import Role
 from ledger.desk import local_accounts
 from ledger.desk.local_accounts import Invitation, LocalAccount
+from ledger.enrolment.officials import Enrolled
 from ledger.ledger import Ledger
 from ledger.questions.directory import RoleListed, names_now, people
+from ledger.questions.officials import official_called
 from ledger.refusals import NotAllowed, Refused
 
 router = APIRouter(
@@ -36,6 +39,11 @@ class AccountRow(NamedTuple):
     roles: tuple[RoleListed, ...]
     account: LocalAccount | None
 
+    @property
+    def waits(self) -> bool:
+        """Tell whether the person has a role, was invited, and has not set a password yet."""
+        return bool(self.roles and self.account and not self.account.ready)
+
 
 @router.get("")
 def accounts(request: Request, ledger: Asked, hat: Worn) -> Response:
@@ -50,31 +58,28 @@ def invite(
     ledger: Asked,
     hat: Worn,
     person: Annotated[str, Form(max_length=64)] = "",
+    waiting: Annotated[str, Form(max_length=1)] = "",
 ) -> Response:
-    """Invite a person, and show the link once."""
+    """Invite a person, or again all who are `waiting` to set a password; show the links once."""
     _administrator(hat)
     identity: Identity = request.app.state.identity
     if person != hat.actor.person and not identity.no_choice(request, ledger):
         return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
+    persons = [row.person for row in _rows(ledger) if row.waits] if waiting else [person]
     try:
-        invitation = local_accounts.invite(ledger, person, by=hat.actor)
+        invitations = [local_accounts.invite(ledger, one, by=hat.actor) for one in persons]
     except Refused as refused:
         return _page(request, ledger, hat, wrong=refused.says)
-    return render(
-        request,
-        "desk/invitation.html",
-        Page("Lời mời"),
-        hat=hat,
-        names=names_now(ledger),
-        invitation=invitation,
-        address=address_of(request, invitation),
-    )
+    invited = [
+        Enrolled(one.person, official_called(ledger, one.person, hat.actor.person), one)
+        for one in invitations
+    ]
+    return invited_page(request, ledger, hat, "Lời mời", invited)
 
 
 def address_of(request: Request, invitation: Invitation) -> str:
     """Return the address to give to the person, as browsers reach this service."""
-    identity: Identity = request.app.state.identity
-    return f"{identity.public or str(request.base_url).rstrip('/')}{invitation.path}"
+    return service_address(request) + invitation.path
 
 
 def _administrator(hat: Hat) -> None:
@@ -82,9 +87,9 @@ def _administrator(hat: Hat) -> None:
         raise NotAllowed("chỉ người quản trị xem tài khoản và mời người đặt mật khẩu")
 
 
-def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Response:
+def _rows(ledger: Ledger) -> list[AccountRow]:
     on, known = ledger.today(), local_accounts.local_accounts(ledger)
-    rows = [
+    return [
         AccountRow(
             one.person,
             tuple(
@@ -94,6 +99,9 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         )
         for one in people(ledger)
     ]
+
+
+def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Response:
     return render(
         request,
         "desk/accounts.html",
@@ -101,6 +109,6 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         status=422 if wrong else 200,
         hat=hat,
         names=names_now(ledger),
-        rows=[row for row in rows if row.roles or row.account],
+        rows=[row for row in _rows(ledger) if row.roles or row.account],
         wrong=wrong,
     )

@@ -42,7 +42,11 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     ),
     Role.CITY: (("Quyết định khen thưởng", "award.decide-all"),),
     Role.INSPECTORATE: (("Thanh tra, kiểm tra", "/inspections"),),
-    Role.ADMIN: (("Người và vai trò", "/roles"), ("Tài khoản đăng nhập", "/accounts")),
+    Role.ADMIN: (
+        ("Người và vai trò", "/roles"),
+        ("Thêm người", "/people"),
+        ("Tài khoản đăng nhập", "/accounts"),
+    ),
     Role.OFFICE: (("Văn bản phê bình, nhắc nhở", "reprimand.forward"),),
     Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
     Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
@@ -58,6 +62,7 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
         ("Thẩm định điểm", "cluster.verify-scores"),
         ("Xếp loại", "grade.decide-all"),
         ("Đề nghị khen thưởng", "award.propose-all"),
+        ("Danh sách đơn vị", "/unit-list"),
         ("Nạp năm thi đua từ tệp", "/season-files"),
     ),
 }
@@ -124,7 +129,7 @@ class Hat(NamedTuple):
             return self.form_of(to, season=self.season)
         if self.season and to in _OF_SEASON:
             return self.in_season(to)
-        asks = self.season and to.startswith("/loads/")
+        asks = self.season and to.startswith(("/loads/", "/unit-list"))
         return self.link(to) + (f"?{urlencode({'season': self.season})}" if asks else "")
 
     def form_of(self, act: str, **given: object) -> str:

@@ -43,6 +43,7 @@ from ledger.questions.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView, season_in_words
 from ledger.questions.explanation import Explanation
+from ledger.questions.officials import official_called
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
@@ -165,7 +166,7 @@ def render(
     season = request.path_params.get("season") or place.get("season")
     if season and not failed:
         page = _with_season_named(page, request.app.state.ledger, season)
-    _DRAWN.set(_Drawing(page, request.app.state.ledger, season))
+    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
@@ -396,6 +397,14 @@ def role_said(code: str) -> str:
     return Role(code).called(rules_of().names) if code in Role.__members__ else code
 
 
+def official_said(person: str) -> str:
+    """Return what the page's reader is told in place of an official's code; nothing if unnamed."""
+    drawing = _DRAWN.get(None)
+    if drawing is None or drawing.caller is None:
+        return ""
+    return official_called(drawing.ledger, person, drawing.caller.person)
+
+
 def escaped(value: object) -> str:
     """Return a value as HTML text.
 
@@ -423,6 +432,7 @@ class _Drawing:
     page: Page
     ledger: Ledger
     season: str | None
+    caller: Caller | None = None
 
     @cached_property
     def rules(self) -> Regulation:
@@ -517,6 +527,7 @@ def _environment() -> Environment:
         batch=batch_named,
         called=called,
         role=role_said,
+        official=official_said,
         regulation=regulation_said,
         paper_code=paper_code,
         sentence=sentence_about,

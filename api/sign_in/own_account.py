@@ -2,13 +2,13 @@
 
 from typing import Any
 
-import segno
 from fastapi import APIRouter
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By
 from api.bodies import Route
+from api.pages.qr_codes import qr_picture
 from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.passwords import Typed, faults_of
@@ -113,11 +113,7 @@ def _page(
         given["faults"] = {"now": str(answer)}
     if account and account.name and not account.asks_codes:
         address = one_time_codes.address(key, account.name)
-        code = segno.make(address, error="m", micro=False)
-        cells = list(code.matrix_iter(border=4))
-        dark = ((x, y) for y, row in enumerate(cells) for x, cell in enumerate(row) if cell)
-        given["picture"] = "".join(f"M{x} {y}h1v1h-1z" for x, y in dark)
-        given["width"] = len(cells)
+        given["picture"], given["width"] = qr_picture(address)
         given |= {"key": one_time_codes.written(key), "address": address}
     status = {Refused: 422, TooSoon: 429}.get(type(answer), 200) if answer else 200
     return render(request, "sign_in/own_account.html", Page("Tài khoản"), status=status, **given)

@@ -79,7 +79,8 @@ def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> 
     account = local_accounts.invited(ledger, secret)
     if account is None:
         raise Unknown(_USED)
-    return _invitation(request, {"name": account.name or ""}, {})
+    email = local_accounts.invited_email(ledger, account)
+    return _invitation(request, {"name": account.name or email, "email": email}, {})
 
 
 @router.post("/invitations/{secret}")

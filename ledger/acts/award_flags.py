@@ -12,6 +12,7 @@ from ledger.aggregates.grade import grade_stream
 from ledger.aggregates.scorecard import Scorecard
 from ledger.events import AnyRecorded, Event
 from ledger.journal.journal import Act, Decided, Receipt
+from ledger.journal.statements import Write
 from ledger.projections.eligibility import (
     NOTHING_KNOWN,
     UnitCase,
@@ -133,11 +134,12 @@ def record_of_clusters(
     acts: Sequence[Act[Any]],
     *,
     relies_on: Mapping[str, int] | None = None,
+    beside: Sequence[Write] = (),
 ) -> Receipt:
     """Record acts on memberships, the lines that they change, and the flags that result."""
     moved = recomputations_of_clusters(desk, clusters, acts)
     reliance = {**(relies_on or {}), **moved.reliance}
-    return _record_flagged(desk, moved.cards, [*acts, *moved.acts], "SCORE_MOVED", reliance)
+    return _record_flagged(desk, moved.cards, [*acts, *moved.acts], "SCORE_MOVED", reliance, beside)
 
 
 def _record_flagged(
@@ -146,6 +148,7 @@ def _record_flagged(
     acts: Sequence[Act[Any]],
     cause: ReviewCause,
     relies_on: dict[str, int],
+    beside: Sequence[Write] = (),
 ) -> Receipt:
     streams = [f"award/{season}/{unit}" for season, unit in dict.fromkeys(cards)]
     awards = desk.states(Award, streams) if streams else []
@@ -163,7 +166,7 @@ def _record_flagged(
             reliance = {**versions(of_acts), **reliance}
             made = imagined(desk, acts)
         flags += _flags(desk, award, before, made, cause)
-    return desk.record([*acts, *flags], relies_on=reliance)
+    return desk.record([*acts, *flags], relies_on=reliance, beside=beside)
 
 
 def _flags(

@@ -10,7 +10,7 @@ from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
 from ledger.cli.opening import As, Json, actor, opened, recording, say
 from ledger.cli.writing import record_act
-from ledger.desk.local_accounts import invite
+from ledger.desk.local_accounts import invite, unreachable
 from ledger.questions.accounts import linked_accounts
 from ledger.settings import Settings
 from ledger.values import viet_moment
@@ -50,6 +50,8 @@ def invite_command(
             invitation = invite(ledger, one, by=admin)
             say(f"{one}, đến {viet_moment(invitation.until)}: {settings.address}{invitation.path}")
     say("Mỗi địa chỉ dùng một lần, và không in lại được: mất thì mời lại.")
+    if warning := unreachable(settings.address):
+        say(warning)
 
 
 @person.command("link")

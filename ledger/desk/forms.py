@@ -70,6 +70,10 @@ _SHOWN = (
     " version = version + (marks is not null and marks <> %s)::int"
     f" where id = %s and version = %s and recorded is null returning {COLUMNS}"
 )
+_HAND_OVER = (
+    "update desk.forms set person = %s, version = version + 1, changed = clock_timestamp()"
+    " where person = %s and owner is null and recorded is null and body || ':' || role = any(%s)"
+)
 _RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
 _SAVES_GONE = "delete from desk.saves where form = %s"
 
@@ -206,6 +210,11 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
             (position, [*notices], *_author(form), form.id, form.version),
         )
         connection.execute(_SAVES_GONE, (form.id,))
+
+
+def passing_on(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
+    """Return the statement that gives a successor a person's own drafts in roles of bodies."""
+    return _HAND_OVER, (successor, person, [f"{body}:{role.value}" for body, role in roles])
 
 
 def _author(form: Form) -> tuple[str, str, str]:

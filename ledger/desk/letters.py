@@ -10,6 +10,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 from uuid import UUID
 
+from ledger.journal.statements import Write, columns
 from ledger.ledger import Ledger
 
 PAUSES_MINUTES = (5, 30, 120, 480, 1440)
@@ -33,6 +34,10 @@ _QUEUE = (
     " insert into desk.letters (person, subject, body)"
     " select person, subject, body from round,"
     " unnest(%s::text[], %s::text[], %s::text[]) as letter (person, subject, body)"
+)
+_QUEUE_WITH_ACT = (
+    "insert into desk.letters (person, subject, body)"
+    " select * from unnest(%s::text[], %s::text[], %s::text[])"
 )
 _LATEST = "select day, upto from desk.letter_rounds where kind = %s order by day desc limit 1"
 _DUE = (
@@ -123,10 +128,15 @@ def latest_round(ledger: Ledger, kind: str) -> Round | None:
 
 def queue(ledger: Ledger, kind: str, around: Round, letters: Sequence[NewLetter]) -> None:
     """Queue the letters of a round, all or none; nothing if the round was queued already."""
-    columns = [[letter[n] for letter in letters] for n in range(len(NewLetter._fields))]
+    parts = [[letter[n] for letter in letters] for n in range(len(NewLetter._fields))]
     with ledger.glancing() as connection:
-        connection.execute(_QUEUE, (kind, around.day, around.upto, *columns))
+        connection.execute(_QUEUE, (kind, around.day, around.upto, *parts))
         connection.execute(_FORGET, (KEPT_DAYS,))
+
+
+def queueing(letters: Sequence[NewLetter]) -> Write:
+    """Return the statement that queues letters in the transaction of an act."""
+    return _QUEUE_WITH_ACT, columns(letters)
 
 
 def due(ledger: Ledger) -> list[QueuedLetter]:

@@ -7,10 +7,13 @@ password or telephone is a new invitation, which ends the account before it.
 
 import secrets
 import time
-from collections.abc import Callable
-from datetime import datetime
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
 from hashlib import sha256
+from ipaddress import ip_address
 from typing import Any, NamedTuple
+from urllib.parse import urlsplit
 
 from psycopg.errors import UniqueViolation
 
@@ -18,7 +21,7 @@ from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
 from ledger.journal.accounts import IssuerAccount, kept
-from ledger.journal.statements import Write
+from ledger.journal.statements import Write, columns
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
 from ledger.refusals import Faults
@@ -34,6 +37,14 @@ _INVITE = (
     "insert into ledger.local_accounts (id, name, invitation, invited_until)"  # noqa: S608 — constants
     f" values (%s, %s, %s, clock_timestamp() + interval '{INVITED_DAYS} days')"
     " returning invited_until"
+)
+_LINK_ALL = (
+    "insert into ledger.accounts (issuer, subject, person, salt, email)"
+    " select * from unnest(%s::text[], %s::text[], %s::text[], %s::bytea[], %s::text[])"
+)
+_INVITE_ALL = (
+    "insert into ledger.local_accounts (invited_until, id, invitation)"
+    " select %s, * from unnest(%s::text[], %s::bytea[])"
 )
 _INVITED = (
     f"select {_COLUMNS} from ledger.local_accounts"  # noqa: S608 — constants
@@ -79,7 +90,7 @@ class SignedIn(NamedTuple):
 
 
 class Invitation(NamedTuple):
-    """An invitation, whose secret is known to nobody else and stored nowhere."""
+    """An invitation, whose secret is stored nowhere but in a letter that waits to be sent."""
 
     person: str
     secret: str
@@ -116,6 +127,42 @@ def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
     if first:
         sessions.end_all(ledger)
     return Invitation(person, secret, row[0])
+
+
+def invitations_for(
+    accounts: Sequence[IssuerAccount], addresses: Mapping[str, str]
+) -> tuple[list[Invitation], list[Write]]:
+    """Return invitations to the accounts of new persons, and the rows to write with their links."""
+    until = datetime.now(UTC) + timedelta(days=INVITED_DAYS)
+    made = [Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts]
+    linked = columns((*account, addresses.get(account.person) or None) for account in accounts)
+    ids, hashes = [a.subject for a in accounts], [_hash(one.secret) for one in made]
+    return made, [(_LINK_ALL, linked), (_INVITE_ALL, (until, ids, hashes))]
+
+
+def unreachable(address: str) -> str:
+    """Return a warning if invitations to an address open on the server alone; else nothing.
+
+    >>> bool(unreachable("http://127.0.0.1:8000")), unreachable("https://thidua.example.vn")
+    (True, '')
+    """
+    host = urlsplit(address).hostname or ""
+    is_here = host == "localhost"
+    with suppress(ValueError):
+        is_here = ip_address(host).is_loopback or ip_address(host).is_unspecified
+    if not is_here:
+        return ""
+    return (
+        f"Lời mời trỏ tới {host}, nên chỉ mở được trên chính máy này. Để mở được từ máy khác, hãy "
+        "đặt THIDUA_PUBLIC_URL là địa chỉ mà mọi người dùng để vào sổ (không qua máy chủ trung "
+        "gian thì đặt cả HOST), khởi động lại, rồi mới mời."
+    )
+
+
+def invited_email(ledger: Ledger, account: LocalAccount) -> str:
+    """Return the address that was given with an invitation; empty if there is none."""
+    linked = account_of(ledger, LOCAL, account.id)
+    return email_of(ledger, linked.person) if linked else ""
 
 
 def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
@@ -314,9 +361,14 @@ def known_as(name: str) -> str:
     return " ".join(passwords.plain(name).casefold().split())
 
 
+def is_email(text: str) -> bool:
+    """Tell whether a text is an address that letters from another machine can reach."""
+    return mail_addresses.is_mail_address(text) and "." in text.partition("@")[2]
+
+
 def _check_email(faults: Faults, email: str) -> None:
     faults.check(
-        not email or (mail_addresses.is_mail_address(email) and "." in email.partition("@")[2]),
+        not email or is_email(email),
         "cần một địa chỉ thư như nguyen.van.an@don-vi.vn: chữ không dấu, không có dấu cách, "
         "không có dấu chấm ở cuối",
         field="email",

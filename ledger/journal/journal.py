@@ -16,6 +16,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 from eventsourcing.persistence import InterfaceError, OperationalError
 
+from ledger.actors import Actor
 from ledger.aggregates.log import Older, key_id
 from ledger.events import AnyRecorded, EnteredInError, Event, State, viet_stream
 from ledger.journal.beginning import NothingOlder, begin_entries, wanting
@@ -69,6 +70,8 @@ class Act(Generic[S]):
     on: date | None = None
     on_behalf_of: str | None = None
     caused_by: int | None = None
+    by: Actor | None = None
+    """Another role of the mandate's person, in which this act's events are recorded."""
 
     def under(self, mandate: Mandate) -> Mandate:
         """Return the command metadata for this act's events.
@@ -76,11 +79,12 @@ class Act(Generic[S]):
         An act with its own date counts as dated by a person: the date comes from an office's files
         or from the demo.
         """
-        if self.on is None and self.on_behalf_of is None:
+        if self.on is None and self.on_behalf_of is None and self.by is None:
             return mandate
         own = self.on not in {None, mandate.on}
         return replace(
             mandate,
+            by=self.by or mandate.by,
             on=self.on or mandate.on,
             on_behalf_of=self.on_behalf_of or mandate.on_behalf_of,
             dated=True if own else mandate.dated,

@@ -1,10 +1,10 @@
 """Names of persons (tên người), stored outside the journal so that they can be erased.
 
 Events hold only opaque references. A name is written in the transaction of the event that records
-it. Only `Ledger.names` reads the table; `ledger.questions.persons` decides who may see a name.
+it. `ledger.questions.persons` and `ledger.questions.officials` decide who may see a name.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from psycopg import Connection
@@ -15,6 +15,10 @@ from ledger.values import on_one_line
 _WRITE = (
     "insert into ledger.names (council, person, name) values (%s, %s, %s)"
     " on conflict (council, person) do update set name = excluded.name"
+)
+_WRITE_NEW = (
+    "insert into ledger.names (council, person, name)"
+    " select %s, * from unnest(%s::text[], %s::text[])"
 )
 
 
@@ -27,6 +31,11 @@ class StoredName(NamedTuple):
 def named(council: str, person: str, name: str | None) -> Write:
     """Return the statement that stores the name of a council's reference; None erases it."""
     return _WRITE, (council, person, name)
+
+
+def all_named(council: str, new: Mapping[str, str]) -> Write:
+    """Return the statement that stores the names of references that had none."""
+    return _WRITE_NEW, (council, [*new], [*new.values()])
 
 
 def names(
