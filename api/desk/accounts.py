@@ -65,7 +65,9 @@ def invite(
     identity: Identity = request.app.state.identity
     if person != hat.actor.person and not identity.no_choice(request, ledger):
         return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
-    persons = [row.person for row in _rows(ledger) if row.waits] if waiting else [person]
+    persons = [person]
+    if waiting:  # never oneself, which would end the session in which the slips are printed
+        persons = [r.person for r in _rows(ledger) if r.waits and r.person != hat.actor.person]
     try:
         invitations = [local_accounts.invite(ledger, one, by=hat.actor) for one in persons]
     except Refused as refused:

@@ -42,6 +42,7 @@ from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
 from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
+from ledger.questions.officials import official_called
 from ledger.questions.persons import seer, stored_names
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
@@ -400,7 +401,7 @@ class Choices(KnownPlace):
             one.person: "; ".join(
                 dict.fromkeys(f"{r.role.viet}, {names.get(r.body, r.body)}" for r in one.roles)
             )
-            + f" ({one.person})"
+            + f" ({official_called(self._ledger, one.person, self._by.person) or one.person})"
             for one in people(self._ledger)
             if one.roles and (role is None or any(r.role is role for r in one.roles))
         }

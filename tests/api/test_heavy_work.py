@@ -20,6 +20,7 @@ HEAVY = {
     "pages.proving": {"check"},
     "desk.papers": {"folder", "draft", "go_on"},
     "desk.season_files": {"take", "show", "marked", "record"},
+    "desk.unit_list": {"take", "template", "show", "record"},
     "desk.office_files": {"take", "show", "go_on", "marked"},
 }
 
