@@ -439,7 +439,7 @@ class UnitChanges:
         return self._plan.state(Cluster, f"cluster/{code}")
 
     def _names(self) -> NamesView:
-        named = (*self._all(Unit, "unit/"), *self._all(Cluster, "cluster/"))
+        named: list[Unit | Cluster] = [*self._all(Unit, "unit/"), *self._all(Cluster, "cluster/")]
         return NamesView({one.code(1): one.names.last for one in named}, {})
 
     def _title(self, cluster: Cluster, lead: Leads) -> str:
