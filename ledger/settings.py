@@ -40,6 +40,8 @@ def default_data_directory() -> Path:
 def office_data_directory() -> Path:
     """Return where `thidua start` keeps an office's ledger: beside the demo's, never inside it."""
     demo = default_data_directory()
+    if demo.parent == _ROOTS_PLACE and not (_CLONE / "pyproject.toml").exists():
+        return _ROOTS_PLACE / "office"  # whatever the virtual environment
     return demo.with_name(".data-office" if demo.name == ".data" else f"office-{demo.name}")
 
 

@@ -52,6 +52,10 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
         paths = {"rules": _at(admin, "/regulations"), "people": _at(admin, "/people")}
     if standing:
         paths |= _of_standing_body(ledger, person, standing, answer)
+    for head in roles:
+        if head.role is Role.HEAD and answer.season and head.cluster in answer.without_criteria:
+            where = {"season": answer.season.season, "cluster": head.cluster}
+            paths["criteria"] = _at(head, "/loads/criteria.issue", **where)
     lines = []
     for code, missing in answer.missing.items():
         leads_on = not missing or code in paths or code == "backup"

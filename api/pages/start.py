@@ -26,6 +26,7 @@ from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_in
 from ledger.backup.last_backup import last_backup
 from ledger.desk import shared
+from ledger.first_start.address import is_awaited
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
 from ledger.questions.clauses import rules_at_hand
@@ -96,6 +97,7 @@ def start(request: Request, ledger: Asked) -> Response:
         backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
         preparations=preparations(ledger, caller.person, at.roles) if caller else (),
         backup_command=backup_command(identity.data, ledger.today()),
+        unfounded=caller is None and is_awaited(ledger, identity.data),
         shown=SHOWN,
         places=places(ledger, at, caller.person) if caller else (),
         waiting=_waiting(ledger, caller.person, at.roles) if caller else (),

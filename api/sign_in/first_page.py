@@ -16,8 +16,11 @@ from api.sign_in.passwords import Typed, faults_of
 from ledger.first_start.address import PATH, opens
 from ledger.first_start.office_founding import checked_name, found_office
 from ledger.first_start.usual_bodies import OFFICE_KINDS, proposed_first_day, proposed_names
+from ledger.ledger import Ledger
 from ledger.refusals import Conflict, Faults, Refused, Unknown
 from ledger.values import viet_day
+
+router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
 
 _USED = (
     "địa chỉ này không dùng được nữa. Nếu sổ đã mở, hãy đăng nhập; nếu chưa, hãy dùng địa chỉ mà "
@@ -25,7 +28,7 @@ _USED = (
 )
 
 
-def _unused(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> None:
+def _expect_unused(request: Request, ledger: Ledger, secret: str) -> None:
     """Let only the one-time address pass. Unknown: it is another one, or the ledger is founded."""
     identity: Identity = request.app.state.identity
     if identity.data is None or not opens(ledger, identity.data, secret):
@@ -38,28 +41,23 @@ async def _typed(request: Request) -> dict[str, str]:
     return {name: value for name, value in form.items() if isinstance(value, str)}
 
 
-router = APIRouter(
-    prefix=f"{PATH}/{{secret}}",
-    include_in_schema=False,
-    route_class=Route,
-    dependencies=[Depends(_unused)],
-)
-
-
-@router.get("")
-def ask_office(request: Request) -> Response:
+@router.get("/{secret}")
+def ask_office(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
     """Return the form that asks which office this is."""
+    _expect_unused(request, ledger, secret)
     return _page(request, "office", {})
 
 
-@router.post("")
+@router.post("/{secret}")
 def found(
     request: Request,
     ledger: Asked,
+    secret: Annotated[str, Path()],
     typed: Annotated[dict[str, str], Depends(_typed)],
     step: Typed = "",
 ) -> Response:
     """Propose the bodies of the office; when they come back, found the ledger and sign in."""
+    _expect_unused(request, ledger, secret)
     faults = Faults()
     office = checked_name(faults, typed, "office")
     faults.check(typed.get("kind") in OFFICE_KINDS, "hãy chọn một loại", field="kind")

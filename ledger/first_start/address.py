@@ -32,5 +32,10 @@ def opens(ledger: Ledger, data: Path, secret: str) -> bool:
     return secrets.compare_digest(stored, _hash(secret)) and not ledger.journal.head()[0]
 
 
+def is_awaited(ledger: Ledger, data: Path | None) -> bool:
+    """Tell whether the ledger still waits for somebody to open its one-time address."""
+    return data is not None and (data / FIRST_START).exists() and not ledger.journal.head()[0]
+
+
 def _hash(secret: str) -> bytes:
     return sha256(secret.encode()).hexdigest().encode()

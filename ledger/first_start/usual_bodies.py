@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from datetime import date
 from typing import NamedTuple
 
+from ledger.actors import Role
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 
@@ -72,10 +73,9 @@ def proposed_names(office: str, kind: OfficeKind) -> dict[str, str]:
         office = _COMMITTEE.sub("", office)
         area = next((word for word in kind.areas if office.lower().startswith(f"{word} ")), None)
         office = area + office[len(area) :] if area else f"{kind.areas[0]} {office}"
-    council = f"Hội đồng Thi đua - Khen thưởng {office}"
     return {
-        "COUNCIL": council,
-        BodyKind.STANDING_BODY.value: f"Thường trực {council}",
+        "COUNCIL": f"Hội đồng Thi đua - Khen thưởng {office}",
+        BodyKind.STANDING_BODY.value: f"{Role.STANDING_BODY.viet} {office}",
         **{body.value: name.format(office) for body, name in kind.bodies.items()},
     }
 

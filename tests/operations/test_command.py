@@ -63,6 +63,14 @@ def test_without_one_before_its_place_does_not_depend_on_the_environment(root, m
     assert default_data_directory() == first
 
 
+def test_an_offices_ledger_lies_beside_the_demo_and_is_never_taken_for_it(root):
+    office, demo = settings.office_data_directory(), root / "site-packages-0a1b2c3d"
+    for one in (office, demo):
+        (one / "postgres").mkdir(parents=True)
+    assert (settings.office_data_directory(), default_data_directory()) == (office, demo)
+    assert office.parent == root
+
+
 def test_where_there_are_several_none_is_guessed_and_all_are_named(root):
     before = [root / f"site-packages-{n}" for n in (1, 2)]
     for one in before:

@@ -54,6 +54,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     assert client.get(earlier, headers=HTML).status_code == 404
     assert client.post(earlier, data=office, headers=HTML).status_code == 404
 
+    assert "Sổ này chưa mở" in clerk.open("/")
     clerk.open(address)
     clerk.press("Tiếp tục", office)
     wrong = {**office, "step": "founding", "kept_from": "27/12/2026", "password": "ngắn"}

@@ -1,0 +1,63 @@
+"""`thidua start`: an office's empty ledger and its one-time address, never together with the demo."""
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from http.client import HTTPConnection
+from pathlib import Path
+
+import pytest
+
+from ledger.demo.seeding import COUNCIL_NAME
+from ledger.first_start.address import PATH
+from tests import server
+from tests.opening import KEY
+from tests.operations.running import Running, running
+
+pytestmark = pytest.mark.slow
+
+PROGRAM = "import sys; from ledger.cli import main; sys.argv[1:] = {!r}; main()"
+
+
+@pytest.fixture
+def data(monkeypatch):
+    """A data directory where an embedded server can run, and no setting that names another."""
+    for name in [n for n in os.environ if n.startswith(("THIDUA_", "DATABASE_URL"))]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("THIDUA_WORKERS", "1")
+    made = Path(tempfile.mkdtemp(prefix="thidua-test-", dir=server.place()))
+    yield made
+    shutil.rmtree(made)
+
+
+def status(service: Running, path: str) -> int:
+    connection = HTTPConnection("127.0.0.1", service.port)
+    try:
+        connection.request("GET", path, headers={"Accept": "text/html"})
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data):
+    public = "https://thidua.example.vn"
+    with running(data, program=PROGRAM.format(["start"]), THIDUA_PUBLIC_URL=public) as service:
+        printed = next(line for line in service.process.stdout if PATH in line).strip()
+        path = printed.removeprefix(public)
+        assert (status(service, path), status(service, f"{path}x")) == (200, 404)
+    with running(data, program=PROGRAM.format(["serve"])) as service:
+        assert service.process.stdout.readline().startswith("Sổ trống")
+
+    def thidua(*words: str) -> subprocess.CompletedProcess[str]:
+        given = {"THIDUA_DATA": str(data), "THIDUA_APP_KEY": KEY.text(), "PORT": "0"}
+        command = [sys.executable, "-c", PROGRAM.format([*words])]
+        return subprocess.run(
+            command, env=os.environ | given, capture_output=True, text=True, check=False, timeout=60
+        )
+
+    assert thidua("init", "p-1:PNV", "--name", COUNCIL_NAME).returncode == 0
+    refused = thidua("start")
+    assert (refused.returncode, refused.stdout) == (2, "")
+    assert "sổ này có mùa mẫu" in refused.stderr
