@@ -48,9 +48,9 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
         ("Tài khoản đăng nhập", "/accounts"),
     ),
     Role.OFFICE: (("Văn bản phê bình, nhắc nhở", "reprimand.forward"),),
-    Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
+    Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
     Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
-    Role.PARTY_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
+    Role.PARTY_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
     Role.SCORER: (("Chấm tiêu chí được giao", "cluster.score"),),
     Role.STANDING_BODY: (
         ("Phiên xét", "/session"),

@@ -128,3 +128,10 @@ def test_a_form_that_lacks_something_leads_to_where_it_is_made(at_desk):
     rows = FormField("r", "rows", "Dòng", required=True, rows=(FormRow(0, (choice,), ""),))
     assert unfillable([rows]) == {"Tổ chức đảng": ACTIONS["party-organisation.register"]}
     assert unfillable([replace(rows, required=False)]) == {}
+
+
+def test_the_body_for_which_the_clerk_records_manages_the_new_organisation(office):
+    uncovered(office, "PX01")
+    given = {**GIVEN, "ratings": levels(PX01="GOOD"), "on_behalf_of": "BTC"}
+    made, _, rated = office.put(ACT, STANDING, **given).events
+    assert (made.facts.managed_by, rated.on_behalf_of) == ("BTC", "BTC")
