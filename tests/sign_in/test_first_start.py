@@ -16,7 +16,7 @@ from ledger.first_start.address import new_address
 from ledger.first_start.checklist import checklist
 from ledger.questions.accounts import person_behind, person_in_browser
 from ledger.questions.directory import bodies_of_kinds, people
-from tests.desk.test_ward_journey import Clerk
+from tests.desk.test_ward_journey import FOUNDED, Clerk
 from tests.pages.conftest import HTML
 
 PASSWORD = "bảy con cò đậu sau vườn nhà"
@@ -45,6 +45,13 @@ def register_units(clerk: Clerk, ledger) -> None:
     clerk.record(paper | {"name": "Khối các trường", "kind": "KHOI"})
     clerk.open(OWN, "Đưa đơn vị vào")
     clerk.record(paper | {"unit": "Trường Mai", "from_day": "01/01/2026"})
+
+
+def lead_the_block(clerk: Clerk, ledger, admin: Actor) -> None:
+    role = ACTIONS["role.grant"].body(body="TM", role="MEMBER", from_day="2026-01-01")
+    put(ledger, "role.grant", {"person": admin.person}, role, by=admin)
+    clerk.open(OWN, "Phân công cụm trưởng")
+    clerk.record(FOUNDED | {"unit": "Trường Mai", "role": "HEAD", "season": "Năm 2026"})
 
 
 def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk, stand, tmp_path):
@@ -84,6 +91,8 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     shipped = clerk.page.main.one("select", name="regulation").all("option")[-1]
     clerk.record({"regulation": shipped.text})
     assert "còn 4 việc" in clerk.open("/")
+    for line in ("Nạp danh sách đơn vị", "Mời người của các đơn vị"):
+        clerk.open("/", line)
 
     register_units(clerk, ledger)
     home = clerk.open("/")
@@ -98,3 +107,6 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     assert checklist(ledger).missing["people"]
     local_accounts.invite(ledger, "co.mai", by=admin)
     assert "còn 2 việc" in clerk.open("/")
+    lead_the_block(clerk, ledger, admin)
+    clerk.open("/", "Nạp bảng tiêu chí")
+    assert clerk.named("file")
