@@ -33,7 +33,7 @@ from ledger.terms import (
     UnitCode,
 )
 from ledger.topics import clause_about
-from ledger.values import Code, Day, DocumentRef, EffectiveDay, viet_day
+from ledger.values import Code, Day, DocumentRef, EffectiveDay, Text, viet_day
 
 AGGREGATING = clause_about("council.results")
 LONGEST_YEARS = 2
@@ -98,7 +98,7 @@ class RegulationAdopted(
     document: Document | None = None
     served_until: Annotated[Day | None, Called("Quy định áp dụng đến hết ngày")] = None
     instead: Annotated[Code | None, Called("Quy định thay thế")] = None
-    title: Annotated[str | None, Called("Tên quy định")] = None
+    title: Annotated[Text | None, Called("Tên quy định")] = None
     """The title of an issued regulation; shipped ones are known by their ids."""
 
     def words(self) -> str:

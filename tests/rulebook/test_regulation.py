@@ -115,7 +115,7 @@ def test_the_codes_in_the_data_are_those_the_code_knows():
     assert {d.code for d in RULES.discipline_forms} == codes("DisciplineForm")
     assert set(RULES.prosecution.stages) == codes("ProsecutionStage")
     assert set(RULES.prosecution.outcomes) == codes("ProsecutionOutcome")
-    of_others = {"SELF_SCORE", "REVIEW", "FILE", "REPORT_HALF_YEAR", "REPORT_YEAR"}
+    of_others = {"CRITERIA", "SELF_SCORE", "REVIEW", "FILE", "REPORT_HALF_YEAR", "REPORT_YEAR"}
     assert {d.code for d in RULES.deadlines} == codes("Duty") - of_others
     assert {t.code for t in RULES.leads} == codes("Lead")
 
