@@ -349,7 +349,10 @@ def _serve(
             clean=settings.without_secrets,
         )
         handed = {
-            "settings": settings.model_dump(mode="json", by_alias=True, exclude_none=True),
+            "settings": {
+                Settings.model_fields[name].validation_alias: value
+                for name, value in settings.model_dump(mode="json", exclude_unset=True).items()
+            },
             "service": where.service,
             "log": log is not None,
         }

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from http.client import HTTPConnection
 from pathlib import Path
 
@@ -39,6 +40,22 @@ def status(service: Running, path: str) -> int:
         return connection.getresponse().status
     finally:
         connection.close()
+
+
+def test_every_process_serves_the_offices_ledger(data, monkeypatch):
+    monkeypatch.setenv("THIDUA_WORKERS", "2")
+    program = (
+        "import os, pathlib; from ledger.cli import administration; "
+        "office = pathlib.Path(os.environ.pop('THIDUA_DATA')); "
+        f"administration.office_data_directory = lambda: office; {PROGRAM.format(['start'])}"
+    )
+    with running(data, program=program) as service:
+        printed = next(line for line in service.process.stdout if PATH in line)
+        path, statuses = printed[printed.index(PATH) :].strip(), set()
+        end = time.monotonic() + 10  # the second process needs some seconds to start
+        while time.monotonic() < end:
+            statuses.add(status(service, path))
+    assert statuses == {200}
 
 
 def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data):
