@@ -37,8 +37,11 @@ def moved(computing):  # noqa: F811 — the fixture of that name
     return computing, cause.events[0].position, moving.events[0].position
 
 
-def test_the_command_line_says_the_exact_value_the_cause_and_what_waits(moved, monkeypatch, capsys):
+def test_the_command_line_says_the_exact_value_the_cause_and_what_waits(
+    moved, monkeypatch, capsys, tmp_path
+):
     office, _, moving = moved
+    monkeypatch.setenv("THIDUA_DATA", str(tmp_path))
     monkeypatch.setenv("DATABASE_URL", office.stand.owner)
     monkeypatch.setenv("THIDUA_APP_URL", office.stand.service)
     monkeypatch.setenv("THIDUA_APP_KEY", KEY.text())

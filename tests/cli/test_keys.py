@@ -14,6 +14,7 @@ def thidua(monkeypatch, capsys, tmp_path):
     """Run a command with keys in a folder of the test's own and no database."""
 
     def run(*words):
+        monkeypatch.setenv("THIDUA_DATA", str(tmp_path / "data"))
         monkeypatch.setenv("THIDUA_KEYS", str(tmp_path / "keys"))
         monkeypatch.setenv("THIDUA_ORIGIN", "thidua.example.vn/ha-dong")
         monkeypatch.setattr(sys, "argv", ["thidua", "keys", *words])

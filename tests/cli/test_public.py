@@ -108,7 +108,7 @@ def test_a_wrong_act_is_a_ledger_error_and_records_nothing(
 
 def test_a_ledger_that_does_not_exist_is_not_created(tmp_path, monkeypatch):
     monkeypatch.delenv("DATABASE_URL", raising=False)
-    settings = public.Settings(data=tmp_path / "none", _env_file=None)
+    settings = public.Settings(THIDUA_DATA=tmp_path / "none", _env_file=None)
     with pytest.raises(public.CannotRun), public.open_ledger(settings, write=True):
         pass
     assert not (tmp_path / "none").exists()
