@@ -22,9 +22,14 @@ DOCUMENT = "word/document.xml"
 MOST_MARKUP = 16 * MEGABYTE
 """The unpacked text with its formats, without pictures; it takes some ten times that in memory."""
 
+_PARTS = (DOCUMENT, "word/numbering.xml", "word/styles.xml")
+_MOST_BASES = 20
+"""How far a chain of styles that are based on each other is followed."""
 _MOST_COLUMNS = 64
 """Word allows 63."""
 _LETTERHEAD_ROWS = 3
+_LIST = "pPr/numPr/numId"
+_OFF = frozenset({"0", "false", "off"})
 _NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback", "pPr", "rPr", "tcPr"})
 _SIGNS = {"tab": " ", "br": "\n", "cr": "\n", "noBreakHyphen": "-", "sym": "□"}
 _ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
@@ -43,11 +48,11 @@ def read_word(file: str, raw: bytes) -> Sheets:
     """Return the tables of a .docx. UnreadableFile: it has none, is damaged or too large."""
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
-            body, numbering = (_part(package, name) for name in (DOCUMENT, "word/numbering.xml"))
+            body, numbering, styles = (_part(package, name) for name in _PARTS)
         if body.find(".//tbl") is None:
             accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
             raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
-        parts = _by_table(body, _Text(numbering))
+        parts = _by_table(body, _Text(numbering, styles))
     except (
         zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, ParseError, RecursionError,
         LookupError, OSError,
@@ -114,7 +119,7 @@ def _children(element: Element, *tags: str) -> Iterator[Element]:
 def _is_marked(element: Element, *marks: str) -> bool:
     """Tell whether some words in an element have one of these formats."""
     return any(
-        _value(run, f"rPr/{mark}", "0") not in {"0", "false", "off"}
+        _value(run, f"rPr/{mark}", "0") not in _OFF
         for run in _children(element, "r")
         if run.findtext("t", "").strip()
         for mark in marks
@@ -124,7 +129,8 @@ def _is_marked(element: Element, *marks: str) -> bool:
 class _Text:
     """Reads paragraphs in their order, and counts those that Word numbers by itself."""
 
-    def __init__(self, numbering: Element) -> None:
+    def __init__(self, numbering: Element, styles: Element) -> None:
+        self._styles = {one.get("styleId"): one for one in styles.findall("style")}
         self._kinds = {one.get("abstractNumId"): one for one in numbering.findall("abstractNum")}
         self._lists = {one.get("numId"): one for one in numbering.findall("num")}
         self._counts: dict[str, dict[int, int]] = {}
@@ -141,14 +147,30 @@ class _Text:
         )
         return f"{self._number(element)} {text}".strip()
 
-    def _number(self, paragraph: Element) -> str:
-        name, depth = _value(paragraph, "pPr/numPr/numId"), _count(paragraph, "pPr/numPr/ilvl", 0)
-        own = self._lists.get(name)
+    def _formats(self, paragraph: Element) -> list[Element]:
+        """Return a paragraph, its style and the styles that this is based on, the nearest first."""
+        formats, name = [paragraph], _value(paragraph, "pPr/pStyle")
+        while name in self._styles and len(formats) <= _MOST_BASES:
+            formats.append(self._styles[name])
+            name = _value(formats[-1], "basedOn")
+        return formats
+
+    def _kind(self, own: Element | None) -> str:
+        """Return which definition has the levels of a list; a list style stands for another."""
         kind = _value(own, "abstractNumId")
-        if own is None or kind not in self._kinds:
+        style = self._styles.get(_value(self._kinds.get(kind), "numStyleLink"))
+        return _value(self._lists.get(_value(style, _LIST)), "abstractNumId", kind)
+
+    def _number(self, paragraph: Element) -> str:
+        formats = self._formats(paragraph)
+        name = next(filter(None, (_value(one, _LIST) for one in formats)), "")
+        own = self._lists.get(name)
+        kind = self._kind(own)
+        if own is None or kind not in self._kinds or paragraph.find("pPr/rPr/del") is not None:
             return ""
         found = (*self._kinds[kind].findall("lvl"), *own.findall("lvlOverride/lvl"))
         levels = {level.get("ilvl"): level for level in found}
+        depth = _depth(formats, found)
         level = levels.get(str(depth))
         if _value(level, "numFmt") in {"bullet", "none"}:
             return ""
@@ -162,9 +184,22 @@ class _Text:
 
         def written(place: re.Match[str]) -> str:
             above = levels.get(str(at := int(place[1]) - 1))
-            return _written(counts.get(at, _count(above, "start", 1)), _value(above, "numFmt"))
+            style = (
+                "decimal" if _value(level, "isLgl", "0") not in _OFF else _value(above, "numFmt")
+            )
+            return _written(counts.get(at, _count(above, "start", 1)), style)
 
         return re.sub(r"%([1-9])", written, _value(level, "lvlText")[:_MOST_COLUMNS])
+
+
+def _depth(formats: Sequence[Element], levels: Sequence[Element]) -> int:
+    """Return a paragraph's level in its list: the one that names its style, or that it names."""
+    of_style = {_value(level, "pStyle"): level.get("ilvl", "") for level in levels}
+    for one in formats:
+        depth = of_style.get(one.get("styleId", "?")) or _value(one, "pPr/numPr/ilvl")
+        if re.fullmatch(r"[0-8]", depth):
+            return int(depth)
+    return 0
 
 
 def _written(number: int, style: str) -> str:

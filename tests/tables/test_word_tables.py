@@ -28,10 +28,11 @@ def word(*blocks, change=lambda _: None):
     return saved.getvalue()
 
 
-def package(body, numbering="", before=""):
+def package(body, numbering="", before="", styles=""):
     with zipfile.ZipFile(saved := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as parts:
         parts.writestr("word/document.xml", f"{before}<document><body>{body}</body></document>")
         parts.writestr("word/numbering.xml", f"<numbering>{numbering}</numbering>")
+        parts.writestr("word/styles.xml", f"<styles>{styles}</styles>")
     return saved.getvalue()
 
 
@@ -78,6 +79,36 @@ def test_automatic_numbers_are_read_and_deleted_text_is_not():
     )
     raw = package(f"<tbl>{''.join(map(row.format, '01101'))}</tbl>", numbering)
     assert cells(raw) == [[(number, "5") for number in ("I.", "I.1", "I.2", "II.", "II.1")]]
+
+
+def test_numbers_may_come_from_styles():
+    numbering = (
+        '<abstractNum abstractNumId="0">'
+        '<lvl ilvl="0"><numFmt val="upperRoman"/><lvlText val="%1."/></lvl>'
+        '<lvl ilvl="1"><pStyle val="Muc"/><isLgl/><lvlText val="%1.%2"/></lvl></abstractNum>'
+        '<abstractNum abstractNumId="1"><numStyleLink val="Phan"/></abstractNum>'
+        '<num numId="1"><abstractNumId val="0"/></num><num numId="2"><abstractNumId val="1"/></num>'
+    )
+    listed = '<numPr><numId val="{}"/></numPr>'.format
+    styles = (
+        f'<style styleId="Phan"><pPr>{listed(1)}</pPr></style>'
+        '<style styleId="Muc"><basedOn val="Phan"/></style>'
+        '<style styleId="Dam"><basedOn val="Muc"/></style>'
+        '<style styleId="Vong"><basedOn val="Vong"/></style>'
+    )
+    styled = '<pStyle val="{}"/>'.format
+    numbers = {
+        styled("Phan"): "I.",
+        styled("Muc"): "1.1",
+        styled("Muc") + listed(0): "",
+        styled("Muc") + "<rPr><del/></rPr>": "",
+        styled("Dam"): "1.2",
+        styled("Vong"): "",
+        listed(2): "II.",
+    }
+    row = "<tr><tc><p><pPr>{}</pPr></p></tc><tc><p><r><t>5</t></r></p></tc></tr>"
+    raw = package(f"<tbl>{''.join(map(row.format, numbers))}</tbl>", numbering, styles=styles)
+    assert cells(raw) == [[(number, "5") for number in numbers.values()]]
 
 
 @pytest.mark.parametrize(
