@@ -19,7 +19,7 @@ from typing import Annotated, Any, NamedTuple, TypeVar, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
-from ledger.actors import Actor
+from ledger.actors import Actor, Role
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead, day_fields, in_order
 from ledger.acts.faults import lacking, placed
@@ -368,7 +368,7 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
         scope = Scope()
         try:
             with desk.ledger.journal.in_turn(stream), _beside(unusable):
-                scope = _scope(action, desk.ledger, request.where, request.fields, desk.mandate.on)
+                scope = _scope(action, desk.ledger, request.where, request.fields, desk.mandate)
                 return _decide(request, replace(desk, scope=replace(scope, act=action.name)))
         except LedgerError as answer:
             tries_left -= 1
@@ -453,17 +453,28 @@ def _place_errors(answer: LedgerError, request: _Request) -> None:
 
 
 def _scope(
-    action: Action, ledger: Ledger, where: Mapping[str, Any], fields: Mapping[str, Any], on: date
+    action: Action,
+    ledger: Ledger,
+    where: Mapping[str, Any],
+    fields: Mapping[str, Any],
+    under: Mandate,
 ) -> Scope:
+    """Return what an act concerns; an outgoing Head who names no season means their own."""
+    on, by = under.on, under.by
     if "position" in where:
         return scope_of(ledger, ledger.journal.at(where["position"]), on)
     named = {name: fields[name] for name in action.names if fields[name] is not None}
     try:
-        return resolve(ledger, {**named, **where}, on)
+        scope = resolve(ledger, {**named, **where}, on)
     except Unknown as unknown:
         if unknown.field in named and unknown.field not in where:
             raise Refused(unknown.says, under=action.clause, field=unknown.field) from None
         raise
+    unnamed = "season" in action.names and scope.season is None and by.role is Role.HEAD
+    cluster = scope.cluster_state
+    if unnamed and cluster and (season := cluster.outgoing_season("HEAD", by.body, on)):
+        return resolve(ledger, {**named, **where, "season": season}, on)
+    return scope
 
 
 def _versions(

@@ -225,6 +225,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
     """Authorise the Deputy to act for the Head in named matters, for a time, in writing.
 
     `acts` limits it to some acts; without them, the Deputy may do all that a delegation allows.
+    Without `season`, it is for the season that is ending if either unit leads that one only.
     """
     _delegable(desk, acts)
     return desk.decide(
@@ -236,7 +237,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
             scope=scope,
             from_day=from_day,
             to_day=to_day,
-            season=season,
+            season=season or desk.scope.season or c.outgoing_season("DEPUTY", deputy, from_day),
             document=document,
             acts=acts,
         ),

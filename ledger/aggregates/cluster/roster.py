@@ -67,6 +67,19 @@ class Roster(State):
         """Return the unit that leads on a day; with a season, the one that leads in its matters."""
         return self.leadership.holder(role, on, season, self.roster(on))
 
+    def outgoing_season(self, role: Leads, unit: str, on: date) -> str | None:
+        """Return the season that a unit still leads while the leader of a later one has begun."""
+        running = [
+            term.what
+            for term in self.leadership.terms
+            if term.what.role == role and term.what.season and term.covers(on)
+        ]
+        latest = self.holder(role, on)
+        if latest == unit or all(leader.unit != latest for leader in running):
+            return None
+        led = (one.season for one in running if self.holder(role, on, one.season) == unit)
+        return next(led, None)
+
     def delegated(
         self, on: date, season: str | None = None, act: str | None = None
     ) -> tuple[Delegated, ...]:
