@@ -24,9 +24,9 @@ from ledger.aggregates.party_organisation import (
     UnitCovered,
 )
 from ledger.aggregates.unit import KindOfUnit, PublicCode, Unit, UnitKind
+from ledger.fields import Called, CodeOf
 from ledger.journal.journal import Receipt
 from ledger.terms import (
-    BodyCode,
     CouncilCode,
     Document,
     FromDay,
@@ -42,6 +42,10 @@ COUNCIL_STREAM = "council/{council}"
 BODY_STREAM = "body/{body}"
 UNIT_STREAM = "unit/{unit}"
 ORGANISATION_STREAM = "party-organisation/{organisation}"
+
+StandingCode = Annotated[
+    Code, Called("Cơ quan", "Mã của cơ quan hoặc đơn vị.", "VP"), CodeOf("body", "unit")
+]
 
 
 @act(
@@ -83,13 +87,13 @@ def name_standing_body(
     desk: Desk,
     council: CouncilCode,
     *,
-    body: BodyCode,
+    body: StandingCode,
     from_day: FromDay,
     to_day: ToDay | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Make a body the council's standing body."""
-    registered(desk, [body], "body", "body")
+    """Make a body, or a unit such as the Văn phòng, the council's standing body."""
+    registered(desk, [body], "body", "body", "unit")
     return desk.decide(
         Council,
         COUNCIL_STREAM.format(council=council),
@@ -110,7 +114,7 @@ def end_standing_body(
     desk: Desk,
     council: CouncilCode,
     *,
-    body: BodyCode,
+    body: StandingCode,
     to_day: ToDay,
     reason: ReasonText | None = None,
     document: Document | None = None,

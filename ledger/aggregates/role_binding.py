@@ -22,7 +22,9 @@ from ledger.values import Code, DocumentRef, viet_day
 
 LEADERSHIP = clause_about("cluster.leadership")
 LEADS = frozenset({Role.HEAD, Role.DEPUTY})
-ALSO_OF_UNITS = frozenset({Role.OFFICE, Role.FINANCE, Role.INSPECTORATE, Role.SCORER})
+ALSO_OF_UNITS = frozenset(
+    {Role.STANDING_BODY, Role.OFFICE, Role.FINANCE, Role.INSPECTORATE, Role.SCORER}
+)
 """Roles of offices that may themselves be scored, such as the Văn phòng: a unit can hold them."""
 
 BodyOfRole = Annotated[
