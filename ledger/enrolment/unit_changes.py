@@ -4,7 +4,7 @@ Only the difference is recorded. A missing row and a blank cell end nothing; a c
 another cluster, leader or party organisation replaces the one before it, and the preview says so.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import date, timedelta
@@ -49,6 +49,10 @@ S = TypeVar("S", bound=State)
 
 _ONE_DAY = timedelta(days=1)
 _REASON = "Theo danh sách đơn vị mới"
+_RENAMED = "ten-moi:"
+"""Begins the answer that a row is a known unit under a new name; the unit's code follows."""
+_FEW = 5
+"""A list that lacks more of a cluster's units is taken for a part, and not for their renaming."""
 _LEADS: tuple[Leads, ...] = ("HEAD", "DEPUTY")
 _KINDS = {
     "trường ": UnitKind.SCHOOL, "phòng ": UnitKind.OFFICE, "ubnd phường ": UnitKind.WARD,
@@ -193,7 +197,10 @@ class UnitChanges:
         }
         of_cluster = {cluster.code(1): cluster.names.on(self._day) for cluster in clusters}
         cluster_codes = self._codes_of(listed, "cluster", of_cluster, self._establish)
-        unit_codes = self._codes_of(listed, "unit", known, self._register)
+        rosters = {
+            spelt: self._cluster(code).roster(self._day) for spelt, code in cluster_codes.items()
+        }
+        unit_codes = self._codes_of(listed, "unit", known, self._register, rosters)
         rows: list[_Row] = []
         first: dict[str, _Row] = {}
         for row in listed:
@@ -219,10 +226,12 @@ class UnitChanges:
         column: str,
         known: Mapping[str, str],
         begin: Callable[[str, str], None],
+        rosters: Mapping[str, Collection[str]] | None = None,
     ) -> dict[str, str]:
         """Return the code of each name in a column, by its spelling; none while a question is open.
 
-        A name that is only like one of the ledger, which no other row has, is a question.
+        A name that is only like one of the ledger, which no other row has, is a question. So is
+        a unit's new name in a cluster whose `rosters` have a few units that the list lacks.
         """
         named = {spelling(row[column]): row for row in reversed(rows)}
         exact = {spelling(short_name(name)): code for code, name in known.items()}
@@ -236,9 +245,14 @@ class UnitChanges:
             row = named[spelt]
             name, answer = row[column], NO
             same = unit_named(name, free)
-            if alike := {same: free[same]} if same else dict(near_names(name, free)):
-                at = self._table.fault(row, column, "gần giống một tên đã có trong sổ", name)
+            alike = {same: free[same]} if same else dict(near_names(name, free))
+            roster = (rosters or {}).get(spelling(row["cluster"]), ())
+            lacking = [unit for unit in roster if unit in free]
+            renamed = [*alike, *(lacking if len(lacking) <= _FEW else ())] if rosters else []
+            if alike or renamed:
+                at = self._table.fault(row, column, "có thể là một tên đã có trong sổ", name)
                 candidates = {code: f"là «{called}»" for code, called in alike.items()}
+                candidates |= {_RENAMED + u: f"là «{free[u]}», nay đổi tên" for u in renamed}
                 candidates[NO] = "là tên mới, chưa có trong sổ"
                 answer = choose(self, at, f"«{name}» đã có trong sổ chưa?", candidates) or ""
             if answer == NO:
@@ -246,8 +260,20 @@ class UnitChanges:
                 with self._at(row, column):
                     begin(codes[spelt], name)
             elif answer:
-                codes[spelt] = answer
+                code = answer.removeprefix(_RENAMED)
+                if code in self.units and rosters:
+                    self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
+                    continue
+                codes[spelt] = code
+                if code != answer:
+                    with self._at(row, column):
+                        self._rename(code, name)
         return codes
+
+    def _rename(self, code: str, name: str) -> None:
+        unit = self._plan.state(Unit, f"unit/{code}")
+        self._put(Unit, unit.stream, unit.rename(name, from_day=self._day, document=self._paper))
+        self.units[code] = ListedUnit(name, "", [f"Đổi tên; tên cũ là {unit.names.last}"])
 
     def _establish(self, code: str, name: str) -> None:
         kind: ClusterKind = "KHOI" if plain(name).startswith("khoi") else "CUM"

@@ -137,6 +137,24 @@ Truong Dao;Khối Cơ quan;;;;
     assert (local_accounts.email_of(ledger, person), letters.due(ledger)) == ("mau@sen.example", [])
 
 
+def test_a_later_list_renames_a_unit_once_its_author_says_that_it_is_the_same(ledger):
+    clerk = seated(ledger)
+    send(clerk, LIST)
+    clerk.press("Ghi vào sổ")
+    before = head(ledger)
+    later = LIST.replace("Phòng Kinh tế;", "Ban Hạ tầng;") + "Tổ Mới;Khối Cơ quan;;;;\n"
+    assert "là «Phòng Kinh tế», nay đổi tên" in send(clerk, later)
+    questions = {n for n in clerk.named("") if n.startswith("chon-")}
+    twice = clerk.press("Trả lời", dict.fromkeys(questions, "ten-moi:PHONG-KINH-TE"))
+    assert "«Phòng Kinh tế» đã đổi tên ở một dòng khác" in twice
+    send(clerk, LIST.replace("Phòng Kinh tế;", "Ban Hạ tầng;"))
+    [question] = {n for n in clerk.named("") if n.startswith("chon-")}
+    assert "tên cũ là Phòng Kinh tế" in clerk.press("Trả lời", {question: "ten-moi:PHONG-KINH-TE"})
+    clerk.press("Ghi vào sổ")
+    [renamed] = ledger.journal.since(before)
+    assert (renamed.stream, renamed.facts.name) == ("unit/PHONG-KINH-TE", "Ban Hạ tầng")
+
+
 def test_people_need_the_administrators_role(ledger):
     clerk = seated(ledger, "p-clerk")
     assert "Không ghi người liên hệ" in send(clerk, LIST)
