@@ -331,7 +331,9 @@ def _serve(
         _sound(where, keys)
         if (settings.issuer or settings.public_url) and not settings.demo:
             person_choice.end(ledger)
-        greeting = greet(ledger)
+        bound = settings.model_copy(update={"port": made.getsockname()[1]})  # PORT may be 0
+        greeting = greet(ledger).replace(settings.address, bound.address)
+        mail = mail._replace(address=bound.address) if mail else None
         if warning := people.warning(ledger):
             _complain(warning)
         made.listen()

@@ -45,7 +45,10 @@ def _name_office_ledger(settings: Settings) -> None:
     """Warn if a command names no ledger, and so takes the demo's although the office has one."""
     if settings.database_url is None and "data" not in settings.model_fields_set:
         for office in ledgers_in(office_data_directory().parent, office_data_directory().name):
-            warn(f"lệnh này dùng sổ trong {settings.data}; sổ của cơ quan: THIDUA_DATA={office}")
+            warn(
+                f"lệnh này dùng sổ trong {settings.data}, KHÔNG phải sổ của cơ quan trong "
+                f"{office}; lệnh cho sổ đó bắt đầu bằng «thidua --office»"
+            )
 
 
 def refuse_missing_owner(settings: Settings) -> None:

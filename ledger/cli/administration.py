@@ -3,6 +3,7 @@
 Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 """
 
+import os
 import sys
 from datetime import date, datetime
 from shlex import quote
@@ -22,6 +23,7 @@ from ledger.bootstrap import (
     promises,
     rebuild,
     upgrade,
+    warn,
 )
 from ledger.bootstrap.opening import configured
 from ledger.cli.opening import day, recording, say
@@ -35,7 +37,7 @@ from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.season_files import init
 from ledger.season_files.founding import appoint_administrator
-from ledger.settings import FIRST_START, Settings, office_data_directory
+from ledger.settings import FIRST_START, Settings, ledgers_in, office_data_directory
 from ledger.signing.keys import origin_of
 from ledger.values import DocumentRef, viet_day
 
@@ -45,6 +47,7 @@ _WORKER = (sys.executable, "-m", "ledger.cli.worker")
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
+    app.callback()(choose_ledger)
     app.command("migrate")(migrate_command)
     app.command("rebuild")(rebuild_command)
     app.add_typer(erasure, name="erasure")
@@ -53,6 +56,25 @@ def register(app: typer.Typer) -> None:
     app.command("start")(start_command)
     app.command("serve")(serve_command)
     app.command("token")(token_command)
+
+
+def choose_ledger(
+    office: Annotated[
+        bool, typer.Option("--office", help="Làm việc với sổ của cơ quan, do «thidua start» mở.")
+    ] = False,
+) -> None:
+    """Name the office's data directory for the command that follows, if that is asked for."""
+    if not office:
+        return
+    given, data = Settings(), office_data_directory()
+    if given.database_url is not None or "data" in given.model_fields_set:
+        raise CannotRun(
+            "THIDUA_DATA hoặc DATABASE_URL đã nêu một sổ: hãy bỏ chúng, hoặc bỏ --office"
+        )
+    if not ledgers_in(data.parent, data.name):
+        raise CannotRun(f"chưa có sổ của cơ quan trong {data}: hãy mở sổ bằng «thidua start»")
+    os.environ["THIDUA_DATA"] = str(data)
+    warn(f"lệnh này dùng sổ của cơ quan, trong {data}")
 
 
 def migrate_command(
@@ -198,7 +220,8 @@ def start_command() -> None:
         (data / FIRST_START).touch(0o600)
 
     def greeting(ledger: Ledger) -> str:
-        kept = f"Dữ liệu nằm trong {data}; các lệnh khác cần THIDUA_DATA={quote(str(data))}"
+        how = f"THIDUA_DATA={quote(str(data))} thidua" if named else "thidua --office"
+        kept = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{how}»."
         if ledger.journal.head()[0]:
             (data / FIRST_START).unlink(missing_ok=True)
             return f"Mở {settings.address} trong trình duyệt để đăng nhập.\n{kept}"
