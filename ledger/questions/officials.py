@@ -1,11 +1,13 @@
 """Query: what are the people who hold roles (cán bộ) called, and who may see that (ADR 14)?"""
 
+from collections import defaultdict
 from collections.abc import Mapping
+from datetime import date
 from typing import NamedTuple
 
 from ledger.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.directory import names_now, roles_of
+from ledger.questions.directory import names_now, people, roles_of
 from ledger.questions.persons import seer
 from ledger.values import on_one_line
 
@@ -35,14 +37,14 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
 
 
 def official_called(ledger: Ledger, person: str, reader: str) -> str:
-    """Return what a reader is told in place of an official's code; nothing if no name is stored.
+    """Return what a reader is told in place of an official's code; nothing if they had no role.
 
     Administrators, colleagues and those who see the council's names get the name. All others get
-    the official's place of work.
+    the official's place of work. Whoever has no stored name is told by role and place.
     """
     stored = official_names(ledger).get(person)
     if stored is None:
-        return ""
+        return _by_role(ledger).get(person, "")
     today = ledger.today()
     own = roles_of(ledger, reader).held(today)
     places = [binding.what.body for binding in roles_of(ledger, person).bindings]
@@ -51,3 +53,25 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
         return stored.name
     names = ledger.kept.answer({"unit", "body", "council"}, "places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
+
+
+def _by_role(ledger: Ledger) -> Mapping[str, str]:
+    """Return each official's latest role with its place; those who read alike are numbered."""
+
+    def ask() -> dict[str, str]:
+        names, named, alike = names_now(ledger), official_names(ledger), defaultdict(list)
+        for one in people(ledger):
+            if one.roles and one.person not in named:
+                held = max(one.roles, key=lambda role: (role.to_day or date.max, role.from_day))
+                place = names.get(held.body, held.body)
+                role = "Cán bộ" if held.role is Role.MEMBER else f"{held.role.viet},"
+                said = place if place.startswith(held.role.viet) else f"{role} {place}"
+                alike[said].append((min(role.from_day for role in one.roles), one.person))
+        return {
+            person: f"{said} (người thứ {n})" if len(persons) > 1 else said
+            for said, persons in alike.items()
+            for n, (_, person) in enumerate(sorted(persons), start=1)
+        }
+
+    kinds = {"name-register", "role", "unit", "body", "council"}
+    return ledger.kept.answer(kinds, "officials by role", ask)

@@ -40,7 +40,9 @@ def test_a_list_names_who_did_what_for_whom_and_from_what_to_what(visit, every):
         for move in moves(recorded):
             assert f"{move.criterion} " in row.text
             assert f"{viet(move.before)} → {viet(move.after)}" in row.text
-        assert recorded.by.person in row.text
+        [who] = (a for a in row.all("a") if "/persons/" in a.attributes["href"])
+        assert who.attributes["href"] == f"/persons/{recorded.by.person}"
+        assert recorded.by.person not in row.text
         assert recorded.by.role.viet in row.text
 
 
