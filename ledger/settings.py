@@ -9,7 +9,12 @@ from urllib.parse import unquote, urlsplit
 
 from pydantic import Field, field_validator
 from pydantic_core import PydanticCustomError
-from pydantic_settings import BaseSettings, SettingsConfigDict
+from pydantic_settings import (
+    BaseSettings,
+    InitSettingsSource,
+    PydanticBaseSettingsSource,
+    SettingsConfigDict,
+)
 
 _CLONE = Path(__file__).resolve().parent.parent
 # PostgreSQL refuses to run as root, and other accounts can rarely enter root's home directory.
@@ -76,7 +81,7 @@ def _parts(secret: str) -> Iterator[str]:
 
 
 class Settings(BaseSettings):
-    """Every setting, under the name of its environment variable.
+    """Every setting, under the name of its environment variable; programs may use the field's too.
 
     An empty variable counts as missing, because compose files pass unset variables as empty ones.
     """
@@ -156,6 +161,24 @@ class Settings(BaseSettings):
     """The socket to inform systemd that the service is ready; set by systemd for `Type=notify`."""
     watchdog: int | None = Field(default=None, validation_alias="WATCHDOG_USEC")
     """Set by systemd for `WatchdogSec=`: it restarts a service that gives no sign of life."""
+
+    @classmethod
+    def settings_customise_sources(
+        cls,
+        settings_cls: type[BaseSettings],
+        init_settings: PydanticBaseSettingsSource,
+        env_settings: PydanticBaseSettingsSource,
+        dotenv_settings: PydanticBaseSettingsSource,
+        file_secret_settings: PydanticBaseSettingsSource,
+    ) -> tuple[PydanticBaseSettingsSource, ...]:
+        """Take arguments by the names of fields too.
+
+        Pydantic's `validate_by_name` would also read variables such as `DEMO` and `KEYS`.
+        """
+        variables = {name: str(field.validation_alias) for name, field in cls.model_fields.items()}
+        given = {variables.get(name, name): value for name, value in init_settings().items()}
+        arguments = InitSettingsSource(settings_cls, given)
+        return arguments, env_settings, dotenv_settings, file_secret_settings
 
     @property
     def address(self) -> str:
