@@ -7,12 +7,14 @@ automatic numbers, and without what tracked changes have deleted.
 
 import io
 import re
+import time
 import zipfile
 import zlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
-from xml.etree.ElementTree import Element, ParseError, TreeBuilder, XMLParser
+from xml.etree.ElementTree import Element, TreeBuilder
+from xml.parsers.expat import ExpatError, ParserCreate
 
 from ledger.tables.headings import is_figure, is_number
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets
@@ -21,6 +23,10 @@ from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, Unreadable
 DOCUMENT = "word/document.xml"
 MOST_MARKUP = 16 * MEGABYTE
 """The unpacked text with its formats, without pictures; it takes some ten times that in memory."""
+MOST_TAGS = 1_000_000
+"""Tags and attributes of one part together; each becomes an object, however short it is."""
+SECONDS = 10
+"""The most processor time for the text. Each paragraph is looked up in all of its list's levels."""
 
 _PARTS = (DOCUMENT, "word/numbering.xml", "word/styles.xml")
 _MOST_BASES = 20
@@ -54,7 +60,7 @@ def read_word(file: str, raw: bytes) -> Sheets:
             raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
         parts = _by_table(body, _Text(numbering, styles))
     except (
-        zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, ParseError, RecursionError,
+        zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, ExpatError, RecursionError,
         LookupError, OSError,
     ):  # fmt: skip
         raise _damaged() from None
@@ -66,35 +72,42 @@ def _damaged() -> UnreadableFile:
     return UnreadableFile(says, "mở bằng Word rồi lưu lại thành .docx")
 
 
-class _LocalNames(TreeBuilder):
-    """Builds a tree without namespaces, which differ between ordinary and Strict files."""
-
-    def start(self, tag: str, attrs: dict[str, str], /) -> Element:
-        local = {name.rpartition("}")[2]: value for name, value in attrs.items()}
-        return super().start(tag.rpartition("}")[2], local)
-
-    def end(self, tag: str, /) -> Element:
-        return super().end(tag.rpartition("}")[2])
-
-    def doctype(self, *_: object) -> None:
-        """Refuse entities: Word never declares any, and they can expand without limit."""
-        raise ParseError
+def _too_long() -> UnreadableFile:
+    return UnreadableFile("là văn bản Word quá dài", "chép riêng bảng cần nạp sang một tệp mới")
 
 
 def _part(package: zipfile.ZipFile, name: str) -> Element:
+    """Return a part as a tree without namespaces, which differ between ordinary and Strict files.
+
+    They are not even resolved: the parser would copy a namespace of any length into every name.
+    """
     if name not in package.namelist():
         return Element("missing")
     with package.open(name) as part:
         markup = part.read(MOST_MARKUP + 1)
-    if len(markup) > MOST_MARKUP:
-        raise UnreadableFile("là văn bản Word quá dài", "chép riêng bảng cần nạp sang một tệp mới")
-    parser = XMLParser(target=_LocalNames())  # noqa: S314 — entities are refused
+    if len(markup) > MOST_MARKUP or markup.count(b"<") + markup.count(b"=") > MOST_TAGS:
+        raise _too_long()
+    tree, parser = TreeBuilder(), ParserCreate()
+
+    def start(tag: str, attributes: dict[str, str]) -> None:
+        tree.start(_local(tag), {_local(key): value for key, value in attributes.items()})
+
+    def doctype(*_: object) -> None:
+        """Refuse entities: Word never declares any, and they can expand without limit."""
+        raise _damaged()
+
+    parser.StartElementHandler, parser.StartDoctypeDeclHandler = start, doctype
+    parser.EndElementHandler = lambda tag: tree.end(_local(tag))
+    parser.CharacterDataHandler, parser.buffer_text = tree.data, True
     try:
-        parser.feed(markup)
-        root: Element = parser.close()
+        parser.Parse(markup, True)  # noqa: FBT003 — takes no keywords
     except ValueError:  # a code page that the parser does not know
         raise _damaged() from None
-    return root
+    return tree.close()
+
+
+def _local(name: str) -> str:
+    return name.rpartition(":")[2]
 
 
 def _value(element: Element | None, path: str, default: str = "") -> str:
@@ -135,11 +148,14 @@ class _Text:
         self._lists = {one.get("numId"): one for one in numbering.findall("num")}
         self._counts: dict[str, dict[int, int]] = {}
         self._begun: set[tuple[str, int]] = set()
+        self._until = time.thread_time() + SECONDS
 
     def of(self, element: Element) -> str:
         """Return the text of a paragraph, or of all paragraphs in a cell."""
         if element.tag != "p":
             return "\n".join(map(self.of, _children(element, "p"))).strip()
+        if time.thread_time() > self._until:
+            raise _too_long()
         parts = _children(element, "t", "p", *_SIGNS)
         text = "".join(
             f"\n{self.of(part)}\n" if part.tag == "p" else _SIGNS.get(part.tag, part.text or "")

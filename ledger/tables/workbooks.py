@@ -31,6 +31,8 @@ _NO_SHEETS = {
     "word": ("là văn bản Word kiểu cũ (.doc)", "mở bằng Word, chọn «Lưu thành» kiểu .docx"),
     "other": ("không phải bảng tính", KINDS),
 }
+_UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
+"""No office program packs so, and `zipfile` unpacks such a part whole, however little is read."""
 _NAMED = 10
 """So many rounded cells of a sheet are named; the rest are counted."""
 _PROGRAM = Path(__file__).with_name("calamine_process.py")
@@ -80,6 +82,8 @@ def _checked_parts(raw: bytes) -> set[str]:
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             parts = package.infolist()
+            if any(part.compress_type in _UNBOUNDED for part in parts):
+                raise _damaged()
             kind, manifest = (_beginning(package, n) for n in ("mimetype", "META-INF/manifest.xml"))
     except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError):
         raise _damaged() from None

@@ -7,7 +7,7 @@ import docx
 import pytest
 
 from ledger.tables import UnreadableFile, open_sheets
-from ledger.tables.word_tables import MOST_MARKUP
+from ledger.tables.word_tables import MOST_MARKUP, MOST_TAGS
 
 HEADER = ("STT", "Nội dung", "Điểm chuẩn")
 
@@ -33,6 +33,12 @@ def package(body, numbering="", before="", styles=""):
         parts.writestr("word/document.xml", f"{before}<document><body>{body}</body></document>")
         parts.writestr("word/numbering.xml", f"<numbering>{numbering}</numbering>")
         parts.writestr("word/styles.xml", f"<styles>{styles}</styles>")
+    return saved.getvalue()
+
+
+def packed_by(method):
+    with zipfile.ZipFile(saved := io.BytesIO(), "w", method) as parts:
+        parts.writestr("word/document.xml", "<document><tbl/></document>")
     return saved.getvalue()
 
 
@@ -119,6 +125,9 @@ def test_numbers_may_come_from_styles():
         (lambda: package("<tbl/>", before='<!DOCTYPE d [<!ENTITY a "b">]>'), "bị hỏng", "lưu lại"),
         (lambda: package(f"<tbl>{'<a>' * 5000}{'</a>' * 5000}</tbl>"), "bị hỏng", "lưu lại"),
         (lambda: package(" " * MOST_MARKUP), "quá dài", "chép riêng bảng"),
+        (lambda: package("<tbl/>" * MOST_TAGS), "quá dài", "chép riêng bảng"),
+        (lambda: packed_by(zipfile.ZIP_BZIP2), "hỏng", "lưu lại"),
+        (lambda: packed_by(zipfile.ZIP_LZMA), "hỏng", "lưu lại"),
         (lambda: b"%PDF-1.7", "là tệp PDF", "xin tệp Word hoặc Excel gốc"),
     ],
 )
@@ -126,3 +135,9 @@ def test_what_cannot_be_read_is_named_with_the_way_out(make, says, way_out):
     with pytest.raises(UnreadableFile, match=says) as refused:
         open_sheets("a.docx", make())
     assert way_out in refused.value.accepts
+
+
+def test_reading_ends_when_its_time_is_used_up(monkeypatch):
+    monkeypatch.setattr("ledger.tables.word_tables.SECONDS", -1)
+    with pytest.raises(UnreadableFile, match="quá dài"):
+        open_sheets("a.docx", package("<p/><tbl/>"))
