@@ -1,7 +1,6 @@
 """The administrator's pages on which people are added, and roles are handed over."""
 
 from collections.abc import Mapping
-from datetime import date
 from typing import Annotated
 
 from fastapi import APIRouter, Depends, Path
@@ -22,8 +21,7 @@ from ledger.questions.accounts import is_known
 from ledger.questions.directory import names_now, people
 from ledger.questions.officials import official_called
 from ledger.refusals import Conflict, Refused, Unknown
-from ledger.tables.cells import BadCell, a_day
-from ledger.tables.questions import Answers
+from ledger.tables.cells import typed_day
 from ledger.values import viet_day
 
 router = APIRouter(
@@ -33,14 +31,6 @@ router = APIRouter(
 _MORE_ROWS, _MOST_ROWS = 3, 60
 _ROLES = [Role.MEMBER, *(role for role in Role if role not in {*LEADS, Role.MEMBER})]
 Person = Annotated[str, Path(max_length=64)]
-
-
-def typed_day(text: str) -> date | None:
-    """Return a day as officials type it; None if it is none."""
-    try:
-        return a_day(text.strip(), Answers(dates="day"))
-    except BadCell:
-        return None
 
 
 @router.get("")

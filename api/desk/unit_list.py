@@ -11,7 +11,6 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.desk.hats import Hat, Worn
 from api.desk.invitations import invitation_ways, invited_page
-from api.desk.newcomers import typed_day
 from api.desk.sent import SentForm
 from api.downloads import download
 from api.pages.rendering import Page, render
@@ -29,7 +28,7 @@ from ledger.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_temp
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now
 from ledger.refusals import Conflict, NotAllowed, Unknown
-from ledger.tables.cells import BadCell, a_text
+from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.questions import answered, answers_in

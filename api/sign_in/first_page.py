@@ -13,8 +13,9 @@ from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
-from ledger.first_start.address import PATH, opens
-from ledger.first_start.office_founding import checked_name, found_office
+from ledger.enrolment.officials import checked_name
+from ledger.first_start.address import PATH, forget_used, opens
+from ledger.first_start.office_founding import found_office
 from ledger.first_start.usual_bodies import OFFICE_KINDS, proposed_first_day, proposed_names
 from ledger.ledger import Ledger
 from ledger.refusals import Conflict, Faults, Refused, Unknown
@@ -59,7 +60,7 @@ def found(
     """Propose the bodies of the office; when they come back, found the ledger and sign in."""
     _expect_unused(request, ledger, secret)
     faults = Faults()
-    office = checked_name(faults, typed, "office")
+    office = checked_name(faults, typed.get("office", ""), "office")
     faults.check(typed.get("kind") in OFFICE_KINDS, "hãy chọn một loại", field="kind")
     try:
         faults.refuse()
@@ -76,6 +77,7 @@ def found(
         if isinstance(refused, Conflict) or ledger.journal.head()[0]:
             raise Unknown(_USED) from None
         return _page(request, "founding", typed, faults_of(refused))
+    forget_used(ledger, request.app.state.identity.data)
     return enter(request, person)
 
 

@@ -36,7 +36,6 @@ from ledger.desk.meetings import kinds_for
 from ledger.desk.open_matters import takes
 from ledger.events import AnyRecorded, standing
 from ledger.ledger import Ledger
-from ledger.questions.accounts import started_by_page
 from ledger.questions.answer import reason_of
 from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
@@ -498,7 +497,7 @@ class Choices(KnownPlace):
         """
         if act == "batch" and today:
             return self.free_batch(f"{today.year}-{today.month:02d}")
-        if act == "person" and started_by_page(self._ledger):
+        if act == "person":
             return person_code()
         if act == "season.open":
             year, taken = self._ledger.today().year, {*self._taken("season")}
@@ -613,7 +612,6 @@ _NEW: Mapping[str, tuple[str, str]] = {
     "dossier_items": ("GT", ""),
     "meeting": ("HOP", "meeting"),
     "group": ("NHOM", "group"),
-    "person": ("NG", "role"),
 }
 """How the code begins that an act proposes, and what has such codes."""
 _OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence")

@@ -140,7 +140,8 @@ class MailFile(NamedTuple):
         """Take any recipient."""
 
     def hand_over(self, message: EmailMessage) -> None:
-        """Append the letter as people read it."""
+        """Append the letter as people read it; a new file is its owner's alone, for invitations."""
+        self.path.touch(0o600)
         with self.path.open("ab") as file:
             file.write(message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
             file.flush()

@@ -105,7 +105,7 @@ class Enrolling:
     def add(self, one: Newcomer, from_day: date, to_day: date | None = None) -> Placed:
         """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
 
-        A namesake is the same person if they work at the same place or have the same address.
+        A namesake is the same person if they work or will work there, or have the same address.
         """
         person = self._known(one)
         is_new = person is None
@@ -113,7 +113,7 @@ class Enrolling:
             person = person_code()
             self._new.append(person)
             self._names[person], self._emails[person] = one.name, one.email
-        gets_role = not self.roles(person).holds(one.body, one.role, self._today)
+        gets_role = not self.roles(person).holds(one.body, one.role, max(from_day, self._today))
         if gets_role:
             self.grant(person, Held(one.body, one.role), from_day, to_day)
         other = one.email.casefold() not in {"", self._emails.get(person, "").casefold()}
@@ -122,7 +122,8 @@ class Enrolling:
     def _known(self, one: Newcomer) -> str | None:
         namesakes = [p for p, name in self._names.items() if spelling(name) == spelling(one.name)]
         for person in namesakes:
-            if any(held.body == one.body for held in self.roles(person).held(self._today)):
+            there = (b for b in self.roles(person).bindings if b.what.body == one.body)
+            if any(b.overlaps(self._today, None) for b in there):
                 return person
         same = (p for p in namesakes if self._emails.get(p, "").casefold() == one.email.casefold())
         return next(same, None) if one.email else None
@@ -241,16 +242,23 @@ def enrol(
     return placed, enrolling.record(inviting)
 
 
+def checked_name(faults: Faults, typed: str, field: str) -> str:
+    """Return a typed name as it is stored; if it cannot be one, add the fault at its field."""
+    try:
+        name = line(" ".join(typed.split()))
+    except Invalid as invalid:
+        faults.check(sound=False, says=invalid.says, field=field)
+        return ""
+    faults.check(len(name) <= NAME_LONGEST, f"dài quá {NAME_LONGEST} ký tự", field=field)
+    if damage := damage_typed(name):
+        faults.check(sound=False, says=f"tên {damage}", field=field)
+    return name
+
+
 def _checked(one: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
     """Return a newcomer with the name as it is stored. Refused: with all that is wrong."""
-    faults, name = Faults(), " ".join(one.name.split())
-    if faults.check(0 < len(name) <= NAME_LONGEST, "cần ghi họ và tên", field="name"):
-        try:
-            name = line(name)
-        except Invalid as invalid:
-            faults.add(Refused(invalid.says, field="name"))
-        if says := damage_typed(name):
-            faults.add(Refused(says, field="name"))
+    faults = Faults()
+    name = checked_name(faults, one.name, "name")
     faults.check(not one.email or is_email(one.email), f"cần {AN_ADDRESS}", field="email")
     offices = ("body", "council", *(["unit"] if one.role in ALSO_OF_UNITS else []))
     kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}.get(one.role, offices)

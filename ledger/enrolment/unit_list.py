@@ -37,6 +37,8 @@ _AFTER_NAME = re.compile(rf"\s*(?:\(|[-–,] )\s*({_LEADING})\s*\)?$", re.IGNORE
 _GROUP = re.compile(r"(?:(?:[IVX]+|[A-Z]|\d+)\s*[.)/-]\s*)?((?i:cụm|khối)\b.*)")
 _COUNT = re.compile(r"\s*[(,:–-]?\s*(?:gồm )?\d+ đơn vị\)?$", re.IGNORECASE)
 _NUMBER = re.compile(r"\d+(?:[.,]\d+)*\.?")
+_MOST_ROWS = 1_000
+"""Each name is compared with all that the ledger has."""
 _NO_CLUSTER = "tên cụm, khối ở cột «Cụm, khối», hoặc ở một dòng riêng phía trên các đơn vị"
 
 
@@ -117,6 +119,9 @@ def read_unit_list(file: str, raw: bytes, answers: Answers) -> FileTable:
         table.faults[-1] = table.faults[-1]._replace(says=says, accepts=accepts)
     elif not table.rows and not table.faults:
         table.faults.append(fault_at(file, TablePart(), 0, "", "bảng chưa có đơn vị nào"))
+    elif len(table.rows) > _MOST_ROWS:
+        most = f"tối đa {_MOST_ROWS:,} dòng mỗi lần gửi".replace(",", ".")
+        return unreadable_table(UNIT_LIST, file, UnreadableFile("có quá nhiều dòng", most))
     return table
 
 

@@ -37,5 +37,11 @@ def is_awaited(ledger: Ledger, data: Path | None) -> bool:
     return data is not None and (data / FIRST_START).exists() and not ledger.journal.head()[0]
 
 
+def forget_used(ledger: Ledger, data: Path) -> None:
+    """Remove the hash once the ledger has an event, or it would open a database that is emptied."""
+    if ledger.journal.head()[0]:
+        (data / FIRST_START).unlink(missing_ok=True)
+
+
 def _hash(secret: str) -> bytes:
     return sha256(secret.encode()).hexdigest().encode()

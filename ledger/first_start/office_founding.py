@@ -3,9 +3,7 @@
 All of it is one transaction, so no ledger is ever founded that nobody can sign in to.
 """
 
-import re
 from collections.abc import Mapping
-from contextlib import suppress
 from datetime import date
 from functools import partial
 
@@ -18,24 +16,23 @@ from ledger.aggregates.council import Council
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.desk import local_accounts
+from ledger.enrolment.officials import checked_name
 from ledger.first_start.usual_bodies import OfficeKind
 from ledger.journal.journal import Mandate
 from ledger.journal.names import named
 from ledger.ledger import Ledger
 from ledger.questions.accounts import STARTED, STREAM
-from ledger.refusals import Faults, Invalid
+from ledger.refusals import Faults
 from ledger.season_files.founding import first_acts, founding_plan
 from ledger.season_files.plan import Plan
-from ledger.tables.damage import damage_typed
-from ledger.values import line, viet_day
+from ledger.tables.cells import typed_day
+from ledger.values import viet_day
 
 COUNCIL, STANDING = "HDTDKT", "THUONG-TRUC"
 """The codes of the council and of its standing body."""
 _NEEDED = ("COUNCIL", BodyKind.STANDING_BODY.value, BodyKind.DISTRICT.value, "person")
 _OPTIONAL = (BodyKind.PARTY_COMMITTEE.value, BodyKind.CITY.value, BodyKind.OFFICE.value)
-_NAME_LENGTH = 200
 _YEARS_BACK = 5
-_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
 
 
 def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> str:
@@ -47,7 +44,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
     """
     today, person, faults = ledger.today(), person_code(), Faults()
     given = (*_NEEDED, *(field for field in _OPTIONAL if typed.get(field, "").strip()))
-    names = {field: checked_name(faults, typed, field) for field in given}
+    names = {field: checked_name(faults, typed.get(field, ""), field) for field in given}
     first, kept_from = (_day(faults, typed, field, today) for field in ("from_day", "kept_from"))
     chosen = {field: typed.get(field, "") for field in ("name", "password", "again", "email")}
     mark, account = local_accounts.with_password(faults, person, **chosen)
@@ -84,27 +81,11 @@ def _plan_bodies(plan: Plan, names: Mapping[str, str], codes: NewCodes, first: d
             plan.put(Body, stream, partial(Body.bind, council=COUNCIL, from_day=first), on=first)
 
 
-def checked_name(faults: Faults, typed: Mapping[str, str], field: str) -> str:
-    """Return the name in a field; if it cannot be one, add the fault and return nothing."""
-    try:
-        name = line(typed.get(field, ""))
-    except Invalid as invalid:
-        faults.check(sound=False, says=invalid.says, field=field)
-        return ""
-    faults.check(len(name) <= _NAME_LENGTH, f"dài quá {_NAME_LENGTH} ký tự", field=field)
-    if damage := damage_typed(name):
-        faults.check(sound=False, says=f"tên {damage}", field=field)
-    return name
-
-
 def _day(faults: Faults, typed: Mapping[str, str], field: str, today: date) -> date:
     """Return the day in a field; if it is none of the last years, add the fault."""
     earliest = date(today.year - _YEARS_BACK, 1, 1)
-    if written := _DAY.fullmatch(typed.get(field, "").strip()):
-        with suppress(ValueError):
-            day = date(int(written[3]), int(written[2]), int(written[1]))
-            if earliest <= day <= today:
-                return day
+    if (day := typed_day(typed.get(field, ""))) and earliest <= day <= today:
+        return day
     says = f"cần một ngày từ {viet_day(earliest)} đến hôm nay, {viet_day(today)}"
     faults.check(sound=False, says=says, field=field)
     return today

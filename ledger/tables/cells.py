@@ -332,6 +332,14 @@ def _date(year: int, month: int, day: int) -> date:
         raise BadCell("không có trong lịch", DAY) from None
 
 
+def typed_day(text: str) -> date | None:
+    """Return a day as officials type it; None if it is none."""
+    try:
+        return a_day(text.strip(), Answers(dates="day"))
+    except BadCell:
+        return None
+
+
 def _in_range(given: date) -> date:
     if not 2000 <= given.year <= 2100:  # noqa: PLR2004 — the two years are the rule itself
         raise BadCell("nằm ngoài các năm 2000–2100", DAY)

@@ -63,3 +63,12 @@ def test_all_faults_are_named_with_their_places():
         "tệp, dòng 3, cột Email",
     ]
     assert "«Tên đơn vị» và «Cụm, khối»" in read(b"a;b\n1;2\n")[1][0]
+
+
+def test_a_list_has_at_most_a_thousand_rows():
+    def listed(rows: int):
+        return read(("Tên đơn vị;Cụm\n" + "".join(f"Tổ {n};1\n" for n in range(rows))).encode())
+
+    assert listed(1000)[1] == []
+    rows, [fault] = listed(1001)
+    assert (rows, "tối đa 1.000" in fault) == ([], True)
