@@ -97,7 +97,7 @@ class FormField:
     form: str = ""
     """Which form it is in, on a page with several."""
     names: tuple[str, ...] = ()
-    """The kinds of things that are chosen in it, such as `unit`."""
+    """The kinds of things that are chosen in it, such as `unit`, or the topics of events."""
 
     @property
     def id(self) -> str:
@@ -276,7 +276,7 @@ class _Drawing:
             "required": needed,
             "faults": tuple(self._filled.faults.get(name, ())),
             "seldom": last in _SELDOM and not needed,
-            "names": code.kinds if (code := names_something(field)) else (),
+            "names": _named_in(field),
         }
         if models := variants(field.annotation):
             return self._union(models, name, given)
@@ -511,6 +511,12 @@ class _Drawing:
             faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
         )  # fmt: skip
         return FormField(kind="union", parts=(kind, *parts), **given)
+
+
+def _named_in(field: FieldInfo) -> tuple[str, ...]:
+    if topics := next(marks_of(field, Topics), None):
+        return topics.begin
+    return code.kinds if (code := names_something(field)) else ()
 
 
 def _short(field: FormField) -> FormField:

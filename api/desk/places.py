@@ -47,17 +47,21 @@ _LABELS = {
 
 _MADE_BY = {
     "batch": "reprimand.forward",
+    "behalf": "body.register",
     "body": "body.register",
+    "calendar-address": "calendar.issue-address",
     "cluster": "cluster.establish",
     "complaint": "complaint.receive",
     "council": "council.establish",
     "criterion": "criteria.issue",
     "discipline": "conduct.record-discipline",
     "dispute": "dispute.raise",
+    "dossier-item": "guidance.issue",
     "group": "criteria.issue",
     "inspection": "conduct.open-inspection",
     "matter": "matter.open",
     "meeting": "meeting.hold",
+    "member": "role.grant",
     "organisation": "party-organisation.register",
     "person": "role.grant",
     "prosecution": "conduct.record-prosecution",
@@ -66,8 +70,16 @@ _MADE_BY = {
     "season": "season.open",
     "shortcoming": "conduct.find-shortcoming",
     "unit": "unit.register",
+    "award.decided.v1": "award.decide-all",
+    "cluster.delegation-granted.v1": "cluster.delegate",
+    "reprimand.document-withdrawn.v1": "reprimand.withdraw",
+    "scorecard.": "scorecard.submit",
+    "scorecard.explanation-given.v1": "scorecard.explain",
+    "scorecard.explanation-requested.v1": "scorecard.request-explanation",
+    "year.document-adopted.v1": "year.adopt-document",
+    "year.model-registered.v1": "year.register-model",
 }
-"""The act that puts a thing of each kind into the ledger."""
+"""The act that puts a thing of each kind, or an event of a topic, into the ledger."""
 
 
 def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
@@ -77,7 +89,11 @@ def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
 
 def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
     for one in fields:
-        if one.required and one.kind in {"select", "checks", "ordered"} and not one.choices:
+        if (
+            one.required
+            and one.kind in {"select", "radio", "checks", "ordered"}
+            and not one.choices
+        ):
             yield one
         elif one.required:
             yield from _without_choice(one.parts)
@@ -85,10 +101,12 @@ def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
 
 
 def _maker(kinds: Iterable[str]) -> Action | None:
-    return next((ACTIONS[_MADE_BY[kind]] for kind in kinds if kind in _MADE_BY), None)
+    """Return the act that makes the first of some kinds; none if any of many acts would do."""
+    first = next(iter(kinds), "")
+    return ACTIONS[_MADE_BY[first]] if first in _MADE_BY else None
 
 
-ENVIRONMENT.globals["unfillable"] = unfillable
+ENVIRONMENT.globals.update(unfillable=unfillable, maker_of=_maker)
 
 
 @dataclass

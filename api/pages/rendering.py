@@ -166,7 +166,7 @@ def render(
     season = request.path_params.get("season") or place.get("season")
     if season and not failed:
         page = _with_season_named(page, request.app.state.ledger, season)
-    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller))
+    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
@@ -433,6 +433,8 @@ class _Drawing:
     ledger: Ledger
     season: str | None
     caller: Caller | None = None
+    given: Mapping[str, object] | None = None
+    """What the template was given; imported macros do not see its variables."""
 
     @cached_property
     def rules(self) -> Regulation:
@@ -539,6 +541,7 @@ def _environment() -> Environment:
         words=words,
         facts=rows,
         page=_DrawnPage(),
+        given_to_page=lambda: _DRAWN.get().given,
         rules_of=rules_of,
         regulation_title=regulation_title,
         out_of_date=out_of_date,
