@@ -49,7 +49,7 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     ),
     Role.OFFICE: (("Văn bản phê bình, nhắc nhở", "reprimand.forward"),),
     Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
-    Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-all"),),
+    Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
     Role.PARTY_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
     Role.SCORER: (("Chấm tiêu chí được giao", "cluster.score"),),
     Role.STANDING_BODY: (

@@ -28,7 +28,7 @@ ACTS = frozenset(
         "cluster.hold-conference", "party-rating.record-all", "reprimand.forward",
         "cluster.receive-files", "cluster.find-standards", "cluster.publish-awards",
         "award.propose-all", "award.decide-all", "criteria.issue", "grade.decide-all",
-        "season.open-next",
+        "season.open-next", "party-rating.record-units",
     }
 )  # fmt: skip
 """The acts with many lines, which one person rarely fills in alone."""

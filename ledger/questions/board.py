@@ -34,7 +34,7 @@ ACTS: Mapping[str, str] = {
     "NEXT": "cluster.hold-conference",
     "NOTICE": "cluster.notify-results",
     "NOTICE_COUNCIL": "cluster.notify-results",
-    "PARTY_RATING": "party-rating.record-all",
+    "PARTY_RATING": "party-rating.record-units",
     "PLEDGE": "year.adopt-document",
     "PREPARATORY": "cluster.hold-preparatory",
     "REPORT": "year.report",

@@ -37,7 +37,7 @@ REPORT = "Báo cáo định kỳ kết quả thi đua của cụm, khối"
 
 GUIDANCE = "Ban hành hướng dẫn khen thưởng hằng năm"
 INSPECT = "Ghi nhận thanh tra, kiểm tra, kiểm toán"
-RATINGS = "Ghi nhận xếp loại nhiều tổ chức đảng theo một văn bản"
+RATINGS = "Ghi nhận xếp loại tổ chức đảng theo danh sách đơn vị"
 
 
 def tree(*rows):
@@ -197,7 +197,7 @@ def ratings(of):
     with party.doing(RATINGS):
         party.turn_to("Cung cấp xếp loại")
         for unit, level in RATED.items():
-            party.fill_row(f"TCD-{unit}", level=level)
+            party.fill_row(unit, level=level)
         party.fill({"status": "OFFICIAL", "rated_by": "Quận ủy", "as_of": "30/11/2024"})
         party.fill(paper("Thông báo số 12-TB/QU", of.today()))
         sign_out_and_in(of, party)

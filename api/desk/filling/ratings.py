@@ -31,6 +31,8 @@ COLUMNS = (
         headings=(
             "Tổ chức đảng", "Tên tổ chức đảng", "Tổ chức cơ sở đảng", "Tên tổ chức cơ sở đảng",
             "Đảng bộ, chi bộ", "Tên đảng bộ, chi bộ", "Tên đơn vị", "Đơn vị",
+            "Tên chi bộ", "Chi bộ", "Tên đảng bộ", "Đảng bộ", "Chi bộ, đảng bộ",
+            "Tên chi bộ, đảng bộ",
         ),
     ),
     Column(
@@ -52,7 +54,7 @@ _SHORT: dict[str, PartyLevel] = {
 _BY_WORDS: dict[str, PartyLevel] = _SHORT | {
     plain(says).replace(" ", ""): level
     for level, name in PARTY_LEVELS.items()
-    for says in (name, level)
+    for says in (name, name.removesuffix(" nhiệm vụ"), level)
 }
 _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "0", "-", "–", "—", "không", "☐", "false"})
@@ -71,7 +73,7 @@ def fill(
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
     known = choices.names(by)
-    levels = _read(table, known, by_unit=by == "unit")
+    levels = _read(table, choices, by)
     filled = Filled(typed)
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
@@ -159,17 +161,21 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
 
 
-def _read(table: OfficeTable, names: Mapping[str, str], *, by_unit: bool) -> dict[str, PartyLevel]:
-    """Return the level of each organisation in a file; other rows are checks, or left out."""
+def _read(table: OfficeTable, choices: Choices, by: str) -> dict[str, PartyLevel]:
+    """Return the level of each organisation or unit in a file; other rows are checks, or left out.
+
+    In a list `by` unit, an organisation's name stands for the units that it covers.
+    """
+    names = choices.names(by)
     levels: dict[str, PartyLevel] = {}
     for part in table.parts:
         totals, counted = [], Counter[str]()
         for row in table.rows(part):
             name = row.text("organisation")
-            code = unit_named(name, names)
-            if by_unit and not code:
-                name = _OF_UNIT.sub("", name)
-                code = unit_named(name, names)
+            code, others = unit_named(name, names), list[str]()
+            if by == "unit" and not code:
+                covered, name = _covered(name, choices), _OF_UNIT.sub("", name)
+                code, others = covered[0] if covered else unit_named(name, names), covered[1:]
             filled = [c for c in ("level", *PARTY_LEVELS) if row.text(c).lower() not in _NO_MARKS]
             if not code and any(map(is_total, row.cells)):
                 totals.append(row)
@@ -180,11 +186,18 @@ def _read(table: OfficeTable, names: Mapping[str, str], *, by_unit: bool) -> dic
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
             elif level := _only_level(row, filled):
-                levels[code] = level
+                levels = dict.fromkeys(others, level) | levels | {code: level}
                 counted[level] += 1
         for row in totals:
             _compare(row, counted)
     return levels
+
+
+def _covered(name: str, choices: Choices) -> list[str]:
+    """Return the units of the party organisation that has a name, if one has."""
+    organisation = unit_named(name, choices.names("organisation"))
+    units = choices.names("unit") if organisation else {}
+    return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
 
 
 def _only_level(row: OfficeRow, filled: Sequence[str]) -> PartyLevel | None:
