@@ -4,6 +4,7 @@ The file then fills the act's own form, which is checked and recorded like one t
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import PurePath
 from typing import Annotated, NamedTuple
 from urllib.parse import quote, urlencode
@@ -15,6 +16,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.bodies import LimitedRequest
 from api.desk.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
+from api.desk.filling.filled_form import DEFAULT
 from api.desk.hats import Hat, Worn
 from api.desk.places import chosen
 from api.desk.proposals import proposed
@@ -216,10 +218,14 @@ def go_on(
         if means != typed.get(f"was.{n}")
     }
     answers |= answers_in(typed)
-    changed = (meanings, answers) != (dict(file.meanings), dict(file.answers))
+    changed = meanings != dict(file.meanings) or any(
+        answer != file.answers.get(key) and not key.startswith(DEFAULT)
+        for key, answer in answers.items()
+    )
     explain(ledger, file, answers, meanings)
     if do != "fill" or changed:  # what was not seen yet is shown first
         return RedirectResponse(hat.link(f"/loads/{act}/{id}"), 303)
+    file = replace(file, answers=answers)
     found = _Understood(ledger, hat, file)
     reason = typed.get("reason", "").strip()
     if found.form is None or found.table.questions:

@@ -35,11 +35,13 @@ from ledger.season_files.issued_criteria import (
     DEFAULTS,
     ReadCriterion,
     criteria_rows,
+    lack_said,
+    lacking,
     read_criteria,
 )
 from ledger.season_files.rules import of_type
 from ledger.system_errors import why
-from ledger.tables.candidates import at_header, choose, column_of, years_of
+from ledger.tables.candidates import at_header, choose, column_of, remark, years_of
 from ledger.tables.cells import (
     DAY,
     BadCell,
@@ -450,12 +452,14 @@ def _issued_table(table: OfficeTable, clusters: Mapping[str, str]) -> FileTable:
         of_group.setdefault(key, []).append(row)
     rows: list[FileRow] = []
     for (cluster, group), given in of_group.items():
-        read = read_criteria(table, given).values()
+        read = read_criteria(table, given)
+        for column, (called, taken) in DEFAULTS.items():
+            if codes := lacking(read, column):
+                way_out = f"muốn khác thì ghi ở cột «{called.capitalize()}»"
+                remark(table, f"{lack_said(codes, column)}, nên tạm lấy: {taken}; {way_out}")
         for code in [cluster] if cluster or not read else _clusters_meant(table, clusters):
-            rows += (_as_row(one, code, group) for one in read)
+            rows += (_as_row(one, code, group) for one in read.values())
     table.name_left_out()
-    if not any("type" in part.places for part in table.parts):
-        table.remarks.append(f"{DEFAULTS}; muốn khác thì thêm cột «Cách chấm», «Người chấm»")
     return FileTable(
         CRITERIA,
         () if table.faults else tuple(rows),

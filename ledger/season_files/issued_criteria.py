@@ -61,7 +61,10 @@ COLUMNS = (
     Column("rule", a_rule, optional=True, headings=("Cách tính",)),
     Column("cap", points, optional=True, headings=CAP),
 )
-DEFAULTS = "tệp không ghi cách chấm và người chấm, nên tạm lấy: chấm theo mức, đơn vị tự chấm"
+DEFAULTS = {"type": ("cách chấm", "chấm theo mức"), "scored_by": ("người chấm", "đơn vị tự chấm")}
+"""The columns that issued tables mostly lack: what each is called, and what is then taken."""
+_NAMED = 8
+"""How many of the criteria that lack something are named."""
 _STYLES = {"I": r"[IVXL]+", "A": r"[A-Z]", "1": r"[0-9]+", "a": r"[a-zđ]"}
 """The ways to number rows, each by its first number."""
 _NONE = Decimal("0.00")
@@ -250,6 +253,21 @@ def _with_groups(table: OfficeTable, rows: dict[str, ReadCriterion]) -> dict[str
         code: one._replace(type="", scored_by="", rule=None) if code in groups else one
         for code, one in rows.items()
     }
+
+
+def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
+    """Return the criteria that have the default in a column of `DEFAULTS`."""
+    return [
+        code
+        for code, one in rows.items()
+        if one.type and not one.row.text(column) and (column != "type" or one.type not in _KINDS)
+    ]
+
+
+def lack_said(codes: Sequence[str], column: str) -> str:
+    """Return in Vietnamese of which criteria a file does not say something."""
+    named = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
+    return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({named})"
 
 
 def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:

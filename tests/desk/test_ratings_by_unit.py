@@ -10,11 +10,12 @@ from api.desk.fields import FormField, FormRow
 from api.desk.filling import KINDS, read_sheets
 from api.desk.places import unfillable
 from ledger.acts.act import ACTIONS
+from ledger.desk import forms
 from ledger.desk.choices import Choices
 from ledger.refusals import Refused
 from ledger.season_files.files import LAYOUTS
 from ledger.tables import Answers, open_sheets, read_table
-from tests.acts.conftest import PAPER, PARTY, STANDING, member
+from tests.acts.conftest import HEAD, PAPER, PARTY, STANDING, member
 from tests.desk.test_office_files import into_form, load, score, to, workbook
 from tests.desk.test_recording import HTML, Read, confirm
 
@@ -91,6 +92,55 @@ def test_a_list_of_units_and_levels_is_recorded_from_its_page(office, at_desk):
     confirm(party, Read(party.client.post(f"/desk/{HAT}/acts/{ACT}", data=typed, headers=HTML)))
     last = party.ledger.journal.at(party.recorded).facts
     assert (last.covers, last.level) == (("PX02",), "GOOD")
+
+
+def test_a_list_may_name_the_party_organisation_of_several_units(office, at_desk):
+    since = {"from_day": "2024-07-01"}
+    office.put(
+        "party-organisation.register", PARTY, code="CB", name="Chi bộ Cơ quan", managed_by="QU",
+        **since,
+    )  # fmt: skip
+    for unit in ("PX02", "PX03"):
+        uncovered(office, unit)
+        office.put("party-organisation.cover", PARTY, organisation="CB", unit=unit, **since)
+    party = at_desk(PARTY.person)
+    rows = [("STT", "Tên chi bộ", "Mức xếp loại"), (1, "Chi bộ Cơ quan", "Hoàn thành tốt")]
+    form = into_form(party, load(party, HAT, ACT, workbook(*rows), season="2024")).main
+    chosen = {
+        select.attributes["name"]: option.attributes["value"]
+        for select in form.all("select")
+        for option in select.all("option")
+        if "selected" in option.attributes and select.attributes["name"].endswith(".level")
+    }
+    assert chosen == {"ratings.1.level": "GOOD", "ratings.2.level": "GOOD"}
+
+
+def test_the_duty_on_the_board_opens_the_table_of_units(at_desk):
+    links = at_desk(PARTY.person).read(f"/desk/{HAT}/seasons/2024/work").main.all("a")
+    opened = {a.attributes["href"] for a in links if "/acts/party-" in a.attributes["href"]}
+    assert opened == {f"/desk/{HAT}/acts/{ACT}?season=2024"}
+
+
+def test_what_a_table_of_criteria_lacks_is_asked_with_a_default(at_desk):
+    head = at_desk(HEAD.person)
+    rows = [
+        ("STT", "Nội dung", "Điểm chuẩn", "Người chấm"),
+        (1, "Thu", 600, "SELF"), (2, "Chi", 350, None), (3, "Điểm thưởng", 50, None),
+    ]  # fmt: skip
+    place = {"season": "2024", "cluster": "C1", "group": "MOI"}
+    page = load(head, f"{HEAD.body}:HEAD", "criteria.issue", workbook(*rows), **place)
+    assert "không ghi cách chấm của 2 tiêu chí (1, 2)" in page.main.text
+    assert "không ghi người chấm của 2 tiêu chí (2, 3)" in page.main.text
+    radios = [one.attributes for one in page.main.all("input", type="radio")]
+    way, scorer = (one for one in radios if "checked" in one)
+    assert (way["value"], scorer["value"]) == ("graded", "SELF")
+    answers = {way["name"]: "quantitative", scorer["name"]: "HEAD"}
+    into_form(head, page, reason="Đổi thang điểm", **answers)
+    (form,) = forms.waiting(head.ledger, HEAD.person, ["C1"])
+    typed = dict(form.typed)
+    assert [(typed[f"criteria.{n}.type"], typed[f"criteria.{n}.scored_by"]) for n in range(3)] == [
+        ("quantitative", "SELF"), ("quantitative", "HEAD"), ("bonus", "HEAD"),
+    ]  # fmt: skip
 
 
 def test_each_upload_page_offers_a_template_that_it_reads(office, at_desk):

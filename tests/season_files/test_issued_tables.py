@@ -5,8 +5,9 @@ from datetime import date
 
 import pytest
 
+from api.desk.filling import KINDS
 from ledger.season_files import FaultyFiles, season_load
-from ledger.season_files.files import criterion_of, find_files, read_files
+from ledger.season_files.files import CRITERIA, criterion_of, find_files, read_files
 from ledger.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.tables import Answers, open_sheets
 from ledger.tables.faults import questions_of
@@ -62,7 +63,25 @@ def test_the_issued_table_is_loaded_once_its_deduction_is_confirmed(founded):
     assert [row["type"] for row in files.criteria.rows[-3:]] == ["graded", "bonus", "penalty"]
     loaded = load(founded.ledger, "P07", answers=answers)
     assert sums(founded.ledger, "P07") == SUMS
-    assert any("chấm theo mức, đơn vị tự chấm" in says for says in loaded.remarks)
+    for taken in ("chấm theo mức", "đơn vị tự chấm"):
+        assert any(f"tạm lấy: {taken}" in says for says in loaded.remarks)
+
+
+def test_a_default_is_named_also_where_only_some_cells_are_empty(tmp_path):
+    directory = copied("F00", tmp_path)
+    text = (
+        "STT;Nội dung;Điểm chuẩn;Cách chấm;Người chấm\n1;Thu;600;graded;HEAD\n2;Chi;400;graded;\n"
+    )
+    (directory / "criteria.csv").write_text(text, "utf-8")
+    (says,) = [says for says in read_files(directory).remarks if "tạm lấy" in says]
+    assert "không ghi người chấm của 1 tiêu chí (2)" in says
+
+
+def test_the_loader_takes_each_heading_of_criteria_that_the_page_takes_and_the_reverse():
+    on_page = {c.name: {c.name, *c.headings} for c in KINDS["criteria.issue"].columns}
+    in_folder = {c.name: {c.name, *c.headings} for c in CRITERIA.columns}
+    assert in_folder.keys() - on_page.keys() == {"cluster", "group"}
+    assert on_page == {name: in_folder[name] for name in on_page}
 
 
 def test_files_of_any_name_are_told_by_their_headings(tmp_path, founded):

@@ -1,7 +1,7 @@
 """Fill in a table of criteria (bộ tiêu chí) from the one that a cluster has agreed on paper.
 
-What the table does not say follows from its numbers and headings, or has a default. The form shows
-both, so that the head can correct them.
+What the table does not say follows from its numbers and headings, or is asked once for all rows,
+with a default. In the form, each row can still be changed.
 """
 
 import re
@@ -9,16 +9,20 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
-from api.desk.fields import GIVEN
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.aggregates.criteria import Criterion
-from ledger.desk.choices import Choices
+from api.desk.fields import GIVEN, FormField
+from api.desk.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.aggregates.criteria import Criterion, LeafType
+from ledger.code_names import names_of
+from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import Typed
+from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,
     ReadCriterion,
     criteria_rows,
+    lack_said,
+    lacking,
     read_criteria,
     total_of,
 )
@@ -32,6 +36,7 @@ ACT = "criteria.issue"
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form that issues a table of criteria with the rows of a file."""
     rows = read_criteria(table, criteria_rows(table))
+    defaults = [*_ask_for_lacking(table, choices, rows)]
     above = {row.parent for row in rows.values()}
     filled = [(name, value) for name, value in typed if not name.startswith("criteria.")]
     for n, row in enumerate(rows.values()):
@@ -39,20 +44,37 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
         del given["row"]
         filled.append((f"criteria.{n}.{GIVEN}", ""))
         filled += _fields(f"criteria.{n}", given)
-    form = FilledForm(filled)
+    form = FilledForm(filled, defaults=defaults)
     leaves = [row for row in rows.values() if row.code not in above]
     form.read.append(
         f"{len(rows)} dòng, trong đó {len(leaves)} tiêu chí có điểm, "
         f"cộng lại {viet(total_of(rows))} điểm"
     )
-    if not any(row.text("type") for part in table.parts for row in table.rows(part)):
-        form.read.append(f"{DEFAULTS}; hãy xem lại ở phiếu")
     now = {criterion.code: criterion for criterion in choices.criteria} if rows else {}
     form.sent = [*_differences(now, rows)]
     form.reason_in = ["reason"] if now and form.sent else []
     form.is_empty = not rows
     form.is_known = bool(now) and not form.sent and not table.faults
     return form
+
+
+def _ask_for_lacking(
+    table: OfficeTable, choices: Choices, rows: dict[str, ReadCriterion]
+) -> Iterator[FormField]:
+    """Yield a question for each column that some rows lack, and put its answer into them."""
+    ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}
+    for column, offered in (("type", ways), ("scored_by", choices.scorers)):
+        if not (codes := lacking(rows, column)):
+            continue
+        key = DEFAULT + column
+        answer = dict(table.answers.chosen).get(key, "")
+        taken = answer if answer in offered else getattr(rows[codes[0]], column)
+        changed: dict[str, Any] = {column: taken}
+        rows.update({code: rows[code]._replace(**changed) for code in codes})
+        says = lack_said(codes, column)
+        hint = f"{says[0].upper()}{says[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
+        label, groups = DEFAULTS[column][0].capitalize(), (ChoiceGroup("", offered),)
+        yield FormField(key, "radio", label, hint, required=True, value=taken, groups=groups)
 
 
 def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value

@@ -4,13 +4,17 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from api.desk.fields import FormField
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.office_tables import OfficeTable
+from ledger.tables.questions import CHOICE
 from ledger.workbooks.book import Cell
 from ledger.workbooks.sheet import Tab, TabColumn
 
+DEFAULT = f"{CHOICE}san-"
+"""Begins the key of a question that has a default, and so does not hold the file back."""
 _WIDTH = 26
 
 
@@ -46,6 +50,8 @@ class FilledForm:
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
+    defaults: list[FormField] = field(default_factory=list)
+    """Questions on what the file does not say, each with an answer that stands until changed."""
 
 
 class FileKind(NamedTuple):
