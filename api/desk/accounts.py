@@ -10,6 +10,7 @@ from api.asking import Asked, reader
 from api.bodies import Route
 from api.desk.hats import Hat, Worn
 from api.desk.invitations import invited_page, service_address
+from api.desk.roles import people_by_name
 from api.pages.rendering import Page, render
 from api.sign_in.identity import Identity
 from ledger.actors import Role
@@ -17,7 +18,8 @@ from ledger.desk import local_accounts
 from ledger.desk.local_accounts import Invitation, LocalAccount
 from ledger.enrolment.officials import Enrolled
 from ledger.ledger import Ledger
-from ledger.questions.directory import RoleListed, names_now, people
+from ledger.questions.accounts import linked_accounts, started_by_page
+from ledger.questions.directory import RoleListed, names_now
 from ledger.questions.officials import official_called
 from ledger.refusals import NotAllowed, Refused
 
@@ -38,11 +40,15 @@ class AccountRow(NamedTuple):
     person: str
     roles: tuple[RoleListed, ...]
     account: LocalAccount | None
+    needs_password: bool
+    """Whether the person has no other way to sign in."""
 
     @property
     def waits(self) -> bool:
-        """Tell whether the person has a role, was invited, and has not set a password yet."""
-        return bool(self.roles and self.account and not self.account.ready)
+        """Tell whether the person has a role and is still to set a password."""
+        return bool(self.roles) and (
+            not self.account.ready if self.account else self.needs_password
+        )
 
 
 @router.get("")
@@ -60,14 +66,16 @@ def invite(
     person: Annotated[str, Form(max_length=64)] = "",
     waiting: Annotated[str, Form(max_length=1)] = "",
 ) -> Response:
-    """Invite a person, or again all who are `waiting` to set a password; show the links once."""
+    """Invite a person, or all who are `waiting` to set a password; show the links once."""
     _administrator(hat)
     identity: Identity = request.app.state.identity
     if person != hat.actor.person and not identity.no_choice(request, ledger):
         return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
     persons = [person]
     if waiting:  # never oneself, which would end the session in which the slips are printed
-        persons = [r.person for r in _rows(ledger) if r.waits and r.person != hat.actor.person]
+        persons = [
+            r.person for r in _rows(request, ledger) if r.waits and r.person != hat.actor.person
+        ]
     try:
         invitations = [local_accounts.invite(ledger, one, by=hat.actor) for one in persons]
     except Refused as refused:
@@ -89,8 +97,12 @@ def _administrator(hat: Hat) -> None:
         raise NotAllowed("chỉ người quản trị xem tài khoản và mời người đặt mật khẩu")
 
 
-def _rows(ledger: Ledger) -> list[AccountRow]:
+def _rows(request: Request, ledger: Ledger) -> list[AccountRow]:
     on, known = ledger.today(), local_accounts.local_accounts(ledger)
+    identity: Identity = request.app.state.identity
+    # On other ledgers a token may name a person by code, which a password would end.
+    by_password = started_by_page(ledger) and not identity.provider
+    linked = {account.person for account in linked_accounts(ledger)}
     return [
         AccountRow(
             one.person,
@@ -98,8 +110,9 @@ def _rows(ledger: Ledger) -> list[AccountRow]:
                 r for r in one.roles if r.from_day <= on and (r.to_day is None or on <= r.to_day)
             ),
             known.get(one.person),
+            by_password and one.person not in linked,
         )
-        for one in people(ledger)
+        for one in people_by_name(ledger)
     ]
 
 
@@ -111,6 +124,7 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         status=422 if wrong else 200,
         hat=hat,
         names=names_now(ledger),
-        rows=[row for row in _rows(ledger) if row.roles or row.account],
+        rows=[row for row in _rows(request, ledger) if row.roles or row.account],
+        warning=local_accounts.unreachable(service_address(request)),
         wrong=wrong,
     )

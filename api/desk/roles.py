@@ -14,8 +14,11 @@ from api.desk.subjects import subjects
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.acts.rights import granted_role
+from ledger.ledger import Ledger
 from ledger.questions.clauses import rules_at_hand
-from ledger.questions.directory import RoleListed, names_now, people
+from ledger.questions.directory import PersonListed, RoleListed, names_now, people
+from ledger.questions.officials import official_names
+from ledger.tables.headings import plain
 
 router = APIRouter(
     prefix="/desk/{hat}/roles", include_in_schema=False, dependencies=[Depends(reader)]
@@ -33,6 +36,12 @@ class RoleHolder(NamedTuple):
     role: RoleListed
 
 
+def people_by_name(ledger: Ledger) -> list[PersonListed]:
+    """Return all who ever had a role by given name, the last word; first those without a name."""
+    words = {code: plain(one.name).split() for code, one in official_names(ledger).items()}
+    return sorted(people(ledger), key=lambda one: words.get(one.person, [])[::-1])
+
+
 @router.get("")
 def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return everybody with the roles that they have today or later, and the roles to be given."""
@@ -44,7 +53,10 @@ def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
         Page("Người và vai trò"),
         hat=hat,
         names=names_now(ledger),
-        people=[(one.person, [r for r in one.roles if _lasts(r, today)]) for one in people(ledger)],
+        people=[
+            (one.person, [r for r in one.roles if _lasts(r, today)])
+            for one in people_by_name(ledger)
+        ],
         roles=[role for role in Role if role not in _BY_LEADING],
         today=today,
     )
@@ -70,7 +82,7 @@ def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Respons
         },
         holders=[
             RoleHolder(one.person, held)
-            for one in people(ledger)
+            for one in people_by_name(ledger)
             for held in one.roles
             if held.role is role and _lasts(held, today)
         ],

@@ -153,9 +153,9 @@ def unreachable(address: str) -> str:
     if not is_here:
         return ""
     return (
-        f"Lời mời trỏ tới {host}, nên chỉ mở được trên chính máy này. Để mở được từ máy khác, hãy "
-        "đặt THIDUA_PUBLIC_URL là địa chỉ mà mọi người dùng để vào sổ (không qua máy chủ trung "
-        "gian thì đặt cả HOST), khởi động lại, rồi mới mời."
+        f"Điện thoại và máy khác chưa mở được lời mời, vì sổ đang ở địa chỉ {host}. Hãy nhờ người "
+        "cài sổ chạy lại sổ với THIDUA_PUBLIC_URL là địa chỉ mọi người dùng để vào sổ (không qua "
+        "máy chủ trung gian thì thêm HOST=0.0.0.0), rồi mới mời."
     )
 
 
