@@ -13,6 +13,7 @@ from api.sign_in.entrance import enter, own_path
 from api.sign_in.identity import Identity
 from ledger.desk import local_accounts
 from ledger.desk.guesses import KNOWN_DAYS, TooSoon
+from ledger.questions.officials import official_called
 from ledger.refusals import Refused, Unknown
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False, route_class=Route)
@@ -79,8 +80,10 @@ def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> 
     account = local_accounts.invited(ledger, secret)
     if account is None:
         raise Unknown(_USED)
-    email = local_accounts.invited_email(ledger, account)
-    return _invitation(request, {"name": account.name or email, "email": email}, {})
+    person = local_accounts.invited_person(ledger, account)
+    email = local_accounts.email_of(ledger, person)
+    typed = {"name": account.name or email, "email": email}
+    return _invitation(request, official_called(ledger, person, person), typed, {})
 
 
 @router.post("/invitations/{secret}")
@@ -94,14 +97,17 @@ def accept(
     email: Typed = "",
 ) -> Response:
     """Use an invitation, and sign the person in."""
-    if local_accounts.invited(ledger, secret) is None:
+    account = local_accounts.invited(ledger, secret)
+    if account is None:
         raise Unknown(_USED)
     try:
         person = local_accounts.accept(
             ledger, secret, name=name, password=password, again=again, email=email
         )
     except Refused as refused:
-        return _invitation(request, {"name": name, "email": email}, faults_of(refused))
+        guest = local_accounts.invited_person(ledger, account)
+        called = official_called(ledger, guest, guest)
+        return _invitation(request, called, {"name": name, "email": email}, faults_of(refused))
     if person is None:
         raise Unknown(_USED)
     return enter(request, person)
@@ -128,12 +134,15 @@ def _form(
     )
 
 
-def _invitation(request: Request, typed: dict[str, str], faults: dict[str, str]) -> Response:
+def _invitation(
+    request: Request, guest: str, typed: dict[str, str], faults: dict[str, str]
+) -> Response:
     return render(
         request,
         "sign_in/invitation.html",
         Page("Đặt mật khẩu"),
         status=422 if faults else 200,
+        guest=guest,
         typed=typed,
         faults=faults,
     )

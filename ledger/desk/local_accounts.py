@@ -20,7 +20,7 @@ from psycopg.errors import UniqueViolation
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
-from ledger.journal.accounts import IssuerAccount, kept
+from ledger.journal.accounts import IssuerAccount
 from ledger.journal.statements import Write, columns
 from ledger.ledger import Ledger
 from ledger.questions.accounts import account_of, accounts_of, ever_linked, linked_accounts
@@ -105,11 +105,11 @@ class Invitation(NamedTuple):
 def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
     """Invite a person of the ledger to choose a name and a password.
 
-    The person's local account so far ends, and keeps its name for the next. The first account of a
-    ledger also ends every session: until then, anybody may have been anybody.
+    The person's local account so far ends, and keeps its name and address for the next. The first
+    account of a ledger also ends every session: until then, anybody may have been anybody.
     NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
     """
-    first, earlier = not ever_linked(ledger), own(ledger, person)
+    first, earlier, email = not ever_linked(ledger), own(ledger, person), email_of(ledger, person)
     id = secrets.token_hex(16)  # noqa: A001 — the word that fits
     # The link comes first, so that the last administrator is never without an account. One that an
     # interrupted invitation left behind ends with the others.
@@ -119,6 +119,7 @@ def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
         _put(ledger, "account.unlink", person, by, account=account)
     secret = secrets.token_urlsafe(32)
     with ledger.glancing() as connection:
+        connection.execute(_EMAIL, (email or None, LOCAL, id))
         row = connection.execute(
             _INVITE, (id, earlier.name if earlier else None, _hash(secret))
         ).fetchone()
@@ -159,10 +160,10 @@ def unreachable(address: str) -> str:
     )
 
 
-def invited_email(ledger: Ledger, account: LocalAccount) -> str:
-    """Return the address that was given with an invitation; empty if there is none."""
+def invited_person(ledger: Ledger, account: LocalAccount) -> str:
+    """Return whom an invitation is for; nobody if its account has ended."""
     linked = account_of(ledger, LOCAL, account.id)
-    return email_of(ledger, linked.person) if linked else ""
+    return linked.person if linked else ""
 
 
 def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
@@ -208,9 +209,8 @@ def with_password(
     faults.refuse()
     account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
     return account.mark, [
-        kept(account),
+        (_LINK_ALL, columns([(*account, email or None)])),
         (_READY, (account.subject, chosen, passwords.hashed(password))),
-        (_EMAIL, (email or None, LOCAL, account.subject)),
     ]
 
 

@@ -4,10 +4,11 @@ Only a new person is invited. An address that a list gives for somebody whom the
 changes nothing, because whoever reads that mailbox could take the account over.
 """
 
+import re
 import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from ledger.actors import Actor, Role
@@ -34,11 +35,13 @@ from ledger.refusals import Faults, Invalid, Refused
 from ledger.rulebook.binding import Binding
 from ledger.season_files.plan import Plan
 from ledger.tables.damage import damage_typed
+from ledger.tables.headings import plain
 from ledger.tables.names import spelling
 from ledger.values import line, viet_moment
 
 NAME_LONGEST = 200
 AN_ADDRESS = "một địa chỉ thư như nguyen.van.an@don-vi.vn"
+_TITLE = re.compile(r"^(?:ong|ba|anh|chi|thay|co|d c|dc|dong chi) ")
 _PLACES = "select {0}, name from reading.{0} where name is not null order by name"
 _LETTER = """Kính gửi anh/chị {name},
 
@@ -85,6 +88,13 @@ class Placed(NamedTuple):
     """Whether the address given is not that of their account."""
 
 
+class Resembling(NamedTuple):
+    """The name and the place of work of somebody who may be a newcomer."""
+
+    name: str
+    body: str
+
+
 class Enrolling:
     """Plans what an administrator records about people, beside whatever else a plan has."""
 
@@ -100,14 +110,18 @@ class Enrolling:
         self.plan = Plan({**histories, **ledger.journal.below("role/")})
         self._names = {person: one.name for person, one in official_names(ledger).items()}
         self._emails = local_accounts.emails(ledger)
+        self._bare = {person: _bare(name) for person, name in self._names.items()}
         self._new: list[str] = []
 
-    def add(self, one: Newcomer, from_day: date, to_day: date | None = None) -> Placed:
+    def add(
+        self, one: Newcomer, from_day: date, to_day: date | None = None, *, same: str | None = None
+    ) -> Placed:
         """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
 
         A namesake is the same person if they work or will work there, or have the same address.
+        `same` is the person that the newcomer was said to be.
         """
-        person = self._known(one)
+        person = same or self._known(one)
         is_new = person is None
         if person is None:
             person = person_code()
@@ -127,6 +141,26 @@ class Enrolling:
                 return person
         same = (p for p in namesakes if self._emails.get(p, "").casefold() == one.email.casefold())
         return next(same, None) if one.email else None
+
+    def resembling(self, one: Newcomer) -> dict[str, Resembling]:
+        """Return the recorded people that a newcomer may be, unless it is certain who they are.
+
+        They have the same address, or the same name but for its marks and a title before it.
+        """
+        if self._known(one):
+            return {}
+        name, email = _bare(one.name), one.email.casefold()
+        return {
+            person: Resembling(self._names[person], held[0].body)
+            for person, bare in self._bare.items()
+            if bare == name or (email and self._emails.get(person, "").casefold() == email)
+            if (held := self.roles(person).held(self._today))
+        }
+
+    def staying(self) -> list[tuple[str, str, Held]]:
+        """Return each role that somebody with a name holds tomorrow, after their code and name."""
+        day = self._today + timedelta(days=1)
+        return [(p, n, held) for p, n in self._names.items() for held in self.roles(p).held(day)]
 
     def roles(self, person: str) -> RoleBinding:
         """Return a person's roles, with those that are planned."""
@@ -194,6 +228,15 @@ class Enrolling:
         if first:
             end_sessions_if_invited(self._ledger, enrolled)
         return enrolled
+
+
+def _bare(name: str) -> str:
+    """Return a name without its marks and the title before it.
+
+    >>> _bare("Đ/c Lê Thị Hòa"), _bare("Bà Lê Thị Hoa")
+    ('le thi hoa', 'le thi hoa')
+    """
+    return _TITLE.sub("", plain(name))
 
 
 def end_sessions_if_invited(ledger: Ledger, enrolled: Sequence[Enrolled]) -> None:

@@ -26,13 +26,14 @@ from ledger.enrolment.officials import (
     Enrolling,
     Inviting,
     Newcomer,
+    Resembling,
     end_sessions_if_invited,
 )
 from ledger.events import Event, State
 from ledger.journal.journal import Mandate
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
-from ledger.questions.directory import NamesView, bodies_of_kinds, roles_of, short_name
+from ledger.questions.directory import NamesView, bodies_of_kinds, names_now, roles_of, short_name
 from ledger.refusals import Conflict, Refused, Unknown
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
@@ -134,6 +135,7 @@ class UnitChanges:
         rows = self._identified([c for c in ours if c.to_day is None or c.to_day >= day])
         self._memberships(rows)
         self._leaders(rows)
+        self._without_head(rows)
         self._party_organisations(rows)
         self._people(rows)
         self.faults.sort(key=lambda fault: fault.line)
@@ -341,6 +343,17 @@ class UnitChanges:
                 self._put(Cluster, cluster.stream, assigned, behalf=self._council)
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
+    def _without_head(self, rows: Sequence["_Row"]) -> None:
+        """Name the clusters whose scores nobody could review."""
+        clusters = map(self._cluster, dict.fromkeys(one.cluster for one in rows))
+        self.warnings += [
+            f"{cluster.names.last} chưa có {self._title(cluster, 'HEAD')} để rà soát điểm. Hãy ghi "
+            "«Trưởng» ở cột «Trưởng, phó» rồi gửi lại, hoặc phân công sau."
+            for cluster in clusters
+            if self._scope.rules.scoring.review
+            and cluster.holder("HEAD", self._day, self._season) is None
+        ]
+
     def _end_terms(self, code: str, lead: Leads, unit: str) -> None:
         """End the terms in a new leader's way: that of the unit before it, and its own other."""
         for term in self._cluster(code).leadership.terms:
@@ -436,14 +449,20 @@ class UnitChanges:
             return
         administrator = Actor(person=self._by.person, body=place, role=Role.ADMIN)
         enrolling = self._enrolling = Enrolling(self._ledger, administrator, self._council)
+        before, meant, joined = enrolling.staying(), set[tuple[str, str]](), set[str]()
         for row, unit, _ in listed:
             name, email, shown = row["person"], row["email"] or "", self.units[unit]
             if enrolling.has_left(name, unit):
                 self.warnings.append(f"{name} đã thôi việc ở {shown.name}: không giao lại vai trò.")
                 continue
+            newcomer = Newcomer(name, email, unit, Role.MEMBER)
+            same = self._who(row, enrolling.resembling(newcomer))
+            if same is None:
+                continue
             with self._at(row, "person"):
-                newcomer = Newcomer(name, email, unit, Role.MEMBER)
-                placed = enrolling.add(newcomer, min(self._day, self._today))
+                placed = enrolling.add(newcomer, min(self._day, self._today), same=same)
+                meant.add((placed.person, unit))
+                joined |= {unit} if placed.gets_role else set()
                 self.new_people += placed.is_new
                 if placed.is_new:
                     shown.changes.append(f"Người mới: {name}" + (f", {email}" if email else ""))
@@ -454,6 +473,24 @@ class UnitChanges:
                         f"{name} đã có trong sổ: không đổi địa chỉ thư và không gửi lời mời đến "
                         f"{email}. Người đó tự đổi ở trang «Tài khoản», hoặc được mời lại."
                     )
+        self.warnings += [
+            f"{name} không có trong tệp, vẫn giữ vai trò ở {self.units[unit].name}. Nếu đã thôi, "
+            "người quản trị kết thúc hoặc bàn giao ở trang «Người và vai trò»."
+            for person, name, (unit, role) in before
+            if role is Role.MEMBER and unit in joined and (person, unit) not in meant
+        ]
+
+    def _who(self, row: FileRow, alike: Mapping[str, Resembling]) -> str | None:
+        """Return which of some people a row means: nothing if none, None while that is open."""
+        if not alike:
+            return ""
+        places = names_now(self._ledger)
+        candidates = {p: f"là {a.name}, {places.get(a.body, a.body)}" for p, a in alike.items()}
+        candidates[NO] = "là người khác, chưa có trong sổ"
+        at = self._table.fault(row, "person", "có thể là một người đã có trong sổ", row["person"])
+        asks = f"«{row['person']}» của {row['unit']} đã có trong sổ chưa?"
+        answer = choose(self, at, asks, candidates)
+        return "" if answer == NO else answer
 
     # The plan
 

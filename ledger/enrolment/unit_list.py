@@ -6,11 +6,19 @@ its units. «Khối trưởng» stands in a column, among the notes, or in brack
 
 import re
 import unicodedata
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from ledger.desk.local_accounts import is_email
 from ledger.enrolment.officials import AN_ADDRESS, NAME_LONGEST
-from ledger.tables.candidates import with_chosen_columns
+from ledger.tables.candidates import (
+    NO,
+    YES,
+    at_header,
+    choose,
+    column_of,
+    with_chosen_columns,
+    with_named_column,
+)
 from ledger.tables.cells import BadCell, Reader, a_text, words
 from ledger.tables.headings import MOVED, Header, is_foot, is_total, plain
 from ledger.tables.left_out import around_left_out, rows_left_out
@@ -34,6 +42,7 @@ from ledger.workbooks.sheet import Tab, TabColumn, workbook
 _LEADING = r"(?:(?:cụm|khối) (trưởng|phó)|(trưởng|phó) (?:cụm|khối))"
 _LEADS = re.compile(_LEADING, re.IGNORECASE)
 _AFTER_NAME = re.compile(rf"\s*(?:\(|[-–,] )\s*({_LEADING})\s*\)?$", re.IGNORECASE)
+_PARTY = re.compile(r"(?:chi|đảng) bộ ", re.IGNORECASE)
 _GROUP = re.compile(r"(?:(?:[IVX]+|[A-Z]|\d+)\s*[.)/-]\s*)?((?i:cụm|khối)\b.*)")
 _COUNT = re.compile(r"\s*[(,:–-]?\s*(?:gồm )?\d+ đơn vị\)?$", re.IGNORECASE)
 _NUMBER = re.compile(r"\d+(?:[.,]\d+)*\.?")
@@ -131,6 +140,7 @@ def _read(reading: TableReading, sheet: Sheet, found: Header) -> None:
         reading.whole = False
         return
     headings = {column.name: column.headings[0] for column in _READ}
+    header = _with_telling_columns(reading, sheet, header, headings)
     headings |= {name: header.headings[at] for name, at in header.places.items()}
     part = TablePart(sheet.name, header.places, headings)
     for unread in around_left_out(sheet, header):
@@ -167,6 +177,24 @@ def _read(reading: TableReading, sheet: Sheet, found: Header) -> None:
             reading.row(row.number, [(c, cells.get(c.name, "")) for c in _READ], part)
         )
     reading.remarks += rows_left_out(sheet, others, "không phải là dòng của một đơn vị")
+
+
+def _with_telling_columns(
+    reading: TableReading, sheet: Sheet, header: Header, called: Mapping[str, str]
+) -> Header:
+    """Return the header with columns whose cells, not headings, say what they are, if confirmed."""
+    for name, tells in (("lead", _LEADS.fullmatch), ("email", is_email), ("party", _PARTY.match)):
+        for at in range(len(header.headings)):
+            if name in header.places or at in header.places.values():
+                continue
+            if any(tells(_one_line(cell)) for cell in column_of(sheet, header, at)):
+                fault = at_header(reading, sheet, header, at, f"có thể là cột «{called[name]}»")
+                asks = f"Đọc {header.label(at)} là «{called[name]}»?"
+                if choose(reading, fault, asks, {YES: "có", NO: "không, bỏ qua cột này"}) == YES:
+                    header = header.with_place(name, at)
+    if "email" in header.places and "person" not in header.places:
+        return with_named_column(reading, sheet, header, "person", called["person"])
+    return header
 
 
 def _group(cells: dict[str, str]) -> str:

@@ -7,6 +7,8 @@ import pytest
 
 from ledger.enrolment.unit_list import read_unit_list, unit_list_template
 from ledger.tables import Answers
+from ledger.tables.faults import questions_of
+from ledger.tables.questions import answered
 
 UNITS = [
     ("Trường Sen", "Khối thi đua số 1", "HEAD"),
@@ -72,3 +74,21 @@ def test_a_list_has_at_most_a_thousand_rows():
     assert listed(1000)[1] == []
     rows, [fault] = listed(1001)
     assert (rows, "tối đa 1.000" in fault) == ([], True)
+
+
+def test_a_column_with_an_unknown_heading_is_asked_about_if_its_cells_tell_what_it_is():
+    raw = """Đơn vị;Khối;Nhiệm vụ;Cán bộ;Liên lạc;Sinh hoạt tại;Điện thoại
+Trường Sen;1;Khối trưởng;Lê Thị Mẫu;mau@sen.example;Chi bộ Sen;0912
+""".encode()
+
+    def answering(*answers: str):
+        said: dict[str, str] = {}
+        for answer in answers:
+            said[questions_of(read_unit_list("tệp", raw, answered(said)).faults)[0].key] = answer
+        table = read_unit_list("tệp", raw, answered(said))
+        [row] = table.rows
+        return [row[name] for name in ("lead", "email", "party", "person")], table.faults
+
+    told = ["HEAD", "mau@sen.example", "Chi bộ Sen", "Lê Thị Mẫu"]
+    assert answering("co", "co", "co", "D") == (told, [])
+    assert answering("khong", "khong", "khong") == ([None] * 4, [])
