@@ -169,7 +169,9 @@ def chosen(
             place.asked.extend(part.new_field(given.get(f"{NEW}{name}", "")))
         if proposed:
             place.codes[name] = proposed
-        if proposed and not part.is_batch:  # the form's month decides which batch it becomes
+        is_first_group = name == "group" and not names  # its code tells the reader nothing
+        # The form's month decides which batch it becomes.
+        if proposed and not (part.is_batch or is_first_group):
             said = names.get(proposed) or batch_named(proposed)
             # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
             place.named.append(

@@ -1,10 +1,9 @@
 """Query: what waits for a role (đến lượt), though the guidance names no day by which it is due.
 
-These are explanations that a unit was asked for, its points that others changed, reviews, changes
-that the deputy confirms,
-criteria that the role scores, meetings that it has to agree to, disagreements whose next step is
-its, the guidance, and awards to decide; for the council also granted awards whose basis has
-changed.
+These are a cluster's first criteria, explanations that a unit was asked for, its points that others
+changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
+has to agree to, disagreements whose next step is its, the guidance, and awards to decide; for the
+council also granted awards whose basis has changed.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -25,6 +24,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.events import Event, standing
 from ledger.ledger import Ledger
+from ledger.questions.accounts import started_by_page
 from ledger.questions.awaited_scores import awaited_scores, cards_in
 from ledger.questions.award_candidates import awaited_awards
 from ledger.questions.award_register import AwardProgress, asks_for_files, award_register
@@ -72,10 +72,20 @@ class Turn:
 def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
     parts = (
-        _explanations, _changed_points, _disputes, _meetings, _reviews, _changes, _cards, _guidance,
-        _grades, _awards, _doubtful,
+        _criteria, _explanations, _changed_points, _disputes, _meetings, _reviews, _changes, _cards,
+        _guidance, _grades, _awards, _doubtful,
     )  # fmt: skip
     return tuple(turn for part in parts for turn in part(ledger, season, by))
+
+
+def _criteria(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield a head's clusters without criteria, on a ledger that may have begun after their day."""
+    if by.role is not Role.HEAD or not started_by_page(ledger):
+        return
+    for cluster in _of_role(ledger, season, by):
+        if not any(map(standing, ledger.journal.below(f"criteria/{season}/{cluster}/").values())):
+            says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
+            yield Turn(says=says, cluster=cluster, act="criteria.issue")
 
 
 def _explanations(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
