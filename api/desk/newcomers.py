@@ -15,7 +15,14 @@ from api.desk.sheets import action_for
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.aggregates.role_binding import LEADS, Held
-from ledger.enrolment.officials import Newcomer, enrol, hand_over, places_for, to_hand_over
+from ledger.enrolment.officials import (
+    Enrolling,
+    Newcomer,
+    enrol,
+    hand_over,
+    places_for,
+    to_hand_over,
+)
 from ledger.ledger import Ledger
 from ledger.questions.accounts import is_known
 from ledger.questions.directory import names_now, people
@@ -62,8 +69,9 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
         return _form(request, ledger, hat, typed, rows, {"from_day": "cần ngày như 31/12/2026"})
     inviting = invitation_ways(request, ledger).chosen(typed.get("way", ""))
     try:
+        same = [typed.get(f"{n}.same", "") for n in filled]
         placed, enrolled = enrol(
-            ledger, newcomers, by=hat.actor, from_day=from_day, inviting=inviting
+            ledger, newcomers, by=hat.actor, from_day=from_day, inviting=inviting, same=same
         )
     except Refused as refused:
         faults = {}
@@ -71,7 +79,9 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
             row, *field = fault.path or (None,)
             is_in_row = isinstance(row, int) and field and field[0] != "from_day"
             faults[f"{filled[int(row or 0)]}.{field[0]}" if is_in_row else "from_day"] = fault.says
-        return _form(request, ledger, hat, typed, rows, faults)
+        enrolling = Enrolling(ledger, hat.actor)
+        alike = dict(zip(filled, map(enrolling.resembling, newcomers), strict=True))
+        return _form(request, ledger, hat, typed, rows, faults, alike=alike)
     says = [
         f"{one.name} đã có trong sổ"
         + (", nay được giao thêm vai trò" if found.gets_role else " với vai trò này")
@@ -90,6 +100,8 @@ def _form(
     typed: Mapping[str, str],
     rows: int,
     faults: Mapping[str, str] | None = None,
+    *,
+    alike: Mapping[int, Mapping[str, str]] | None = None,
 ) -> Response:
     return render(
         request,
@@ -102,6 +114,7 @@ def _form(
         rows=rows,
         has_room=rows < _MOST_ROWS,
         faults=faults or {},
+        alike=alike or {},
         roles=_ROLES,
         places=places_for(ledger),
         ways=invitation_ways(request, ledger),

@@ -29,11 +29,12 @@ from ledger.journal.names import all_named
 from ledger.journal.statements import Write
 from ledger.ledger import Ledger
 from ledger.questions.accounts import accounts_of, ever_linked
-from ledger.questions.directory import councils_served, roles_of, standing_bodies
+from ledger.questions.directory import councils_served, names_now, roles_of, standing_bodies
 from ledger.questions.officials import official_names
 from ledger.refusals import Faults, Invalid, Refused
 from ledger.rulebook.binding import Binding
 from ledger.season_files.plan import Plan
+from ledger.tables.candidates import NO
 from ledger.tables.damage import damage_typed
 from ledger.tables.headings import plain
 from ledger.tables.names import spelling
@@ -88,13 +89,6 @@ class Placed(NamedTuple):
     """Whether the address given is not that of their account."""
 
 
-class Resembling(NamedTuple):
-    """The name and the place of work of somebody who may be a newcomer."""
-
-    name: str
-    body: str
-
-
 class Enrolling:
     """Plans what an administrator records about people, beside whatever else a plan has."""
 
@@ -114,14 +108,14 @@ class Enrolling:
         self._new: list[str] = []
 
     def add(
-        self, one: Newcomer, from_day: date, to_day: date | None = None, *, same: str | None = None
+        self, one: Newcomer, from_day: date, to_day: date | None = None, *, same: str = NO
     ) -> Placed:
         """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
 
         A namesake is the same person if they work or will work there, or have the same address.
-        `same` is the person that the newcomer was said to be.
+        `same` is one of the answers of `resembling`.
         """
-        person = same or self._known(one)
+        person = self._known(one) if same == NO else same
         is_new = person is None
         if person is None:
             person = person_code()
@@ -142,20 +136,26 @@ class Enrolling:
         same = (p for p in namesakes if self._emails.get(p, "").casefold() == one.email.casefold())
         return next(same, None) if one.email else None
 
-    def resembling(self, one: Newcomer) -> dict[str, Resembling]:
-        """Return the recorded people that a newcomer may be, unless it is certain who they are.
+    def resembling(self, one: Newcomer) -> dict[str, str]:
+        """Return the answers to who a newcomer is, with their words; none if that is certain.
 
-        They have the same address, or the same name but for its marks and a title before it.
+        They are `NO`, and the recorded people who have the same address, or the same name but for
+        its marks and a title before it.
         """
         if self._known(one):
             return {}
         name, email = _bare(one.name), one.email.casefold()
-        return {
-            person: Resembling(self._names[person], held[0].body)
+        alike = {
+            person: held[0].body
             for person, bare in self._bare.items()
             if bare == name or (email and self._emails.get(person, "").casefold() == email)
             if (held := self.roles(person).held(self._today))
         }
+        if not alike:
+            return {}
+        places = names_now(self._ledger)
+        known = {p: f"là {self._names[p]}, {places.get(body, body)}" for p, body in alike.items()}
+        return known | {NO: "là người khác, chưa có trong sổ"}
 
     def staying(self) -> list[tuple[str, str, Held]]:
         """Return each role that somebody with a name holds tomorrow, after their code and name."""
@@ -271,16 +271,23 @@ def enrol(
     by: Actor,
     from_day: date,
     inviting: Inviting | None,
+    same: Sequence[str] | None = None,
 ) -> tuple[list[Placed], list[Enrolled]]:
     """Give each newcomer their role, and invite those who are new; all or none.
 
+    With `same`, each newcomer who resembles somebody needs an answer there.
     NotAllowed: only an administrator may. Refused: with every fault, at the row's index and field.
     """
     enrolling, faults, places = Enrolling(ledger, by), Faults(), places_for(ledger)
     placed = []
     for n, given in enumerate(newcomers):
         with faults.at(n):
-            placed.append(enrolling.add(_checked(given, places), from_day))
+            one = _checked(given, places)
+            answers = enrolling.resembling(one) if same else {}
+            answer = same[n] if same and answers else NO
+            if answers and answer not in answers:
+                raise Refused("có thể là người đã có trong sổ; hãy chọn", field="same")
+            placed.append(enrolling.add(one, from_day, same=answer))
     faults.refuse()
     return placed, enrolling.record(inviting)
 

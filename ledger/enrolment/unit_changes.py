@@ -26,14 +26,13 @@ from ledger.enrolment.officials import (
     Enrolling,
     Inviting,
     Newcomer,
-    Resembling,
     end_sessions_if_invited,
 )
 from ledger.events import Event, State
 from ledger.journal.journal import Mandate
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
-from ledger.questions.directory import NamesView, bodies_of_kinds, names_now, roles_of, short_name
+from ledger.questions.directory import NamesView, bodies_of_kinds, roles_of, short_name
 from ledger.refusals import Conflict, Refused, Unknown
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
@@ -480,17 +479,11 @@ class UnitChanges:
             if role is Role.MEMBER and unit in joined and (person, unit) not in meant
         ]
 
-    def _who(self, row: FileRow, alike: Mapping[str, Resembling]) -> str | None:
-        """Return which of some people a row means: nothing if none, None while that is open."""
-        if not alike:
-            return ""
-        places = names_now(self._ledger)
-        candidates = {p: f"là {a.name}, {places.get(a.body, a.body)}" for p, a in alike.items()}
-        candidates[NO] = "là người khác, chưa có trong sổ"
+    def _who(self, row: FileRow, answers: Mapping[str, str]) -> str | None:
+        """Return which of some people a row means; None while that is an open question."""
         at = self._table.fault(row, "person", "có thể là một người đã có trong sổ", row["person"])
         asks = f"«{row['person']}» của {row['unit']} đã có trong sổ chưa?"
-        answer = choose(self, at, asks, candidates)
-        return "" if answer == NO else answer
+        return choose(self, at, asks, answers) if answers else NO
 
     # The plan
 

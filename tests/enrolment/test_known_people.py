@@ -12,6 +12,7 @@ from ledger.questions.directory import roles_of
 from ledger.questions.officials import official_names
 from tests.desk.test_ward_journey import Clerk
 from tests.enrolment.test_enrolling import (
+    ADMIN,
     LIST,
     PASSWORD,
     TODAY,
@@ -21,6 +22,7 @@ from tests.enrolment.test_enrolling import (
     seated,
     send,
 )
+from tests.pages.conftest import HTML
 
 __all__ = ["ledger"]
 
@@ -55,6 +57,18 @@ def test_a_later_list_asks_who_is_meant_and_says_who_stays(ledger):
     shown = clerk.press("Trả lời", {question: "khong"})
     assert "Người mới: Phạm Kế Nhiệm" in shown
     assert "Lê Thị Mẫu không có trong tệp, vẫn giữ vai trò ở Trường Sen" in shown
+
+    row = {
+        "0.name": "Le Thi Mau",
+        "0.role": "STANDING_BODY",
+        "0.body": "VH",
+        "from_day": "1/1/2026",
+    }
+    asked = clerk.client.post(f"{ADMIN}/people", data=row | {"0.same": thu}, headers=HTML)
+    assert (asked.status_code, "là Lê Thị Mẫu, Trường Sen" in asked.text) == (422, True)
+    clerk.client.post(f"{ADMIN}/people", data=row | {"0.same": mau}, headers=HTML)
+    assert roles_of(ledger, mau).holds("VH", Role.STANDING_BODY, TODAY)
+    assert official_names(ledger).keys() == {mau, thu}
 
     again = local_accounts.invite(ledger, mau, by=actor(Role.ADMIN))
     assert local_accounts.emails(ledger) == {mau: "mau@sen.example"}
