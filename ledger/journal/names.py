@@ -87,6 +87,16 @@ _NAMING = (
     "  or e.originator_id >= 'name-register/' and e.originator_id < 'name-register0')"
     " and convert_from(x.body, 'UTF8')::jsonb ->> 'person' = %s order by 1"
 )
+_IN_CONDUCT = (
+    "select convert_from(x.body, 'UTF8')::jsonb ->> 'person' from ledger.events e"
+    " join ledger.erasable x on x.position = e.notification_id"
+    " where e.originator_id >= 'conduct/' and e.originator_id < 'conduct0'"
+)
+
+
+def persons_in_conduct(connection: Connection[Any]) -> frozenset[str]:
+    """Return the persons whom disciplines and criminal cases refer to."""
+    return frozenset(person for (person,) in connection.execute(_IN_CONDUCT) if person)
 
 
 def events_naming(connection: Connection[Any], person: str) -> list[int]:

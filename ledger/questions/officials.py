@@ -6,6 +6,7 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.actors import Role
+from ledger.journal.names import persons_in_conduct
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now, people, roles_of
 from ledger.questions.persons import seer
@@ -41,6 +42,9 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
 
     Administrators, colleagues and those who see the council's names get the name. All others get
     the official's place of work. Whoever has no stored name is told by role and place.
+
+    Everybody reads the code in a discipline or a criminal case. So a name that belongs to one is
+    shown only to its bearer and to those who see the council's names.
     """
     stored = official_names(ledger).get(person)
     if stored is None:
@@ -49,10 +53,19 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     own = roles_of(ledger, reader).held(today)
     places = [binding.what.body for binding in roles_of(ledger, person).bindings]
     near = any(held.role is Role.ADMIN or held.body in places for held in own)
+    near = person == reader or (near and person not in _in_conduct(ledger))
     if near or seer(ledger, reader, today).sees(stored.council):
         return stored.name
     names = ledger.kept.answer({"unit", "body", "council"}, "places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
+
+
+def _in_conduct(ledger: Ledger) -> frozenset[str]:
+    def ask() -> frozenset[str]:
+        with ledger.glancing() as connection:
+            return persons_in_conduct(connection)
+
+    return ledger.kept.answer({"conduct"}, "persons in conduct", ask)
 
 
 def _by_role(ledger: Ledger) -> Mapping[str, str]:

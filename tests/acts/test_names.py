@@ -9,6 +9,7 @@ from ledger.desk import forms
 from ledger.journal.names import StoredName
 from ledger.questions.feeds import FEEDS, feed
 from ledger.questions.history import event, events, history
+from ledger.questions.officials import official_called
 from ledger.questions.persons import NOBODY, names_of, seer
 from ledger.refusals import NotAllowed, Refused, Unknown
 from ledger.values import DocumentRef
@@ -278,3 +279,11 @@ def test_an_erased_person_is_erased_from_what_people_are_still_typing(discipline
     assert forms.waiting(ledger, OF["person"]) == []
     left = [one.typed for one in forms.waiting(ledger, clerk.person)]
     assert left == [[("reason", "việc khác")], [("person", "")], [("reason", "")]]
+
+
+def test_a_role_shows_the_name_of_a_disciplined_person_to_nobody_else(disciplined):
+    disciplined.put("role.grant", ADMIN, person="n-001", body=A, role="MEMBER", from_day=FIRST)
+    ledger = disciplined.stand.ledger
+    readers = (ADMIN.person, member(A).person, STANDING.person, "n-001")
+    seen = [official_called(ledger, "n-001", reader) == NAME for reader in readers]
+    assert seen == [False, False, True, True]
