@@ -98,7 +98,9 @@ def _event(answer: Calendar, due: date, duties: list[DutyView], domain: str) -> 
 def _mark(duties: list[DutyView]) -> str:
     if any(d.state == "MISSING" for d in duties):
         return "[QUÁ HẠN]"
-    return "[chưa xong]" if any(d.state in _OPEN for d in duties) else "[xong]"
+    if any(d.state in _OPEN for d in duties):
+        return "[chưa xong]"
+    return next((f"[{d.state_name}]" for d in duties if d.state == "BEFORE_LEDGER"), "[xong]")
 
 
 def _says(answer: Calendar, duties: list[DutyView]) -> Iterator[str]:

@@ -3,6 +3,7 @@
 from datetime import date, timedelta
 
 from ledger.questions.calendar import calendar, calendars, findings_of_cluster
+from ledger.questions.ics_feed import ics
 from ledger.refusals import Refused
 from ledger.values import VIETNAM
 from tests.acts.conftest import OFFICE, STANDING
@@ -27,6 +28,8 @@ def test_only_duties_that_ended_before_the_day_with_nothing_recorded_are_not_ove
     months = [after[f"REPRIMANDS/2024-{month}"].state for month in ("03", "05", "06")]
     assert months == ["LATE", "BEFORE_LEDGER", "MISSING"]
     assert after["REPRIMANDS/2024-05"].state_name == "trước khi dùng sổ"
+    feed = ics(calendar(ledger, "2024", "C1")).decode()
+    assert "SUMMARY:[trước khi dùng sổ]" in feed
     changed = {key for key in after if after[key] != before[key]}
     assert changed == {k for k, d in before.items() if d.state == "MISSING" and d.due < last_day}
     assert calendars(ledger, "2024")[0].duties == tuple(after.values())
