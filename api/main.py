@@ -351,10 +351,7 @@ def _serve(
             clean=settings.without_secrets,
         )
         handed = {
-            "settings": {
-                Settings.model_fields[name].validation_alias: value
-                for name, value in settings.model_dump(mode="json", exclude_unset=True).items()
-            },
+            "settings": settings.model_dump(mode="json", exclude_unset=True),
             "service": where.service,
             "log": log is not None,
         }

@@ -30,7 +30,7 @@ from ledger.cli.opening import day, recording, say
 from ledger.cli.writing import role
 from ledger.database_checks import is_office
 from ledger.desk.local_accounts import LOCAL
-from ledger.first_start.address import new_address
+from ledger.first_start.address import forget_used, new_address
 from ledger.journal.erasure import reapply
 from ledger.ledger import Ledger
 from ledger.projections.rebuilding import Progress
@@ -223,7 +223,7 @@ def start_command() -> None:
         how = f"THIDUA_DATA={quote(str(data))} thidua" if named else "thidua --office"
         kept = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{how}»."
         if ledger.journal.head()[0]:
-            (data / FIRST_START).unlink(missing_ok=True)
+            forget_used(ledger, data)
             return f"Mở {settings.address} trong trình duyệt để đăng nhập.\n{kept}"
         return (
             "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
@@ -240,6 +240,7 @@ def serve_command() -> None:
     settings = Settings()
 
     def fill(where: Addresses, ledger: Ledger) -> None:
+        forget_used(ledger, settings.data)
         if settings.database_url is not None and not settings.demo:
             return
         ready, origins = (
