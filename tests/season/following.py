@@ -6,12 +6,14 @@ from typing import Any
 
 from tests.season.comparing import DisagreementError
 from tests.season.oracle import Put, judge
-from tests.season.oracle_facts import Fact
+from tests.season.oracle_facts import Fact, coverages, covers
 from tests.season.playing import append
 
 
 def follow(history: list[Fact], act: Put, events: list[Any]) -> None:
     """Append what an act left, which the oracle must accept with the same result."""
+    if act.name == "party-rating.record-units":
+        act = by_organisation(history, act)
     for single in SINGLY.get(act.name, lambda act, _: [act])(act, events):
         judged = judge(history, single)
         if judged.objections:
@@ -59,6 +61,16 @@ def scores(act: Put, _: list[Any]) -> Iterator[Put]:
 def order(act: Put, unit: str) -> int:
     """Return where a unit first stands in the lines of an act."""
     return [line["unit"] for line in act.body["lines"]].index(unit)
+
+
+def by_organisation(history: list[Fact], act: Put) -> Put:
+    """Return ratings of units as those of the organisations that cover them, one unit each."""
+    rows = [row for row in coverages(history) if covers(row, act.body["as_of"])]
+    covering = {row["unit"]: row["organisation"] for row in rows}
+    rated = [dict(rating) for rating in act.body["ratings"]]
+    for rating in rated:
+        rating["organisation"] = covering[rating.pop("unit")]
+    return one(act, "party-rating.record-all", {}, {**act.body, "ratings": rated})
 
 
 def ratings(act: Put, _: list[Any]) -> Iterator[Put]:
