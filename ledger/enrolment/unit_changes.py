@@ -375,8 +375,12 @@ class UnitChanges:
         listed = [one for one in rows if one.cells["party"]]
         known = {spelling(o.name): o.stream for o in self._all(PartyOrganisation, prefix)}
         manager = ""
+        first: dict[str, FileRow] = {}
         for row, unit, _ in listed:
             name, changes = row["party"], self.units[unit].changes
+            if spelling(first.setdefault(unit, row)["party"]) != spelling(name):
+                self._fault(row, "party", f"khác với dòng {first[unit].line} của cùng đơn vị")
+                continue
             if spelling(name) not in known:
                 if not (manager := manager or self._party_committee(row, changes)):
                     return
@@ -405,11 +409,11 @@ class UnitChanges:
                             raise Refused(f"đơn vị thuộc {old.name} {held.days()}; {_LATER}")
                         ended = old.end_coverage(unit, to_day=day - _ONE_DAY, reason=_REASON)
                         self._put(PartyOrganisation, old.stream, ended)
-                        changes.append(f"Thôi tính xếp loại của {old.name}")
+                        changes.append(f"Xếp loại đảng không còn lấy theo {old.name}")
                 paper = None if own else DocumentRef(printed=self.terms.certificate)
                 covered = organisation.cover(unit, from_day=day, own=own, certificate=paper)
                 self._put(PartyOrganisation, organisation.stream, covered)
-                changes.append(f"Tính xếp loại của {name}")
+                changes.append(f"Xếp loại đảng lấy theo {name}")
 
     def _party_committee(self, row: FileRow, changes: list[str]) -> str:
         """Return who rates new party organisations; nothing while that is an open question."""

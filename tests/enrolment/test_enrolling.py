@@ -82,6 +82,8 @@ def test_one_list_gives_everything_and_a_later_one_only_the_difference(ledger, t
     assert "Tải tệp mẫu" in clerk.open(OWN, "Danh sách đơn vị")
     assert "đã có cụm, khối trưởng ở dòng 2" in send(clerk, LIST.replace("Phó", "Trưởng"))
     assert not clerk.page.main.all("button", value="record")
+    twice = LIST + "Trường Sen;Khối Trường học;;;;Chi bộ Cúc\n"
+    assert "khác với dòng 2 của cùng đơn vị" in send(clerk, twice)
     assert "chưa tính cho Trường Mai" in send(clerk, LIST)
     assert "Hãy xem lại" in clerk.press("Ghi vào sổ", {"certificate": "Công văn số 5-CV/ĐU"})
     assert head(ledger) == before
