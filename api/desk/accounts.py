@@ -40,7 +40,7 @@ class AccountRow(NamedTuple):
     person: str
     roles: tuple[RoleListed, ...]
     account: LocalAccount | None
-    needs_password: bool
+    needs_password: bool = False
     """Whether the person has no other way to sign in."""
 
     @property
