@@ -29,7 +29,7 @@ from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.headings import is_figure, is_number, is_total, number_and_words, plain
 from ledger.tables.office_tables import FileColumn, OfficeRow, OfficeTable, SheetLayout
-from ledger.tables.printed_sums import differs, figure
+from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.self_scores import CAP, FORM
 from ledger.tables.sheets import Cell
@@ -246,6 +246,8 @@ def _with_groups(table: OfficeTable, rows: dict[str, ReadCriterion]) -> dict[str
         if not most and kinds in ({""}, {"bonus"}) and all(row.max for row in within):
             most = str(sum(figure(row.cap or row.max) or _NONE for row in within)).replace(".", ",")
             remark(table, f"mục {code} không ghi điểm tối đa, lấy tổng các dòng của nó: {most}")
+        elif not most and not within:
+            remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {LOOK_AGAIN}")
         rows[code] = one._replace(max=most)
         below.setdefault(one.parent, []).append(rows[code])
     groups = {one.parent for one in rows.values()}

@@ -12,6 +12,7 @@ from ledger.season_files.issued_criteria import COLUMNS, criteria_rows, read_cri
 from ledger.tables import Answers, open_sheets
 from ledger.tables.faults import questions_of
 from ledger.tables.office_tables import read_sheets
+from ledger.tables.printed_sums import is_doubt
 from tests.season_files.office import OFFICER
 from tests.season_files.test_kept_files import SUMS, folder, load, sums
 from tests.tables.test_word_tables import word
@@ -162,6 +163,13 @@ def test_an_unknown_column_of_numbers_and_rows_without_one_are_each_asked_about_
         "I.2<I 4,00 graded",
     ]
     assert tree(rows, answers=("A", "khong"))[0] == ["I< 9,00 graded"]
+
+
+def test_a_criterion_without_a_maximum_is_named_at_once():
+    _, table = tree([("STT", "Nội dung", "Điểm chuẩn"), ("I", "Thu", "9"), ("II", "Điểm trừ", "")])
+    assert [*filter(is_doubt, table.remarks)] == [
+        "mục II «Điểm trừ» không ghi điểm tối đa, hãy xem lại"
+    ]
 
 
 def test_the_heading_above_a_further_table_says_what_its_rows_are():
