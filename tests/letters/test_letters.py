@@ -12,6 +12,7 @@ from ledger.acts.act import ACTIONS, put
 from ledger.desk import letters, local_accounts
 from ledger.desk.delivery import Mail, MailUnusable, cause, deliver
 from ledger.desk.reminders import queue_due
+from ledger.questions.officials import official_called
 from ledger.settings import Settings
 from ledger.values import VIETNAM
 from tests.api.office import ADJUSTED, CARD, HEAD, PAPER
@@ -272,7 +273,7 @@ def test_failures_are_on_the_board_of_the_administrator_and_the_standing_body_on
         enter(browser, PASSWORD, name)
         page = Read(browser.get(f"/desk/{hat}/seasons/2024/work"))
         assert ("Thư nhắc việc chưa tới nơi" in page.main.text) == sees
-        assert ("p-donvi" in page.main.text) == sees
+        assert (official_called(ledger, "p-donvi", person) in page.main.text) == sees
 
 
 def test_letters_of_a_trial_are_appended_to_a_file_for_everybody(ledger, tmp_path):
