@@ -19,6 +19,7 @@ from api.desk.fields import Filled, FormField, drawn
 from api.desk.hats import Hat, Worn
 from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
+from ledger.actors import Role
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
 from ledger.desk import shared, uploads
@@ -76,7 +77,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         (name for name, _ in wrong if ".rule" in name), ""
     )
     open_row = next((row for row in rows if f"{opened}.".startswith(f"{row.name}.")), None)
-    fields = drawn(body, filled, choices=choices, only=body.model_fields.keys() - {_TABLE})
+    is_standing = hat.actor.role is Role.STANDING_BODY
+    unasked = {_TABLE} if is_standing else {_TABLE, "all_clusters"}
+    fields = drawn(body, filled, choices=choices, only=body.model_fields.keys() - unasked)
     return render(
         request,
         "desk/criteria.html",
@@ -95,6 +98,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         wrong=[*wrong, *((f.name, f"{f.label}: {s}") for f in fields for s in f.faults)],
         total=_sums(rows, filled).get("", Decimal(0)),
         scale=None if rules.scale.total == "CRITERIA" else rules.scale.total,
+        is_standing=is_standing,
         may_cap=not rules.is_shipped,
         leaves=sum(bool(row.kind) for row in rows),
         twice=shared.typed_twice(ledger, form) if form.id else [],

@@ -1,9 +1,10 @@
 """The registers' forms on a ledger that began with its first page: no code is asked for.
 
-The code comes from the name when the form is checked, unless one was typed. Other ledgers go on
-with their numbered codes, which stand on their papers.
+The code comes from the name when the form is checked, unless one was typed; that of a season is
+the year in which it begins. Other ledgers go on with their numbered codes, which are on papers.
 """
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -20,19 +21,21 @@ _NAMING = frozenset({
     "unit.register",
 })  # fmt: skip
 """The acts that register something under a code and a name."""
+_OPENING = "season.open"
+_CODED = _NAMING | {_OPENING}
 _FOR_THE_SEASON = _NAMING | {"role.grant"}
-_HINT = "Bỏ trống thì sổ đặt mã theo tên. Viết liền, không dấu."
+_HINT = "Bỏ trống thì sổ tự đặt mã. Viết liền, không dấu."
 
 
 def as_proposed(
     ledger: Ledger, act: str, season: str, typed: Typed, asked: Mapping[str, str]
 ) -> Typed:
     """Return a new form without a numbered code, and beginning on the season's first day."""
-    if act not in _FOR_THE_SEASON or not started_by_page(ledger):
+    if act not in _FOR_THE_SEASON | _CODED or not started_by_page(ledger):
         return typed
     typed = [(name, value) for name, value in typed if name != "code" or name in asked]
     first = next((s.starts_on for s in directory(ledger).seasons if s.season == season), None)
-    if "from_day" in asked:
+    if "from_day" in asked or act == _OPENING:
         return typed
     return [*typed, ("from_day", viet_day(first or ledger.journal.at(1).on))]
 
@@ -41,7 +44,7 @@ def with_code_folded(
     ledger: Ledger, act: str, fields: Sequence[FormField]
 ) -> tuple[FormField, ...]:
     """Return a form's fields with that of the code last, in a fold."""
-    if act not in _NAMING or not started_by_page(ledger):
+    if act not in _CODED or not started_by_page(ledger):
         return tuple(fields)
     code = tuple(replace(f, required=False, hint=_HINT) for f in fields if f.name == "code")
     others = (field for field in fields if field.name != "code")
@@ -51,7 +54,18 @@ def with_code_folded(
 def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
     """Return what was typed, with a code made from the name if it has none."""
     given = dict(typed)
-    if act not in _NAMING or given.get("code", "").strip() or not started_by_page(ledger):
+    if act not in _CODED or given.get("code", "").strip() or not started_by_page(ledger):
         return typed
-    code = NewCodes(ledger).of(given.get("name", ""))
+    if act == _OPENING:
+        code = _season_code(ledger, given.get("starts_on", ""))
+    else:
+        code = NewCodes(ledger).of(given.get("name", ""))
     return [*((name, value) for name, value in typed if name != "code"), ("code", code)]
+
+
+def _season_code(ledger: Ledger, starts_on: str) -> str:
+    """Return the year of a typed day, numbered if a season has that code already."""
+    typed = re.search(r"[0-9]{4}", starts_on)
+    year, taken = typed[0] if typed else str(ledger.today().year), ledger.journal.streams("season/")
+    codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
+    return next(code for code in codes if f"season/{code}" not in taken)

@@ -113,7 +113,6 @@ def _first_year(first: date) -> dict[str, str]:
     last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
     one_year = first.year == last.year
     return {
-        "code": str(first.year),
         "name": f"Năm {first.year}" if one_year else f"Năm học {first.year}-{last.year}",
         "kind": "CALENDAR" if one_year else "SCHOOL",
         "starts_on": viet_day(first),

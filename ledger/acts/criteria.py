@@ -1,14 +1,19 @@
 """Acts on the criteria (bộ tiêu chí) of a cluster's groups: the Head decides their issue (B.I)."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Annotated
 
 from pydantic import Field
 
+from ledger.actors import Role
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.combined import Combined
 from ledger.acts.lookups import of_cluster, registered, rules
 from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.rights import DELEGATED, HEAD
+from ledger.acts.scope import resolve
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import (
     BonusInside,
     CriteriaDraft,
@@ -24,6 +29,7 @@ from ledger.aggregates.scorecard import SCORERS
 from ledger.events import Event, standing, viet_stream
 from ledger.fields import NEW_CODE, Called, CodeOf
 from ledger.journal.journal import Receipt
+from ledger.questions.directory import units_in_season
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.regulation import Regulation
 from ledger.terms import ClusterCode, CriterionCode, Document, ReasonText, SeasonCode, UnitCode
@@ -69,6 +75,13 @@ def issue(  # noqa: PLR0913 — each is a field of the body
             "Có, nếu tiêu chí không áp dụng cho đơn vị ở lần trước thì lần này cũng vậy.",
         ),
     ] = True,
+    all_clusters: Annotated[
+        bool | None,
+        Called(
+            "Dùng cho cả các cụm, khối chưa có bộ tiêu chí",
+            "Chỉ Thường trực Hội đồng chọn được; cụm, khối đã có bộ tiêu chí thì giữ nguyên.",
+        ),
+    ] = None,
 ) -> Receipt:
     """Issue the next version of a group's table, for the units named or for every unit.
 
@@ -76,6 +89,9 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     Criteria that did not apply to a unit under the previous version are marked again for this one
     in the same act (R-10: it must be explicit), unless the Head decides otherwise. Without
     `bonus_inside`, the bonus is where the regulation puts it.
+
+    Under an issued regulation the standing body may record a table on behalf of the Head, and
+    with `all_clusters` also for each other cluster of the season that has none yet.
     """
     scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
     kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
@@ -83,14 +99,50 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     draft = CriteriaDraft(
         criteria=criteria, units=units, bonus_inside=bonus_inside, not_applicable=not_applicable
     )
-    return _issue(
-        desk,
-        (season, cluster, group),
-        draft,
-        document=document,
-        reason=reason,
-        keep_exemptions=keep_exemptions,
-    )
+    if not all_clusters:
+        return _issue(
+            _for_head(desk, season, cluster),
+            (season, cluster, group),
+            draft,
+            document=document,
+            reason=reason,
+            keep_exemptions=keep_exemptions,
+        )
+    if desk.mandate.by.role is not Role.STANDING_BODY:
+        raise Refused(f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters")
+    if units:
+        raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
+    whole, notices = Combined(desk), list[str]()
+    for one in (cluster, *_without_criteria(desk, season, but=cluster)):
+        with whole.part() as part:
+            scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
+            notices += _issue(
+                _for_head(replace(part, scope=scope), season, one),
+                (season, one, group),
+                draft,
+                document=document,
+                reason=reason if one == cluster else None,
+                keep_exemptions=keep_exemptions,
+            ).notices
+        desk.faults.refuse()  # every other cluster would repeat the table's errors
+    receipt = whole.record()
+    return receipt._replace(notices=tuple(dict.fromkeys((*receipt.notices, *notices))))
+
+
+def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
+    """Return the context in which the standing body records on behalf of a cluster's head."""
+    if desk.mandate.by.role is not Role.STANDING_BODY or not desk.scope.rules.scoring.review:
+        return desk
+    state = desk.state(Cluster, f"cluster/{cluster}")
+    head = state.holder("HEAD", desk.scope.day(desk.mandate.on), season)
+    return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head))
+
+
+def _without_criteria(desk: Desk, season: str, *, but: str) -> list[str]:
+    """Return the season's other clusters that have members and no table."""
+    sets = desk.states_below(CriteriaSet, f"criteria/{season}/")
+    served = {but, *(one.code(2) for one in sets if one.latest)}
+    return [cluster for cluster in units_in_season(desk.ledger, season) if cluster not in served]
 
 
 @act(

@@ -134,6 +134,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
         may = tuple(_FOR_ITSELF_OR_OFFICE if right == FOR_OFFICE else right for right in may)
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
+    if act == "criteria.issue" and not rules.is_shipped:
+        may = (*may, STANDING_BODY)  # on behalf of the head, as when a season is loaded from files
     if not rules.scoring.review:
         may = tuple(dict.fromkeys(STANDING_BODY if r.role in LEADS else r for r in may))
     return may
@@ -185,6 +187,7 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
         "post": "CHIEFS"
         in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "evaluator": rules.is_shipped,
+        "all_clusters": not rules.is_shipped,
         "meeting": kind is None or has_meeting(rules, kind),
     }
     return frozenset(name for name, there in exists.items() if not there)

@@ -34,10 +34,15 @@ class Checklist(NamedTuple):
     """The codes of the clusters in which some unit has no criteria."""
 
 
+def first_council(ledger: Ledger) -> Council:
+    """Return the council with which the ledger began."""
+    stream = ledger.journal.at(1).stream
+    return Council.folded(stream, ledger.journal.history(stream))
+
+
 def checklist(ledger: Ledger) -> Checklist:
     """Return the preparations of the council with which the ledger began."""
-    stream, today, names = ledger.journal.at(1).stream, ledger.today(), names_now(ledger)
-    council = Council.folded(stream, ledger.journal.history(stream))
+    council, today, names = first_council(ledger), ledger.today(), names_now(ledger)
     seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
     running = (s for s in seasons if not s.closed and s.starts_on <= today)
     season = next(running, seasons[0] if seasons else None)

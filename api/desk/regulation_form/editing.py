@@ -18,6 +18,7 @@ from api.desk.recording import Id, opened_form, send
 from api.desk.regulation_form.draft import KEEP, LEFT_OUT, PASTED, Draft
 from api.desk.regulation_form.entries import RuleEntry
 from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, FormTopic, Step
+from api.desk.regulation_form.short_way import SHORT, examples_for_office, ready_draft
 from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
 from api.desk.sent import SentForm
 from api.desk.sheets import SHEETS, ActSheet, action_for
@@ -94,6 +95,7 @@ def _starts(request: Request, ledger: Ledger, hat: Hat, faults: Sequence[str] = 
         hat=hat,
         names=names_now(ledger),
         examples=[from_text(text) for text in examples().values()],
+        ready=examples_for_office(ledger),
         known=ledger.regulations.offered()[::-1],
         titles=regulations_named(ledger),
         drafts=[(form, Filled(form.typed).value("paper.0.title")) for form in drafts],
@@ -107,7 +109,9 @@ def start(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Respons
     action_for(hat, ACT)
     known, own = regulations_named(ledger), sent.own
     step = STEPS[0].name
-    if source := own.get("_from") or own.get("_correct"):
+    if own.get("_ready") in examples():
+        draft = ready_draft(ledger, own["_ready"], known)
+    elif source := own.get("_from") or own.get("_correct"):
         draft = _copied(ledger, source, known, corrects="_correct" in own)
     elif not sent.files:
         return _starts(request, ledger, hat, ["chưa chọn tệp"])
@@ -202,6 +206,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         to_mend=written.faults,
         wrong=wrong,
         written=written,
+        is_short=bool(draft.value(SHORT)),
         sections=summary(rules) if rules and written.is_read else (),
         left_out=sum(bool(draft.value(f"{row}.borrowed")) for row in {*cases} - {*written.cases}),
         fields=fields,
@@ -267,7 +272,7 @@ def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Respons
     if button.startswith(_GO) and button.removeprefix(_GO) in names:
         return _to(hat, form, button.removeprefix(_GO))
     if button == "next" and not splits and step not in map(_step_with, WrittenDraft(draft).faults):
-        return _to(hat, form, names[names.index(step.name) + 1])
+        return _to(hat, form, _REVIEW if draft.value(SHORT) else names[names.index(step.name) + 1])
     return _to(hat, form, step.name, f"#{place}" if place else "")
 
 

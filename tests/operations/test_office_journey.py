@@ -1,0 +1,260 @@
+"""An office starts alone: one command, a browser and its own two tables, into the next year.
+
+Everything is done in the browser, on today's date, by clicking what can be seen. The only addresses
+that are entered are the printed one and the invitations. `THIDUA_PROGRAM` names another `thidua`
+than the clone's, such as that of an installed wheel.
+"""
+
+import os
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+from datetime import datetime
+from io import BytesIO
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import openpyxl
+import pytest
+from docx import Document
+
+from tests import server
+from tests.operations.running import PATIENCE_SECONDS, Running
+from tests.pages.test_browser import browser
+
+__all__ = ["browser"]
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+PROGRAM = os.environ.get("THIDUA_PROGRAM") or str(Path(sys.executable).with_name("thidua"))
+YEAR = datetime.now(ZoneInfo("Asia/Ho_Chi_Minh")).year
+PASSWORD = "bảy con cò đậu sau vườn nhà"
+FLOWERS = ("Sen", "Mai", "Đào", "Cúc", "Lan", "Huệ", "Sim")
+BLOCKS = {
+    "Khối các trường học": [f"Trường Tiểu học Hoa {name}" for name in FLOWERS],
+    "Khối các tổ dân phố": [f"Tổ dân phố số {n}" for n in range(1, 8)],
+}
+"""The first unit of a block is its head, the second its deputy."""
+UNITS = [unit for units in BLOCKS.values() for unit in units]
+COLLEAGUE = UNITS[2]
+CRITERIA = (
+    (None, "Tổng cộng", 100),
+    ("I", "Thực hiện nhiệm vụ chính trị", 60),
+    ("1", "Hoàn thành kế hoạch năm", 40),
+    (None, "Mỗi chỉ tiêu không đạt trừ 0,5 điểm", None),
+    ("2", "Cải cách hành chính", 20),
+    ("II", "Công tác thi đua, khen thưởng", 40),
+    ("1", "Phát động phong trào", "27,5"),
+    ("2", "Báo cáo đúng hạn", "12.5"),
+)
+
+
+class Official:
+    """Somebody at a browser of their own, whose clicks are counted; typing is no click."""
+
+    def __init__(self, browser, address: str) -> None:
+        self.page = browser.new_context(locale="vi-VN").new_page()
+        self.page.set_default_timeout(20_000)
+        self.clicks = 0
+        self.page.goto(address)
+
+    @property
+    def sees(self) -> str:
+        return self.page.inner_text("main")
+
+    def _shown(self, selector: str, words: str):
+        """Return the first thing that can be seen and begins with the words."""
+        begins = re.compile(rf"^\s*{re.escape(words)}")
+        found = self.page.locator(f":is({selector}):not(.unseen):visible").filter(has_text=begins)
+        assert found.count(), f"no «{words}» in: {self.page.inner_text('body')}"
+        return found.first
+
+    def click(self, *labels: str) -> str:
+        """Click links or buttons that lead to another page; return the last page's text."""
+        for label in labels:
+            self.clicks += 1
+            with self.page.expect_navigation():
+                self._shown("a, button", label).click()
+        return self.sees
+
+    def tick(self, label: str) -> None:
+        """Click a radio button, a check box or a fold."""
+        self.clicks += 1
+        self._shown("label, summary", label).click()
+
+    def choose(self, label: str, option: str) -> None:
+        """Open a list and pick from it: two clicks."""
+        self.clicks += 2
+        field = self.page.get_by_label(label).first
+        field.select_option(field.locator("option", has_text=option).first.get_attribute("value"))
+
+    def attach(self, name: str, content: bytes) -> None:
+        """Open the file chooser and pick a file: two clicks."""
+        self.clicks += 2
+        with self.page.expect_file_chooser() as opened:
+            self.page.locator("input[type=file]:visible").first.click()
+        opened.value.set_files({"name": name, "mimeType": "", "buffer": content})
+
+    def type(self, label: str, *values: str) -> None:
+        """Type into the first fields with a label."""
+        assert not label.startswith("Mã")
+        fields = self.page.get_by_label(label).and_(self.page.locator("input:visible"))
+        assert fields.count() >= len(values), f"no «{label}» in: {self.sees}"
+        for n, value in enumerate(values):
+            fields.nth(n).fill(value)
+
+    def record(self, check: str = "Kiểm tra") -> str:
+        """Check a form and record it; return what the check said."""
+        checked = self.click(check)
+        assert checked.startswith("Kiểm tra trước khi ghi"), checked
+        if self.page.locator("[name=_sure]").count():
+            self.clicks += 1
+            self.page.check("[name=_sure]")
+        assert self.click("Ghi vào sổ").startswith("Đã ghi vào sổ"), self.sees
+        return checked
+
+    def download(self, label: str) -> bytes:
+        self.clicks += 1
+        with self.page.expect_download() as coming:
+            self._shown("a, button", label).click()
+        return Path(coming.value.path()).read_bytes()
+
+    def home(self, *labels: str) -> str:
+        return self.click("Sổ cái thi đua", *labels)
+
+
+@pytest.fixture
+def printed_address():
+    """The address that `thidua start` prints on an empty data directory, with two workers."""
+    data = Path(tempfile.mkdtemp(prefix="thidua-test-", dir=server.place()))
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    ours = ("THIDUA_", "DATABASE_URL", "PYTHONPATH", "HOST")
+    settings = {name: value for name, value in os.environ.items() if not name.startswith(ours)}
+    settings |= {"THIDUA_DATA": str(data), "THIDUA_WORKERS": "2", "PORT": str(port)}
+    with (
+        tempfile.NamedTemporaryFile("w+") as errors,
+        subprocess.Popen(
+            [PROGRAM, "start"], env=settings, cwd=data, stdout=subprocess.PIPE, stderr=errors,
+            text=True,
+        ) as process,
+    ):  # fmt: skip
+        try:
+            service = Running(process, Path(errors.name), data)
+            yield next(line for line in process.stdout if f"{service.address}/" in line).strip()
+        finally:
+            process.terminate()
+            status = process.wait(PATIENCE_SECONDS)
+            shutil.rmtree(data)
+        assert (status, service.lines("Traceback")) == (0, []), service.said()
+
+
+def saved(file) -> bytes:
+    file.save(content := BytesIO())
+    return content.getvalue()
+
+
+def workbook(rows) -> bytes:
+    book = openpyxl.Workbook()
+    for row in rows:
+        book.active.append(row)
+    return saved(book)
+
+
+def unit_list() -> bytes:
+    """A letterhead and a title, a row before each block, units numbered anew, a signature."""
+    rows = [["UBND PHƯỜNG MẪU"], [f"DANH SÁCH CÁC KHỐI THI ĐUA NĂM {YEAR}"], []]
+    rows.append(["STT", "Tên đơn vị", "Người liên hệ", "Email", "Ghi chú"])
+    for roman, (block, units) in zip(("I", "II"), BLOCKS.items(), strict=True):
+        rows.append([roman, f"{block} (7 đơn vị)"])
+        for n, unit in enumerate(units, 1):
+            k, lead = UNITS.index(unit) + 1, {1: "Khối trưởng", 2: "Khối phó"}.get(n)
+            rows.append([n, unit, f"Người Mẫu {k}", f"mau{k}@example.vn", lead])
+    return workbook([*rows, [], [None, None, None, "NGƯỜI LẬP BIỂU"]])
+
+
+def criteria_table() -> bytes:
+    """In Word: a merged header of two rows, the total first, a note between the criteria."""
+    word = Document()
+    word.add_paragraph(f"BẢNG TIÊU CHÍ CHẤM ĐIỂM THI ĐUA NĂM {YEAR}")
+    header = (("STT", "Nội dung", "ĐIỂM"), (None, None, "Chuẩn", "Thưởng", "Trừ"))
+    table = word.add_table(len(header) + len(CRITERIA), 5)
+    for first, last in (((0, 0), (1, 0)), ((0, 1), (1, 1)), ((0, 2), (0, 4))):
+        table.cell(*first).merge(table.cell(*last))
+    for r, row in enumerate((*header, *CRITERIA)):
+        for c, value in enumerate(row):
+            if value is not None:
+                table.cell(r, c).text = str(value)
+    return saved(word)
+
+
+def found_office(clerk: Official) -> None:
+    clerk.type("Tên cơ quan", "Phường Mẫu")
+    clerk.tick("Phường")
+    clerk.click("Tiếp tục")
+    clerk.type("Họ và tên", "Nguyễn Văn Mẫu")
+    clerk.type("Tên đăng nhập", "van.mau")
+    clerk.type("mật khẩu", PASSWORD, PASSWORD)
+    assert "Chuẩn bị sổ: còn 7 việc" in clerk.click("Mở sổ")
+
+
+def adopt_regulation(clerk: Official) -> None:
+    """Take the likeliest example, and bring it from 1000 points to the office's 100."""
+    clerk.click("Ghi quy chế", "Dùng mẫu cho")
+    clerk.type("Số (nếu có)", "15")
+    clerk.type("Ngày ký", f"01/01/{YEAR}")
+    assert "Giấy khen của Chủ tịch UBND phường" in clerk.click("Lưu và tiếp tục")
+    clerk.click("3. ")
+    clerk.type("Thang điểm", "100")
+    clerk.click("4. ")
+    clerk.type("Mốc điểm", "93", "88", "80")
+    assert "lấy từ mẫu" in clerk.click("Lưu và tiếp tục")
+    clerk.record()
+    clerk.home("Mở năm thi đua")
+    assert not clerk.page.locator("[name=code]").is_visible()
+    clerk.record()
+
+
+def load_tables(clerk: Official) -> dict[str, str]:
+    """Load both tables; return the address on each unit's invitation."""
+    clerk.home("Nạp danh sách đơn vị")
+    clerk.attach("DS khối thi đua.xlsx", unit_list())
+    assert "Sẽ ghi cho 14 đơn vị" in clerk.click("Đọc danh sách")
+    clerk.click("Ghi vào sổ")
+    slips = clerk.page.locator(".invitation-slip")
+    invitations = {
+        unit: slips.filter(has_text=unit).locator("input").input_value() for unit in UNITS
+    }
+    clerk.home("Nạp bảng tiêu chí")
+    clerk.attach("Bảng điểm chuẩn.docx", criteria_table())
+    assert "4 tiêu chí có điểm, cộng lại 100,00 điểm" in clerk.click("Đọc tệp")
+    clerk.click("Đưa vào phiếu")
+    print(clerk.sees)
+    clerk.tick("Dùng cho cả các cụm, khối")
+    checked = clerk.record()
+    print(checked)
+    assert all(block in checked for block in BLOCKS)
+    return invitations
+
+
+def invited(browser, address: str) -> Official:
+    person = Official(browser, address)
+    person.clicks += 1  # the link in the invitation
+    person.type("mật khẩu", PASSWORD, PASSWORD)
+    person.click("Đặt mật khẩu và vào sổ cái")
+    return person
+
+
+def send_self_score(colleague: Official) -> None:
+    colleague.click("Tự chấm điểm")
+    for n, points in enumerate(("38", "19,5", "27", "12")):
+        colleague.page.locator("td.points input").nth(n).fill(points)
+    assert "96,50" in colleague.record()
+
+
+def test_from_one_command_to_a_signed_proposal_and_into_the_next_year(browser, printed_address):
+    clerk = Official(browser, printed_address)
+    import explore; explore.go(globals() | locals())
