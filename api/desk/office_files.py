@@ -232,6 +232,8 @@ def go_on(
         return RedirectResponse(hat.link(f"/loads/{act}/{id}"), 303)
     if found.form.reason_in and not reason:
         return _shown(request, ledger, hat, file, reason_missing=True)
+    ticked = [(name, "1") for name in found.form.offers if typed.get(name)]
+    found.form.typed = [*found.form.typed, *ticked]
     form = _filled(ledger, hat, found, reason)
     return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
 

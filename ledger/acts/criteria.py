@@ -29,6 +29,7 @@ from ledger.aggregates.scorecard import SCORERS
 from ledger.events import Event, standing, viet_stream
 from ledger.fields import NEW_CODE, Called, CodeOf
 from ledger.journal.journal import Receipt
+from ledger.ledger import Ledger
 from ledger.questions.directory import units_in_season
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.regulation import Regulation
@@ -113,7 +114,7 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     if units:
         raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
     whole, notices = Combined(desk), list[str]()
-    for one in (cluster, *_without_criteria(desk, season, but=cluster)):
+    for one in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
         with whole.part() as part:
             scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
             notices += _issue(
@@ -138,11 +139,12 @@ def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head))
 
 
-def _without_criteria(desk: Desk, season: str, *, but: str) -> list[str]:
+def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
     """Return the season's other clusters that have members and no table."""
-    sets = desk.states_below(CriteriaSet, f"criteria/{season}/")
+    histories = ledger.journal.below(f"criteria/{season}/")
+    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
     served = {but, *(one.code(2) for one in sets if one.latest)}
-    return [cluster for cluster in units_in_season(desk.ledger, season) if cluster not in served]
+    return [cluster for cluster in units_in_season(ledger, season) if cluster not in served]
 
 
 @act(

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
 from ledger.acts.policy import LEADS
+from ledger.acts.criteria import without_criteria
 from ledger.acts.rights import Right
 from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
 from ledger.aggregates.award import Award, Level
@@ -98,6 +99,13 @@ class KnownPlace:
     def needless(self) -> frozenset[str]:
         """Return the fields of the act that are about something the regulation does not have."""
         return needless_fields(self.rules, self._action.name)
+
+    @cached_property
+    def clusters_lacking_criteria(self) -> Sequence[str]:
+        """Return the other clusters without criteria, if this role can record a table for all."""
+        if self._by.role is not Role.STANDING_BODY or "all_clusters" in self.needless:
+            return ()
+        return without_criteria(self._ledger, self._place["season"], but=self._place["cluster"])
 
     @cached_property
     def _stages(self) -> dict[str, str]:

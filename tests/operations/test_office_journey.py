@@ -30,7 +30,8 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 PROGRAM = os.environ.get("THIDUA_PROGRAM") or str(Path(sys.executable).with_name("thidua"))
-YEAR = datetime.now(ZoneInfo("Asia/Ho_Chi_Minh")).year
+TODAY = datetime.now(ZoneInfo("Asia/Ho_Chi_Minh")).date()
+YEAR = TODAY.year
 PASSWORD = "bảy con cò đậu sau vườn nhà"
 FLOWERS = ("Sen", "Mai", "Đào", "Cúc", "Lan", "Huệ", "Sim")
 BLOCKS = {
@@ -58,7 +59,7 @@ class Official:
     def __init__(self, browser, address: str) -> None:
         self.page = browser.new_context(locale="vi-VN").new_page()
         self.page.set_default_timeout(20_000)
-        self.clicks = 0
+        self.clicks = 1  # the address itself
         self.page.goto(address)
 
     @property
@@ -69,7 +70,7 @@ class Official:
         """Return the first thing that can be seen and begins with the words."""
         begins = re.compile(rf"^\s*{re.escape(words)}")
         found = self.page.locator(f":is({selector}):not(.unseen):visible").filter(has_text=begins)
-        assert found.count(), f"no «{words}» in: {self.page.inner_text('body')}"
+        assert found.count(), f"no «{words}» in: {self.sees}"
         return found.first
 
     def click(self, *labels: str) -> str:
@@ -85,10 +86,10 @@ class Official:
         self.clicks += 1
         self._shown("label, summary", label).click()
 
-    def choose(self, label: str, option: str) -> None:
+    def choose(self, label: str, option: str, nth: int = 0) -> None:
         """Open a list and pick from it: two clicks."""
         self.clicks += 2
-        field = self.page.get_by_label(label).first
+        field = self.page.get_by_label(label).nth(nth)
         field.select_option(field.locator("option", has_text=option).first.get_attribute("value"))
 
     def attach(self, name: str, content: bytes) -> None:
@@ -100,10 +101,10 @@ class Official:
 
     def type(self, label: str, *values: str) -> None:
         """Type into the first fields with a label."""
-        assert not label.startswith("Mã")
         fields = self.page.get_by_label(label).and_(self.page.locator("input:visible"))
         assert fields.count() >= len(values), f"no «{label}» in: {self.sees}"
         for n, value in enumerate(values):
+            assert fields.nth(n).get_attribute("name") != "code"
             fields.nth(n).fill(value)
 
     def record(self, check: str = "Kiểm tra") -> str:
@@ -191,6 +192,19 @@ def criteria_table() -> bytes:
     return saved(word)
 
 
+def self_scores(units: list[str]) -> bytes:
+    """A sheet for each unit: 83 points for the first, one less for each after it."""
+    book = openpyxl.Workbook()
+    book.remove(book.active)
+    for n, unit in enumerate(units):
+        sheet, points = book.create_sheet(unit), iter((30 - n, 18, 25, 10))
+        sheet.append([f"Đơn vị: {unit}"])
+        sheet.append(["STT", "Nội dung", "Điểm chuẩn", "Điểm tự chấm"])
+        for row in CRITERIA[1:]:
+            sheet.append([*row, next(points) if row[0] in {"1", "2"} else None])
+    return saved(book)
+
+
 def found_office(clerk: Official) -> None:
     clerk.type("Tên cơ quan", "Phường Mẫu")
     clerk.tick("Phường")
@@ -231,18 +245,14 @@ def load_tables(clerk: Official) -> dict[str, str]:
     clerk.home("Nạp bảng tiêu chí")
     clerk.attach("Bảng điểm chuẩn.docx", criteria_table())
     assert "4 tiêu chí có điểm, cộng lại 100,00 điểm" in clerk.click("Đọc tệp")
-    clerk.click("Đưa vào phiếu")
-    print(clerk.sees)
-    clerk.tick("Dùng cho cả các cụm, khối")
-    checked = clerk.record()
-    print(checked)
-    assert all(block in checked for block in BLOCKS)
+    clerk.tick("Dùng cho cả 1 cụm, khối khác")
+    checked = clerk.record("Đưa vào phiếu")
+    assert all(f"ghi thay {head}" in checked for head, *_ in BLOCKS.values())
     return invitations
 
 
 def invited(browser, address: str) -> Official:
     person = Official(browser, address)
-    person.clicks += 1  # the link in the invitation
     person.type("mật khẩu", PASSWORD, PASSWORD)
     person.click("Đặt mật khẩu và vào sổ cái")
     return person
@@ -255,6 +265,95 @@ def send_self_score(colleague: Official) -> None:
     assert "96,50" in colleague.record()
 
 
+def open_for_block(clerk: Official, page: str, block: str) -> None:
+    clerk.click(page)
+    clerk.choose("Cụm, khối", block)
+    clerk.click("Tiếp tục")
+
+
+def enter_for_the_others(clerk: Official) -> None:
+    """Load the self-scores that came as files, and record the party ratings."""
+    for block, units in BLOCKS.items():
+        open_for_block(clerk, "Nhập điểm tự chấm", block)
+        clerk.attach("Tự chấm.xlsx", self_scores([u for u in units if u != COLLEAGUE]))
+        clerk.click("Đọc tệp")
+        clerk.record("Đưa vào phiếu")
+    clerk.click("Việc khác", "Ghi nhận xếp loại tổ chức đảng theo danh sách")
+    for n in range(len(UNITS)):
+        clerk.choose("Mức", "Hoàn thành nhiệm vụ", n)
+    clerk.tick("chính thức")
+    clerk.type("Nơi xếp loại", "Đảng ủy phường Mẫu")
+    clerk.type("Tính đến ngày", f"01/01/{YEAR}")
+    clerk.type("Loại, số và ngày", "Thông báo số 9-TB/ĐU")
+    clerk.record()
+
+
+def review_and_nominate(head: Official, best: str) -> None:
+    """Review a block and hold both meetings; the best unit is to lead next year."""
+    for step in ("7 phiếu đã gửi", "7 phiếu đã đủ điểm"):
+        head.home("Rà soát điểm")
+        head.record(step)
+    head.click("Họp trừ bị")
+    head.record()
+    head.click("Hội nghị tổng kết")
+    head.choose(f"Mức khen thưởng, {best}", "Giấy khen")
+    head.choose("Cụm, khối trưởng", best)
+    head.type("Loại, số và ngày", "Biên bản số 3/BB-KTĐ")
+    head.record()
+
+
+def sign_proposal(clerk: Official) -> None:
+    for block in BLOCKS:
+        open_for_block(clerk, "Thẩm định điểm", block)
+        clerk.record()
+    clerk.home("Ghi thể thức văn bản")
+    clerk.type("Địa danh", "Mẫu")
+    clerk.type("Chữ viết tắt", "HĐTĐKT")
+    clerk.click("Lưu")
+    clerk.home("Khen thưởng", "Lập tờ trình", "Lập bản để ký")
+    word = Document(BytesIO(clerk.download("Tải bản Word")))
+    cells = [cell for table in word.tables for row in table.rows for cell in row.cells]
+    paper = " | ".join(part.text for part in (*word.paragraphs, *cells))
+    for says in (
+        "Chủ tịch UBND phường Mẫu",
+        f"số 15/QĐ-UBND ngày 01/01/{YEAR} của UBND phường Mẫu",
+        f"{COLLEAGUE} | Khối các trường học | 96,50",
+        "Tổ dân phố số 1 | Khối các tổ dân phố | 83,00",
+    ):
+        assert says in paper
+    assert not any(word in paper for word in ("ví dụ", "quận", "Điều 9", "KHOI-"))
+    clerk.type("Số", "7")
+    clerk.type("Ngày ban hành", f"{TODAY:%d/%m/%Y}")
+    assert "7/TTr-HĐTĐKT" in clerk.click("Lập bản để ký")
+    signed = clerk.download("tải bản để ký") + b"\n% signed\n"
+    clerk.attach("Tờ trình đã ký.pdf", signed)
+    clerk.click("Gửi bản đã ký")
+    assert clerk.download("bản đã ký") == signed
+
+
 def test_from_one_command_to_a_signed_proposal_and_into_the_next_year(browser, printed_address):
     clerk = Official(browser, printed_address)
-    import explore; explore.go(globals() | locals())
+    found_office(clerk)
+    adopt_regulation(clerk)
+    invitations = load_tables(clerk)
+    colleague = invited(browser, invitations[COLLEAGUE])
+    send_self_score(colleague)
+    to_first_score = clerk.clicks + colleague.clicks
+    assert to_first_score <= 40
+
+    enter_for_the_others(clerk)
+    heads = [invited(browser, invitations[head]) for head, *_ in BLOCKS.values()]
+    for head, best in zip(heads, (COLLEAGUE, "Tổ dân phố số 1"), strict=True):
+        review_and_nominate(head, best)
+    sign_proposal(clerk)
+    to_proposal = sum(person.clicks for person in (clerk, colleague, *heads))
+
+    clerk.clicks = 0
+    clerk.home("Mở năm sau từ năm nay")
+    assert clerk.record().count("chép từ bộ tiêu chí") == len(BLOCKS)
+    assert clerk.clicks <= 6
+    assert f"Khối trưởng, năm {YEAR + 1}" in colleague.home()
+    print(f"clicks: {to_first_score} to the first self-score, {to_proposal} in all to the signed "
+          f"proposal, {clerk.clicks} into the next year")  # fmt: skip
+    for person in (clerk, colleague, *heads):
+        person.page.context.close()

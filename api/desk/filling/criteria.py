@@ -31,6 +31,7 @@ from ledger.tables.office_tables import OfficeTable
 from ledger.values import viet
 
 ACT = "criteria.issue"
+_ALL = "all_clusters"
 
 
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
@@ -38,7 +39,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     rows = read_criteria(table, criteria_rows(table))
     defaults = [*_ask_for_lacking(table, choices, rows)]
     above = {row.parent for row in rows.values()}
-    filled = [(name, value) for name, value in typed if not name.startswith("criteria.")]
+    filled = [(n, value) for n, value in typed if n.partition(".")[0] not in {"criteria", _ALL}]
     for n, row in enumerate(rows.values()):
         given = row._asdict()
         del given["row"]
@@ -53,6 +54,8 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     now = {criterion.code: criterion for criterion in choices.criteria} if rows else {}
     form.sent = [*_differences(now, rows)]
     form.reason_in = ["reason"] if now and form.sent else []
+    if others := choices.clusters_lacking_criteria:
+        form.offers = {_ALL: f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí"}
     form.is_empty = not rows
     form.is_known = bool(now) and not form.sent and not table.faults
     return form
