@@ -18,6 +18,7 @@ from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
 from ledger.questions.board import act_for
 from ledger.questions.calendar import DutyView, duties_of_cluster
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.coming_season import awaits_next
 from ledger.questions.present_roles import AtWork, PresentRole, at_work
 from ledger.questions.turns import Turn, turns
@@ -143,7 +144,7 @@ def _links(ledger: Ledger, role: PresentRole, season: str | None, board: str) ->
     """Return the pages of a role: its desk, then what it reads most."""
     pages = [] if role.role in READERS else [("Việc cần làm", board)]
     if season:
-        pages += _of_unit(ledger, season, role.body) if role.role is Role.MEMBER else ()
+        pages += _of_unit(ledger, season, role) if role.role is Role.MEMBER else ()
         pages += _pages(role, f"/seasons/{season}")
     if role.role in {Role.STANDING_BODY, Role.ADMIN}:
         pages.append(("Quy định", "/regulations"))
@@ -152,16 +153,27 @@ def _links(ledger: Ledger, role: PresentRole, season: str | None, board: str) ->
     return [*(MenuLink(name, path) for name, path in pages), *([onward] if onward else ())]
 
 
-def _of_unit(ledger: Ledger, season: str, unit: str) -> Iterable[tuple[str, str]]:
+def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[str, str]]:
     """Yield the pages of a unit, as far as the season has something to show on them."""
+    unit = role.body
     card = f"scorecard/{season}/{unit}"
     has_card = card in ledger.journal.streams(card)
     if has_card:
         yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
+    elif _awaits_self_score(ledger, season, role):
+        yield "Tự chấm điểm", f"{desk(role)}/acts/scorecard.submit?{urlencode({'season': season})}"
     with ledger.glancing() as connection:
         is_known = has_card or unit in known_now(connection, season, [unit]).known
     if is_known:
         yield "Điều kiện xét khen thưởng", f"/seasons/{season}/units/{unit}/eligibility"
+
+
+def _awaits_self_score(ledger: Ledger, season: str, role: PresentRole) -> bool:
+    """Tell whether a unit can score itself; an office's regulation may have no duty to say so."""
+    rules = rules_at_hand(ledger, season)
+    if rules.is_shipped or not rules.scoring.self:
+        return False
+    return bool(ledger.journal.streams(f"criteria/{season}/{role.cluster}/"))
 
 
 def _pages(role: PresentRole, season: str) -> Iterable[tuple[str, str]]:

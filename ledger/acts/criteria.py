@@ -110,7 +110,9 @@ def issue(  # noqa: PLR0913 — each is a field of the body
             keep_exemptions=keep_exemptions,
         )
     if desk.mandate.by.role is not Role.STANDING_BODY:
-        raise Refused(f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters")
+        raise Refused(
+            f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters"
+        )
     if units:
         raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
     whole, notices = Combined(desk), list[str]()

@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
-from ledger.acts.policy import LEADS
 from ledger.acts.criteria import without_criteria
+from ledger.acts.policy import LEADS
 from ledger.acts.rights import Right
 from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
 from ledger.aggregates.award import Award, Level

@@ -90,6 +90,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     clerk.open("/", "Mở năm thi đua")
     shipped = clerk.page.main.one("select", name="regulation").all("option")[-1]
     clerk.record({"regulation": shipped.text})
+    assert ledger.journal.streams("season/") == ("season/2026",)
     assert "còn 4 việc" in clerk.open("/")
     for line in ("Nạp danh sách đơn vị", "Mời người của các đơn vị"):
         clerk.open("/", line)

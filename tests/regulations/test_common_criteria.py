@@ -1,0 +1,37 @@
+"""Under an office's own regulation the standing body records one table for many clusters."""
+
+from datetime import date
+
+from ledger.refusals import Refused
+from tests.acts.conftest import CRITERIA, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS
+from tests.regulations.ward import SEASON, WARD, under
+
+ACT, FIRST = "criteria.issue", date(2026, 1, 1)
+
+
+def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office):
+    ward = under(office.stand, WARD, None)
+    for cluster in ("C2", "C3"):
+        ward.put(
+            "cluster.establish", STANDING, code=cluster, name=f"Khối {cluster}", kind="KHOI",
+            council="HD", from_day=FIRST, document=PAPER,
+        )  # fmt: skip
+        unit = f"DV-{cluster}"
+        ward.put("unit.register", STANDING, code=unit, name=f"Tổ {cluster}", from_day=FIRST)
+        ward.put(
+            "cluster.admit", STANDING, cluster=cluster, unit=unit, from_day=FIRST, document=PAPER
+        )
+    table = {"season": SEASON, "group": "CHUNG", "criteria": CRITERIA}
+    ward.put(ACT, STANDING, cluster="C3", **table)
+
+    for_all = table | {"cluster": "C1", "all_clusters": True}
+    assert "chỉ Thường trực" in str(ward.refused(Refused, ACT, HEAD, **for_all))
+    assert "không nêu riêng" in str(
+        ward.refused(Refused, ACT, STANDING, units=UNITS[:1], **for_all)
+    )
+    ward.refused(Refused, ACT, STANDING, **(for_all | {"criteria": CRITERIA[:2]}))
+    events = ward.put(ACT, STANDING, **for_all).events
+    assert [(event.stream, event.on_behalf_of) for event in events] == [
+        (f"criteria/{SEASON}/C1/CHUNG", HEAD_UNIT),
+        (f"criteria/{SEASON}/C2/CHUNG", None),
+    ]
