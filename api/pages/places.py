@@ -161,7 +161,7 @@ def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[s
     if has_card:
         yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
     elif _awaits_self_score(ledger, season, role):
-        yield "Tự chấm điểm", f"{desk(role)}/acts/scorecard.submit?{urlencode({'season': season})}"
+        yield "Tự chấm điểm", f"{desk(role)}/seasons/{season}/units/{unit}/self-score"
     with ledger.glancing() as connection:
         is_known = has_card or unit in known_now(connection, season, [unit]).known
     if is_known:

@@ -353,7 +353,7 @@ def test_from_one_command_to_a_signed_proposal_and_into_the_next_year(browser, p
     assert clerk.record().count("chép từ bộ tiêu chí") == len(BLOCKS)
     assert clerk.clicks <= 6
     assert f"Khối trưởng, {COLLEAGUE}, năm {YEAR + 1}" in colleague.home()
-    print(f"clicks: {to_first_score} to the first self-score, {to_proposal} in all to the signed "
-          f"proposal, {clerk.clicks} into the next year")  # fmt: skip
+    counts = {"first self-score": to_first_score, "signed": to_proposal, "next year": clerk.clicks}
+    print("Clicks:", counts)  # noqa: T201 — shown with -s
     for person in (clerk, colleague, *heads):
         person.page.context.close()
