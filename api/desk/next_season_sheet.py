@@ -12,16 +12,18 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
-from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
+from api.desk.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.filled import typed_from
 from api.desk.hats import Hat, Worn
+from api.desk.rows import APART
 from api.desk.sheets import SHEETS, ActSheet, begun
 from api.pages.menu import NEXT_SEASON
 from api.pages.rendering import Page, render
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
-from ledger.acts.next_season import NextCluster, NextMember, proposed_row
+from ledger.acts.next_season import NextCluster, NextMember, NextTable, proposed_row
 from ledger.acts.steps import scopes_of
+from ledger.aggregates.criteria import Criterion
 from ledger.desk import letterheads, shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed
@@ -48,6 +50,15 @@ class CarriedRow(NamedTuple):
     code: str
     name: str
     held: Mapping[str, str]
+
+
+class CarriedTable(NamedTuple):
+    """A table of criteria that a cluster takes over; it has `rows` once somebody changes it."""
+
+    cluster: str
+    group: str
+    name: str
+    rows: tuple[FormField, ...]
 
 
 @router.get(NEXT_SEASON)
@@ -87,11 +98,11 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     of_season = drawn(action.body, filled, choices=choices, only=_OF_SEASON)
     besides = ("from_day", "document") if led else ("document",)
     fields = drawn(action.body, filled, choices=choices, only=besides)
-    at_fields = [
-        (f.name, says) for _, f in wrong_fields((*of_season, *fields)) for says in f.faults
-    ]
-    others = elsewhere((*of_season, *fields), filled)
     clusters = list(_rows(filled, "clusters", "cluster", _clusters(coming)))
+    tables = list(_tables(ledger, hat.actor, season, coming, clusters, filled))
+    shown = (*of_season, *fields, *(field for table in tables for field in table.rows))
+    at_fields = [(f.name, says) for _, f in wrong_fields(shown) for says in f.faults]
+    others = elsewhere(shown, filled)
     members = list(_rows(filled, "members", "unit", _members(coming)))
     return render(
         request,
@@ -110,6 +121,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         fields=fields,
         clusters=clusters,
         with_criteria=[code for code, one in coming.clusters.items() if one.criteria],
+        tables=tables,
         members=members,
         moved=any(row.held["cluster"] != (coming.members[row.code] or "") for row in members),
         letterheads={
@@ -138,6 +150,44 @@ def _rows(
             part: filled.value(name + part) if code in typed else one or "" for part, one in row
         }
         yield CarriedRow(code, name, held)
+
+
+def _tables(
+    ledger: Ledger,
+    by: Actor,
+    season: str,
+    coming: ComingSeason,
+    clusters: Iterable[CarriedRow],
+    filled: Filled,
+) -> Iterator[CarriedTable]:
+    """Yield the tables that are copied; one that got its first row is filled with this year's."""
+    numbers = filled.rows("tables")
+    typed = {
+        (filled.value(f"tables.{n}.cluster"), filled.value(f"tables.{n}.group")): n for n in numbers
+    }
+    free = count(numbers[-1] + 1)
+    for row in clusters:
+        source = coming.clusters.get(row.held["criteria_of"])
+        for one in source.criteria if source else ():
+            key = row.code, one.code(3)
+            name = f"tables.{typed[key] if key in typed else next(free)}."
+            rows: tuple[FormField, ...] = ()
+            if begun := filled.below(f"{name}criteria."):
+                is_new = all(field.endswith(f".{GIVEN}") for field in begun)
+                held = _as_issued(name, one.sets[one.latest].criteria) if is_new else filled
+                place = {"season": season, "cluster": one.code(2), "group": one.code(3)}
+                choices = Choices(ledger, by, ACTIONS["criteria.issue"], place)
+                rows = drawn(NextTable, held, name, choices, only=("criteria",))
+            yield CarriedTable(*key, name, rows)
+
+
+def _as_issued(name: str, criteria: Iterable[Criterion]) -> Filled:
+    """Return a table's rows as they would be typed, with room for others between them."""
+    typed = []
+    for n, criterion in enumerate(criteria, start=1):
+        row = f"{name}criteria.{n * APART}"
+        typed += [(f"{row}.{GIVEN}", ""), *typed_from(criterion, row)]
+    return Filled(typed)
 
 
 SHEETS[ACT] = ActSheet(NEXT_SEASON, draw, begin=begin)

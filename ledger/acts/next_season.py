@@ -16,17 +16,17 @@ from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.clusters import ONE_DAY, admit, leave, rename
 from ledger.acts.clusters_leadership import assign
 from ledger.acts.combined import Combined
-from ledger.acts.criteria import clone
+from ledger.acts.criteria import clone, issue
 from ledger.acts.needed import NeededWhen
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import resolve
 from ledger.acts.seasons import SEASON, open_season
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.criteria import CriteriaSet, TableRows
 from ledger.aggregates.criteria.criteria import problems
 from ledger.aggregates.season import EndsOn, RegulationCode, Season, StartsOn
-from ledger.fields import NEW_CODE, Called
+from ledger.fields import NEW_CODE, Called, CodeOf
 from ledger.journal.journal import Receipt
 from ledger.questions.coming_season import (
     ComingSeason,
@@ -61,6 +61,16 @@ class NextMember(Value):
 
     unit: UnitCode
     cluster: ClusterCode | None = None
+
+
+class NextTable(Value):
+    """A table of criteria that a cluster takes over with changes; without rows, it has none."""
+
+    cluster: ClusterCode
+    group: Annotated[
+        Code, Called("Nhóm", "Mã nhóm của bộ tiêu chí được chép.", "CHUNG"), CodeOf("group")
+    ]
+    criteria: Annotated[TableRows, Field(max_length=1_000), JUDGES_OTHERS] = ()
 
 
 @act(
@@ -107,6 +117,12 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     document: Annotated[
         Document | None, NeededWhen("khi đổi tên hoặc thành viên của cụm, khối")
     ] = None,
+    tables: Annotated[
+        tuple[NextTable, ...],
+        Called("Bộ tiêu chí có sửa", "Bộ tiêu chí không nêu ở đây thì chép nguyên."),
+        Field(max_length=1_000),
+        JUDGES_OTHERS,
+    ] = (),
 ) -> Receipt:
     """Open the next season with this one's regulation, members and criteria, and its new leaders.
 
@@ -132,6 +148,8 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     rules = desk.ledger.regulations.by_id(coming.regulation)
     desk = replace(desk, mandate=replace(desk.mandate, regulation=coming.regulation, rules=rules))
     opening = _Opening(desk, Combined(desk), season, coming, document, {**coming.members})
+    opening.changed = {(t.cluster, t.group): (n, t) for n, t in enumerate(tables) if t.criteria}
+    desk.faults.once((f"{table.cluster}/{table.group}" for table in tables), field="tables")
     opening.notices += regulation_remarks(desk.ledger, this, coming.regulation, coming.ends_on)
     with opening.whole.part() as part:
         _open(part, this, coming)
@@ -141,6 +159,9 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     rows = {cluster: proposed_row(coming, cluster) for cluster in coming.clusters}
     for row in (rows | {row.cluster: row for row in clusters}).values():
         opening.carry(row, places.get(row.cluster, ("clusters",)), from_day)
+    for n, table in opening.changed.values():
+        says = f"năm sau {table.cluster} không chép bộ tiêu chí này, nên không sửa ở đây được"
+        desk.faults.check(sound=False, says=says, path=("tables", n))
     receipt = opening.whole.record()
     names = names_now(desk.ledger)
     return receipt._replace(notices=(*receipt.notices, *map(names.within, opening.notices)))
@@ -202,6 +223,8 @@ class _Opening:
     document: DocumentRef | None
     members: dict[str, str | None]
     notices: list[str] = field(default_factory=list)
+    changed: dict[tuple[str, str], tuple[int, NextTable]] = field(default_factory=dict)
+    """The changed tables that are not issued yet, with their rows' index, by cluster and group."""
 
     def move(self, member: NextMember, path: _Path) -> None:
         """Take a unit out of its cluster and into another, if it is to change."""
@@ -274,14 +297,24 @@ class _Opening:
             units = tuple(unit for unit in table.units if unit in members)
             if table.units and not units:
                 continue
-            if wrong := problems(table.criteria, bonus_inside=table.bonus_inside, regulation=rules):
+            inside, group = table.bonus_inside, one.code(3)
+            n, changed = self.changed.pop((cluster, group), (0, None))
+            if changed and changed.criteria != table.criteria:
+                with self._part(cluster, ("tables", n), head) as part:
+                    self.notices += issue(
+                        part, self.coming.code, cluster, group, criteria=changed.criteria,
+                        bonus_inside=inside if rules.is_shipped else None, units=units,
+                        not_applicable=table.not_applicable,
+                    ).notices  # fmt: skip
+            elif wrong := problems(table.criteria, bonus_inside=inside, regulation=rules):
                 self._note(cluster, f"theo quy định năm sau, {wrong[0]}, nên {_LATER}")
                 continue
-            with self._part(cluster, path, head) as part:
-                self.notices += clone(
-                    part, self.coming.code, cluster, one.code(3), from_season=self.season,
-                    from_cluster=source, units=units,
-                ).notices  # fmt: skip
+            else:
+                with self._part(cluster, path, head) as part:
+                    self.notices += clone(
+                        part, self.coming.code, cluster, group, from_season=self.season,
+                        from_cluster=source, units=units,
+                    ).notices  # fmt: skip
             left = [unit for unit in left if units and unit not in units]
             if any(version == table.version for version, _ in one.spared):
                 self._note(cluster, "các trường hợp «không áp dụng» của năm nay không chuyển sang")

@@ -32,7 +32,7 @@ def fields_within(model: type[BaseModel], within: str = ""):
 def test_every_field_of_an_act_has_words_and_no_code_is_typed_that_could_be_chosen(act):
     for name, field in fields_within(ACTIONS[act].body):
         assert words_of(field), f"{act} {name} has no words"
-        if _CODE in marks_of(field, type(_CODE)) and name not in TYPED:
+        if _CODE in marks_of(field, type(_CODE)) and name.removeprefix("tables.") not in TYPED:
             new = NEW_CODE in marks_of(field, type(NEW_CODE))
             assert new or names_something(field), f"{act} {name}: nobody knows what it names"
 

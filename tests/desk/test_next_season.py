@@ -134,6 +134,46 @@ def test_each_part_can_be_changed_under_a_shipped_regulation(office, seated):
     assert any("năm sau theo quy định khác" in says for says in receipt.notices)
 
 
+def test_criteria_are_changed_on_the_sheet_before_they_are_recorded(office, seated):
+    under(office.stand, WARD)
+    clerk, journal = seated(STANDING), office.stand.journal
+    clerk.open("/seasons/2026", OPEN_NEXT)
+    clerk.press("Sửa tiêu chí của")
+    clerk.press("Thôi sửa")
+    assert not clerk.named(".max")
+    clerk.press("Sửa tiêu chí của")
+    [name] = clerk.named(".1024.name")
+    most = name.replace(".name", ".max")
+    before = clerk.page.main.one("input", name=most).attributes["value"]
+    assert "còn chỗ phải sửa" in clerk.press("Kiểm tra và ghi", {name: "Việc mới", most: "1"})
+    record(clerk, {most: before})
+    old, new = (
+        journal.history(f"criteria/{year}/C1/CHUNG")[-1].facts.criteria for year in (2026, 2027)
+    )
+    assert new == (old[0].model_copy(update={"name": "Việc mới"}), *old[1:])
+    table = {"cluster": "C1", "group": "KHAC", "criteria": [one.model_dump() for one in old]}
+    assert (
+        "không chép" in office.refused(Refused, ACT, STANDING, season="2027", tables=[table]).says
+    )
+
+
+@pytest.mark.parametrize("head", [A, HEAD_UNIT])
+def test_a_delegation_without_a_season_is_for_the_one_that_its_units_lead(office, head):
+    ward = under(office.stand, WARD)
+    row = {"cluster": "C1", "head": head, "deputy": B}
+    ward.put(ACT, STANDING, season="2026", clusters=[row])
+    terms = {
+        "cluster": "C1", "scope": "Nộp hồ sơ", "from_day": "2026-12-26", "to_day": "2026-12-31",
+        "document": PAPER,
+    }  # fmt: skip
+    (granted,) = ward.put("cluster.delegate", HEAD, deputy=DEPUTY_UNIT, **terms).events
+    assert granted.facts.season == "2026"
+    ending = {"delegation": granted.position, "to_day": "2026-12-27"}
+    ward.put("cluster.end-delegation", HEAD, cluster="C1", **ending)
+    incoming = actor(member(head).person, head, "HEAD")
+    assert ward.put("cluster.delegate", incoming, deputy=B, **terms).events[0].facts.season is None
+
+
 def test_a_school_year_follows_a_school_year(office, seated):
     under(office.stand, SCHOOLS, criteria=None)
     office.stand.ledger.today = lambda: date(2027, 8, 10)
