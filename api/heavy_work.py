@@ -63,7 +63,7 @@ _QUEUES = {
     r"GET (/v1)?/seasons/.*/papers/\{paper\}/.*": FILES,
     r"POST .*/papers/\{paper\}/.*": FILES,
     r"(GET|POST) .*/evidence-bundles(/\{position\})?": FILES,
-    r"POST /evidence": FILES,
+    r"POST /evidence|POST /desk/.*/backup": FILES,
     r"(GET|POST) /desk/.*/(season-files|loads/\{act\})/.*": FILES,
     r"POST /desk/.*/(season-files|loads/\{act\})": FILES,
     r"(GET|POST) /desk/.*/unit-list/.*|POST /desk/.*/unit-list": FILES,

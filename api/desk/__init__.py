@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from api.desk import (
     accounts,
     award_sheets,
+    backup_page,
     board,
     council_sessions,
     criteria_tables,
@@ -44,6 +45,6 @@ def join(app: FastAPI) -> None:
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet,
-        criteria_tables, editing, grade_sheet,
+        criteria_tables, editing, grade_sheet, backup_page,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

@@ -9,13 +9,17 @@ import time
 from http.client import HTTPConnection
 from pathlib import Path
 
+import httpx2
 import pytest
 
 from ledger.demo.seeding import COUNCIL_NAME
 from ledger.first_start.address import PATH
 from tests import server
+from tests.desk.test_ward_journey import Clerk
 from tests.opening import KEY
 from tests.operations.running import Running, running
+from tests.pages.conftest import HTML
+from tests.sign_in.test_first_start import ME, OWN
 
 pytestmark = pytest.mark.slow
 
@@ -52,10 +56,36 @@ def test_every_process_serves_the_offices_ledger(data, monkeypatch):
     with running(data, program=program) as service:
         printed = next(line for line in service.process.stdout if PATH in line)
         path, statuses = printed[printed.index(PATH) :].strip(), set()
+        assert printed.strip() == service.address + path
         end = time.monotonic() + 10  # the second process needs some seconds to start
         while time.monotonic() < end:
             statuses.add(status(service, path))
     assert statuses == {200}
+
+
+def test_the_administrator_backs_up_on_a_page_and_commands_find_the_office(data, monkeypatch):
+    with running(data, program=PROGRAM.format(["start"])) as service:
+        printed = next(line for line in service.process.stdout if PATH in line).strip()
+        monkeypatch.setitem(HTML, "Origin", service.address)
+        with httpx2.Client(base_url=service.address, follow_redirects=True, timeout=60) as client:
+            clerk = Clerk(client)
+            clerk.open(printed)
+            clerk.press("Tiếp tục", {"office": "Phường Mẫu", "kind": "WARD"})
+            clerk.press("Mở sổ", ME)
+            assert client.post(f"{OWN}/backup", headers=HTML).status_code == 403
+            assert "Chưa có bản sao lưu nào" in clerk.open("/desk/THUONG-TRUC:ADMIN/backup")
+            shown = clerk.press("Sao lưu ngay")
+            [file] = (data / "backups").iterdir()
+            assert (str(file) in shown, file.stat().st_mode & 0o077) == (True, 0)
+            assert "Bản sao lưu gần nhất" in clerk.open("/")
+        program = (
+            "import pathlib; from ledger.cli import administration; "
+            f"administration.office_data_directory = lambda: pathlib.Path({str(data)!r}); "
+        )
+        command = [sys.executable, "-c", program + PROGRAM.format(["--office", "events"])]
+        listed = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
+    assert "phường Mẫu" in listed.stdout
+    assert f"dùng sổ của cơ quan, trong {data}" in listed.stderr
 
 
 def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data):
