@@ -318,7 +318,7 @@ class _Drawing:
         code = self._filled.value(name)
         if not code or any(code in group.names for group in known):
             code = f"NG-{token_hex(3).upper()}"
-        return ChoiceGroup("", {code: f"Người khác, không có vai trò trong sổ ({code})"})
+        return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
     def _begun(self) -> ChoiceGroup:
         """Return what the same form is about to begin, which parts can be transferred to."""
@@ -326,7 +326,9 @@ class _Drawing:
         named = {self._filled.value(n): self._filled.value(n[:-4] + "name") for n in codes}
         if not codes and self._choices:
             named = {self._choices.new_code("new"): ""}
-        said = {code: f"{name or 'Lập mới'} ({code})" for code, name in named.items()}
+        said = {
+            code: name or f"Lập mới, dòng {n}" for n, (code, name) in enumerate(named.items(), 1)
+        }
         return ChoiceGroup("Lập mới trong phiếu này", said)
 
     def _single(

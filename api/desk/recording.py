@@ -267,7 +267,7 @@ def _place_of(
 def _described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> list[tuple[str, str, EventView]]:
-    """Return events with the unit that each is about, by name, and their words.
+    """Return events with the unit or cluster that each is about, by name, and their words.
 
     A declaration of error also says what it is about. An event that is not recorded yet has no
     number that anybody could look up.
@@ -282,6 +282,10 @@ def _described(
             says += f": «{sentence_about(event_view(about), names)}»"
         for number in coming:
             says = says.replace(number, "việc này")
+        kind, *codes = event.stream.split("/")
+        cluster = codes[0] if kind == "cluster" else codes[1] if kind == "criteria" else None
+        if cluster and cluster in names and names[cluster] not in says:
+            unit = cluster
         found.append((called(unit, names) if unit else "", says, view))
     return found
 
@@ -369,7 +373,7 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
     elif kind == "regulation":
         yield "Trang của quy định: xem, tải về, áp dụng", f"/regulations/{codes[0]}"
     elif kind == "role":
-        yield f"Người mang mã {codes[0]}", f"/persons/{codes[0]}"
+        yield "Vai trò và việc đã ghi của người này", f"/persons/{codes[0]}"
         yield "Tài khoản đăng nhập: mời người chưa có mật khẩu", hat.link("/accounts")
 
 

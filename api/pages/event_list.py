@@ -37,6 +37,7 @@ from ledger.questions.event_list import (
     event_list,
     whole_list,
 )
+from ledger.questions.officials import with_official
 from ledger.refusals import Invalid
 from ledger.values import Code
 from ledger.workbooks.events import sheet_of_events
@@ -176,7 +177,8 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         ledger, season, asked.wanted, asked.sorting, page=asked.page, **cut._asdict()
     )
     path = f"/seasons/{season}/events"
-    choices = _choices(ledger, listed, names)
+    caller = getattr(request.state, "caller", None)
+    choices = _choices(ledger, listed, names, caller.person if caller else "")
     for name in (
         choices.keys() & asked.typed.keys()
     ):  # a unit that left may be asked for all the same
@@ -261,7 +263,7 @@ def _at_work(role: str, body: str) -> str:
 
 
 def _choices(
-    ledger: Ledger, season: SeasonListed, names: Mapping[str, str]
+    ledger: Ledger, season: SeasonListed, names: Mapping[str, str], reader: str
 ) -> dict[str, dict[str, str]]:
     """Return what can be chosen in each field: names by code."""
     clusters = {c.cluster: c.name for c in season.clusters}
@@ -277,7 +279,10 @@ def _choices(
     return {
         "cluster": clusters,
         "unit": dict(sorted(units.items(), key=lambda unit: unit[1])),
-        "person": {p: f"{what} ({p})" for p, what in sorted(persons.items(), key=lambda p: p[1])},
+        "person": {
+            p: with_official(ledger, what, p, reader)
+            for p, what in sorted(persons.items(), key=lambda p: p[1])
+        },
         "role": {
             role.value: role.called(rules.names)
             for role in Role

@@ -10,6 +10,7 @@ from api.sign_in.identity import Caller
 from ledger.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.directory import season_in_words
+from ledger.questions.officials import official_names
 from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
@@ -50,13 +51,15 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
     called = season_in_words(ledger, season, "Năm") if season else ""
     pages = _pages(season, called, log=ledger.log is not None)
     desks = {desk(role): role for role in roles if role.role not in READERS}
+    caller: Caller | None = getattr(request.state, "caller", None)
+    own = official_names(ledger).get(caller.person) if caller else None
     return Menu(
         tuple(MenuLink(n, p, p == path) for n, p in pages),
         tuple(
             MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{p}/"))
             for p, role in desks.items()
         ),
-        roles[0].viet,
+        own.name if own else roles[0].viet,
         MenuLink(called, f"/seasons/{named[1]}") if named else None,
     )
 
@@ -65,7 +68,7 @@ def menu_of_error(status: int, caller: Caller | None) -> Menu | None:
     """Return the menu of an error's page, without asking the database; None if it may not help."""
     if caller is None or status not in {404, 409, 422}:
         return None
-    return Menu((MenuLink("Trang đầu", "/"),), (), caller.person, None)
+    return Menu((MenuLink("Trang đầu", "/"),), (), "Trang của tôi", None)
 
 
 def desk(role: PresentRole) -> str:

@@ -43,7 +43,7 @@ from ledger.questions.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView, season_in_words
 from ledger.questions.explanation import Explanation
-from ledger.questions.officials import official_called
+from ledger.questions.officials import official_apart, official_called
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
@@ -397,12 +397,16 @@ def role_said(code: str) -> str:
     return Role(code).called(rules_of().names) if code in Role.__members__ else code
 
 
-def official_said(person: str) -> str:
-    """Return what the page's reader is told in place of an official's code; nothing if unnamed."""
+def official_said(person: str, *, apart: bool = False) -> str:
+    """Return what the page's reader is told in place of an official's code.
+
+    `apart`: the page says their role and place itself, so only what it does not say.
+    """
     drawing = _DRAWN.get(None)
     if drawing is None or drawing.caller is None:
         return ""
-    return official_called(drawing.ledger, person, drawing.caller.person)
+    said = official_apart if apart else official_called
+    return said(drawing.ledger, person, drawing.caller.person)
 
 
 def escaped(value: object) -> str:

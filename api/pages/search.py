@@ -10,10 +10,12 @@ from starlette.responses import Response
 from api.asking import Asked, Sees, reader
 from api.pages.rendering import CutAsked, Page, render
 from ledger.actors import Role
+from ledger.aggregates.name_register import ERASED
 from ledger.ledger import Ledger
 from ledger.questions.body import body, terms_led
 from ledger.questions.directory import directory, names_over_time
 from ledger.questions.document import EVENTS_SHOWN, document
+from ledger.questions.officials import official_called
 from ledger.questions.person_record import person
 from ledger.questions.search import Hit, search
 from ledger.values import Code
@@ -120,7 +122,10 @@ def document_page(
 def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: Sees) -> Response:
     """Return a person by code, with their roles and the way to what they recorded."""
     answer = person(ledger, who, as_of=cut.as_of, to=to)
-    title = f"Người mang mã {who}"
+    caller = getattr(request.state, "caller", None)
+    called = official_called(ledger, who, caller.person if caller else "")
+    title = called or "Người không có vai trò trong sổ"
+    title = f"{title}: tên {ERASED}" if answer.name == ERASED else answer.name or title
     return render(
         request,
         "person.html",

@@ -41,7 +41,7 @@ from ledger.questions.calendar import calendar
 from ledger.questions.directory import NamesView, bodies_of_kinds, names_over_time, people
 from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
-from ledger.questions.officials import official_called
+from ledger.questions.officials import with_official
 from ledger.questions.persons import seer, stored_names
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
@@ -397,12 +397,10 @@ class Choices(KnownPlace):
         names = {u: one.name for u, one in units.items()} | self._registers["body"]
         names |= self._registers["council"]
         return {
-            one.person: "; ".join(
-                dict.fromkeys(f"{r.role.viet}, {names.get(r.body, r.body)}" for r in one.roles)
-            )
-            + f" ({official_called(self._ledger, one.person, self._by.person) or one.person})"
+            one.person: with_official(self._ledger, "; ".join(roles), one.person, self._by.person)
             for one in people(self._ledger)
             if one.roles and (role is None or any(r.role is role for r in one.roles))
+            for roles in [{f"{r.role.viet}, {names.get(r.body, r.body)}": None for r in one.roles}]
         }
 
     def _council_members(self) -> list[ChoiceGroup]:

@@ -1,5 +1,6 @@
 """Query: what are the people who hold roles (cán bộ) called, and who may see that (ADR 14)?"""
 
+import re
 from collections import defaultdict
 from collections.abc import Mapping
 from datetime import date
@@ -12,6 +13,7 @@ from ledger.questions.directory import names_now, people, roles_of
 from ledger.questions.persons import seer
 from ledger.values import on_one_line
 
+_NUMBERED = "người thứ"
 _NAMED = (
     "select person, council, name from ledger.names n where name is not null"
     " and exists (select from ledger.events where originator_id = 'role/' || n.person)"
@@ -81,10 +83,27 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
                 said = place if place.startswith(held.role.viet) else f"{role} {place}"
                 alike[said].append((min(role.from_day for role in one.roles), one.person))
         return {
-            person: f"{said} (người thứ {n})" if len(persons) > 1 else said
+            person: f"{said} ({_NUMBERED} {n})" if len(persons) > 1 else said
             for said, persons in alike.items()
             for n, (_, person) in enumerate(sorted(persons), start=1)
         }
 
     kinds = {"name-register", "role", "unit", "body", "council"}
     return ledger.kept.answer(kinds, "officials by role", ask)
+
+
+def official_apart(ledger: Ledger, person: str, reader: str) -> str:
+    """Return what tells an official from their colleagues, where role and place are said already.
+
+    It is empty for somebody without a stored name who has no such colleague.
+    """
+    if person in official_names(ledger):
+        return official_called(ledger, person, reader)
+    numbered = re.search(rf"\(({_NUMBERED} \d+)\)$", _by_role(ledger).get(person, ""))
+    return numbered[1] if numbered else ""
+
+
+def with_official(ledger: Ledger, roles: str, person: str, reader: str) -> str:
+    """Return the words for a person's roles with what tells the person from their colleagues."""
+    apart = official_apart(ledger, person, reader)
+    return f"{roles} ({apart})" if apart else roles
