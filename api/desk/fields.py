@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
-from secrets import token_hex
 from types import UnionType
 from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
@@ -18,6 +17,7 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.new_codes import person_code
 from ledger.acts.party import RatedUnit
 from ledger.code_names import names_of
 from ledger.desk.choices import ChoiceGroup, Choices
@@ -317,7 +317,7 @@ class _Drawing:
         """Return a new code for a person who has no role, as most who are disciplined have none."""
         code = self._filled.value(name)
         if not code or any(code in group.names for group in known):
-            code = f"NG-{token_hex(3).upper()}"
+            code = person_code()
         return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
     def _begun(self) -> ChoiceGroup:
