@@ -1,10 +1,7 @@
 """The checklist on the start page (việc chuẩn bị): each line with the place where it is done."""
 
-import sys
 from collections.abc import Mapping, Sequence
 from datetime import date, timedelta
-from pathlib import Path
-from shlex import quote
 from typing import NamedTuple
 from urllib.parse import urlencode
 
@@ -50,6 +47,7 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
     paths: dict[Preparation, str] = {}
     if admin:
         paths = {"rules": _at(admin, "/regulations"), "people": _at(admin, "/people")}
+        paths["backup"] = _at(admin, "/backup")
     if standing:
         paths |= _of_standing_body(ledger, person, standing, answer)
     for head in roles:
@@ -58,17 +56,10 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
             paths["criteria"] = _at(head, "/loads/criteria.issue", **where)
     lines = []
     for code, missing in answer.missing.items():
-        leads_on = not missing or code in paths or code == "backup"
+        leads_on = not missing or code in paths
         says = missing if leads_on else f"{missing} {_whose(code, answer, standing)}"
         lines.append(ChecklistLine(code, _NAMES[code], says, paths.get(code)))
     return lines
-
-
-def backup_command(data: Path | None, today: date) -> str:
-    """Return the command that backs up this ledger, as it is typed in any directory."""
-    program = Path(sys.executable).with_name("thidua")
-    where = f"THIDUA_DATA={quote(str(data))} " if data else ""
-    return f"{where}{quote(str(program))} backup ~/so-thi-dua-{today}.backup"
 
 
 def _of_standing_body(
@@ -97,7 +88,7 @@ def _of_standing_body(
 
 def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -> str:
     """Return why a reader cannot do a preparation now."""
-    if code == "people":
+    if code in {"people", "backup"}:
         return "Việc của người quản trị."
     if standing is None:
         return "Việc của Thường trực Hội đồng: hãy mời một người giữ vai trò đó."

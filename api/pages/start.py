@@ -15,7 +15,7 @@ from starlette.responses import Response
 from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
 from api.pages.places import SHOWN, places
-from api.pages.preparations import backup_command, preparations
+from api.pages.preparations import preparations
 from api.pages.rendering import Page, address, render
 from api.problems import NotServed
 from api.sign_in import entrance
@@ -96,7 +96,6 @@ def start(request: Request, ledger: Asked) -> Response:
         groups=groups(listed, known, names) if demo and known else (),
         backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
         preparations=preparations(ledger, caller.person, at.roles) if caller else (),
-        backup_command=backup_command(identity.data, ledger.today()),
         unfounded=caller is None and is_awaited(ledger, identity.data),
         shown=SHOWN,
         places=places(ledger, at, caller.person) if caller else (),
