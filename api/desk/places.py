@@ -210,7 +210,7 @@ def concerned(
 ) -> list[tuple[str, str]]:
     """Return what an act concerns as (label, name), also if it can no longer be chosen."""
     return [
-        (_label(name, action), _named(name, place[name], action, names, choices))
+        (_label(name, action), _named(name, place[name], names, choices))
         for name in action.parameters
     ]
 
@@ -231,11 +231,11 @@ def about(
     return "; ".join(parts)
 
 
-def _named(name: str, code: str, action: Action, names: Mapping[str, str], choices: Choices) -> str:
+def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
     """Return what people call a part of a place: its name, or what was recorded of it first."""
     if name == "batch":
         return batch_named(code)
-    if name in WITHIN_UNIT or (name, action.name) == ("person", "person.erase"):
+    if name in WITHIN_UNIT or name == "person":
         return next((g.names[code] for g in choices.of(name) if code in g.names), code)
     return called(code, names)
 

@@ -68,7 +68,7 @@ def test_the_check_and_the_receipt_name_the_person_who_gets_a_role(at_desk):
     check = admin.send("/desk/PNV:ADMIN/acts/role.grant", **where, status=200)
     assert "Người: p-moi" in check.main.text
     receipt = confirm(admin, check)
-    assert "Người: p-moi" in receipt.main.text
+    assert "Người: Thường trực Hội đồng TĐKT, " in receipt.main.text
     assert receipt.main.one("a", href="/desk/PNV:ADMIN/accounts")
 
 
