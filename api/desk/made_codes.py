@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from api.desk.fields import FormField
+from api.desk.fields import Filled, FormField, FormRow
 from ledger.acts.new_codes import NewCodes
 from ledger.desk.forms import Typed
 from ledger.ledger import Ledger
@@ -24,6 +24,9 @@ _NAMING = frozenset({
 _OPENING = "season.open"
 _CODED = _NAMING | {_OPENING}
 _FOR_THE_SEASON = _NAMING | {"role.grant"}
+_REORGANISING = frozenset({"body.reorganise", "unit.reorganise"})
+"""The acts whose rows `new` each register something. On the form, other rows refer to such a row by
+its numbered code, which nobody sees."""
 _HINT = "Bỏ trống thì sổ tự đặt mã. Viết liền, không dấu."
 
 
@@ -51,8 +54,47 @@ def with_code_folded(
     return (*others, FormField("own-code", "fold", "Tự đặt mã", parts=code))
 
 
+def with_row_codes_folded(
+    ledger: Ledger, act: str, fields: Sequence[FormField], filled: Filled
+) -> tuple[FormField, ...]:
+    """Return a reorganisation's fields with numbered codes hidden, and a fold for an own one."""
+    if act not in _REORGANISING or not started_by_page(ledger):
+        return tuple(fields)
+
+    def folded(row: FormRow) -> FormRow:
+        code = next(field for field in row.fields if field.name.endswith(".code"))
+        name = f"new.{row.number}.own_code"
+        own = replace(code, name=name, value=filled.value(name), required=False, hint=_HINT)
+        fold = FormField(f"{name}-fold", "fold", "Tự đặt mã", parts=(own,))
+        others = (field for field in row.fields if field is not code)
+        return row._replace(fields=(replace(code, kind="hidden", faults=()), *others, fold))
+
+    return tuple(
+        replace(field, rows=tuple(map(folded, field.rows))) if field.name == "new" else field
+        for field in fields
+    )
+
+
+def _with_row_codes(ledger: Ledger, typed: Typed) -> Typed:
+    """Return a reorganisation with each numbered code replaced by the own one, or by a made one."""
+    filled = Filled(typed)
+    rows = [f"new.{n}." for n in filled.rows("new") if filled.is_filled(f"new.{n}.")]
+    own = {row: filled.value(f"{row}own_code").strip() for row in rows}
+    codes = NewCodes(ledger, own.values())
+    made = {
+        filled.value(f"{row}code"): own[row] or codes.of(filled.value(f"{row}name")) for row in rows
+    }
+    made.pop("", None)
+    coded = (".code", ".under", ".predecessor", ".successor", "continuing")
+    return [
+        (name, made.get(value, value) if name.endswith(coded) else value) for name, value in typed
+    ]
+
+
 def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
     """Return what was typed, with a code made from the name if it has none."""
+    if act in _REORGANISING and started_by_page(ledger):
+        return _with_row_codes(ledger, typed)
     given = dict(typed)
     if act not in _CODED or given.get("code", "").strip() or not started_by_page(ledger):
         return typed

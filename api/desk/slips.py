@@ -14,7 +14,7 @@ from api.asking import Asked, reader
 from api.desk.charges import charged, with_tariff
 from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
-from api.desk.made_codes import as_proposed, with_code_folded
+from api.desk.made_codes import as_proposed, with_code_folded, with_row_codes_folded
 from api.desk.places import about_one, chosen, concerned, lacking
 from api.desk.proposals import proposed, without_what_stands
 from api.desk.sheets import SHEETS
@@ -110,6 +110,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     choices = Choices(ledger, hat.actor, action, {**form.place, **besides})
     fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)
     fields = with_code_folded(ledger, form.act, fields)
+    fields = with_row_codes_folded(ledger, form.act, fields, filled)
     at = f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
     fields = tuple(
         replace(field, hint=f"{at}/{field.values[0]}.ics") if field.kind == "address" else field

@@ -73,7 +73,9 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
 
     home = clerk.press("Mở sổ", ME)
     assert "Chuẩn bị sổ: còn 7 việc" in home
-    assert f"THIDUA_DATA={tmp_path}" in home
+    assert "Chưa có bản sao lưu nào" in clerk.click("Sao lưu")
+    assert not clerk.page.main.all("button")  # the database is not the embedded one
+    clerk.open("/")
     assert client.get(address, headers=HTML).status_code == 404
     assert client.post(address, data=wrong, headers=HTML).status_code == 404
     (first,) = people(ledger)
@@ -111,3 +113,25 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     lead_the_block(clerk, ledger, admin)
     clerk.open("/", "Nạp bảng tiêu chí")
     assert clerk.named("file")
+
+
+def test_a_split_makes_the_codes_of_its_new_units_unless_one_is_given(clerk, stand, tmp_path):
+    clerk.open(new_address(tmp_path))
+    clerk.press("Tiếp tục", {"office": "Phường Mẫu", "kind": "WARD"})
+    clerk.press("Mở sổ", ME)
+    clerk.open(f"{OWN}/acts/unit.register")
+    clerk.record({"name": "Trường Mai"})
+    assert "DV-0" not in clerk.open(f"{OWN}/acts/unit.reorganise")
+    assert clerk.page.main.one("input", name="new.0.code").attributes["type"] == "hidden"
+    clerk.press("Thêm dòng vào Lập mới", {"new.0.name": "Trường Mai A"})
+    clerk.press("Thêm dòng vào Chuyển giao", {"new.1.name": "Trường Mai B", "new.1.own_code": "MB"})
+    parts = {"to_day": "26/12/2026", "document.printed": "Quyết định số 17/QĐ-UBND"}
+    for n, name in enumerate("AB"):
+        row = {"predecessor": "Trường Mai", "successor": f"Trường Mai {name}", "part": name}
+        parts |= {f"transfers.{n}.{field}": value for field, value in row.items()}
+    clerk.record(parts)
+    assert stand.ledger.journal.streams("unit/") == (
+        "unit/MB",
+        "unit/TRUONG-MAI",
+        "unit/TRUONG-MAI-A",
+    )
