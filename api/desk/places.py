@@ -225,7 +225,7 @@ def about(
     action = ACTIONS[form.act]
     choices = Choices(ledger, by, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
-    parts = [_named(n, place[n], action, names, choices) for n in action.parameters if n in place]
+    parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
     if season and form.place.get("season", season) != season:
         parts.append(f"năm {form.place['season']}")
     return "; ".join(parts)
