@@ -14,6 +14,13 @@ from ledger.questions.officials import official_names
 from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
+_PLACES = {
+    "Phát hiện": ("/findings",),
+    "Đơn vị": ("/units", "/clusters"),
+    "Phiên họp": ("/disputes",),
+    "Khen thưởng": ("/awards",),
+}
+"""The places of the bar after the season's own page, and how the addresses of their pages begin."""
 NEXT_SEASON = "/seasons/{season}/next-season"
 """The page of the desk on which the season after one is opened."""
 READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
@@ -37,6 +44,8 @@ class Menu(NamedTuple):
     """The first of the reader's roles."""
     season: MenuLink | None
     """The season that the page is about."""
+    further: tuple[MenuLink, ...] = ()
+    """Pages that have no place in the bar; they are in the reader's own menu."""
 
 
 def menu_of(request: Request, at: AtWork) -> Menu | None:
@@ -49,18 +58,20 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
     named = _OF_SEASON.match(path)
     season = named[1] if named else running
     called = season_in_words(ledger, season, "Năm") if season else ""
-    pages = _pages(season, called, log=ledger.log is not None)
+    places, further = _pages(season, log=ledger.log is not None)
+    here = _place_of(path.removeprefix(f"/seasons/{season}"))
     desks = {desk(role): role for role in roles if role.role not in READERS}
     caller: Caller | None = getattr(request.state, "caller", None)
     own = official_names(ledger).get(caller.person) if caller else None
     return Menu(
-        tuple(MenuLink(n, p, p == path) for n, p in pages),
+        tuple(MenuLink(n, p, p == path or n == here) for n, p in places),
         tuple(
             MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{p}/"))
             for p, role in desks.items()
         ),
-        own.name if own else roles[0].viet,
+        own.name if own else roles[0].title,
         MenuLink(called, f"/seasons/{named[1]}") if named else None,
+        tuple(MenuLink(n, p) for n, p in further),
     )
 
 
@@ -83,17 +94,24 @@ def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None
     return f"{desk(role)}/seasons/{season}/work" if named else f"{desk(role)}/work"
 
 
-def _pages(season: str | None, called: str, *, log: bool) -> list[tuple[str, str]]:
-    """Return the names and addresses of the pages for all readers."""
+_Links = list[tuple[str, str]]
+
+
+def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
+    """Return the names and addresses of the places in the bar, and of the other pages."""
+    of_ledger = [("Quy định", "/regulations"), *([("Nhật ký minh bạch", "/log")] if log else ())]
+    if season is None:
+        return of_ledger, []
     at = f"/seasons/{season}"
-    of_season = [
-        (called, at),
-        ("Ý kiến khác nhau", f"{at}/disputes"),
-        ("Khen thưởng", f"{at}/awards"),
+    places = [("Tổng quan", at), *((name, at + paths[0]) for name, paths in _PLACES.items())]
+    further = [
         ("Việc muộn, còn thiếu", f"{at}/duties"),
-        ("Phát hiện", f"{at}/findings"),
         ("Văn bản, biểu mẫu", f"{at}/papers"),
         ("Các việc đã ghi", f"{at}/events"),
     ]
-    of_ledger = [("Quy định", "/regulations"), *([("Nhật ký minh bạch", "/log")] if log else ())]
-    return [*(of_season if season else ()), *of_ledger]
+    return places, further + of_ledger
+
+
+def _place_of(path: str) -> str:
+    """Return the place in the bar to which a page of a season belongs; empty if it has none."""
+    return next((name for name, paths in _PLACES.items() if path.startswith(paths)), "")

@@ -174,12 +174,20 @@ def render(
         menu=menu,
         proof=proof,
         offers=to_do,
+        invented=not failed and _is_invented(request),
         **given,
     )
     response = HTMLResponse(body, status)
     if position is not None:
         response.headers["Ledger-Position"] = str(position)
     return response
+
+
+def _is_invented(request: Request) -> bool:
+    """Tell whether the ledger holds the demo and nothing else."""
+    ledger: Ledger = request.app.state.ledger
+    demo_only = request.app.state.identity.choosing.demo_only
+    return ledger.kept.answer({"council", "season"}, "invented", lambda: bool(demo_only(ledger)))
 
 
 def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
@@ -523,6 +531,7 @@ def _environment() -> Environment:
         counted=counted,
         day=viet_day,
         moment=viet_moment,
+        local_day=lambda at: at.astimezone(VIETNAM).date(),
         instant=instant,
         signed=signed,
         said=said,

@@ -6,9 +6,11 @@ from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.aggregates.scorecard import SCORERS
 from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.code_names import names_of
+from ledger.log.view import Proven
 from ledger.questions.award_register import AWARD_STATUSES
 from ledger.questions.award_words import AWARDS, RATINGS
 from ledger.questions.eligibility import fits_lowered, verdict_tone, verdict_words
+from ledger.questions.proof import ProofView
 from ledger.questions.reprimand_states import STATES, TURNS
 from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
@@ -37,3 +39,12 @@ LAYERS: Final = {code: name.capitalize() for code, name in names_of(Layer).items
 STAGES: Final = names_of(CardStage)
 PAPER_STATES: Final = STATES
 CONFLICTS: Final = names_of(Conflict)
+
+
+def proof_line(proof: ProofView) -> str:
+    """Return in one line how far an outsider can rely on what a page shows."""
+    if proof.stopped:
+        return "Việc chứng thực sổ đã dừng: cần kiểm tra"
+    if proof.state is not Proven.WITNESSED:
+        return "Số liệu mới nhất chưa được chứng thực"
+    return "Sổ chưa có xác nhận độc lập" if proof.alone else "Sổ đã được cơ quan khác xác nhận"

@@ -10,3 +10,9 @@ def clicks_wait_for_the_whole_page(page):
         page.wait_for_load_state()
 
     page.click = click_and_wait
+
+
+def from_menu(page, name):
+    """Open the reader's own menu in the bar and follow one of its entries."""
+    page.click(".who > summary")
+    page.click(f".who li >> text={name}")

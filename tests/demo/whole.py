@@ -1,0 +1,39 @@
+"""The demo as a visitor of `make run` finds it."""
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+from fastapi import FastAPI
+from psycopg.conninfo import make_conninfo
+
+from ledger import demo
+from ledger.ledger import Ledger
+from tests import server
+from tests.opening import open_ledger
+from tests.pages.conftest import application
+
+
+@contextmanager
+def whole_demo(postgres: str, empty: str) -> Iterator[Ledger]:
+    """Yield a ledger with the whole demo, in the service's role."""
+
+    def load(owner: str) -> None:
+        with closing(_of_service(owner)) as known, closing(open_ledger(owner)) as owners:
+            demo.seed(known, owners)
+
+    with (
+        server.database(postgres, server.template(postgres, load, "demo_whole", empty)) as owner,
+        closing(_of_service(owner)) as known,
+    ):
+        yield known
+
+
+def demo_application(ledger: Ledger) -> FastAPI:
+    """Return the application, which knows that the ledger is the demo."""
+    app = application(ledger)
+    app.state.identity.choosing = app.state.identity.choosing._replace(demo_only=demo.demo_only)
+    return app
+
+
+def _of_service(owner: str) -> Ledger:
+    return open_ledger(make_conninfo(owner, user="thidua_app"), pool=8)
