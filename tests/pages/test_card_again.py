@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.seasons import line_begun, shown
+from api.pages.units import line_begun, shown
 from ledger.aggregates.party_rating import PartyRating
 from ledger.questions.explanation import LineExplained
 from tests.pages.conftest import Visit, application

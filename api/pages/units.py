@@ -1,0 +1,201 @@
+"""Pages of a unit in a season: its scorecard, its eligibility and its history.
+
+Each calls the same queries as its address under /v1, all for one point in time.
+"""
+
+from collections.abc import Container, Mapping
+from decimal import Decimal
+from functools import lru_cache
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from markupsafe import Markup, escape
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, Sees, reader
+from api.pages.moves import moves_of
+from api.pages.rendering import CutAsked, Page, PageCut, render
+from api.pages.waterfall import way_of
+from ledger.events import EnteredInError
+from ledger.questions.card_page import card_page, verdicts_on_card
+from ledger.questions.clauses import rules_at_hand
+from ledger.questions.directory import names_in_season
+from ledger.questions.eligibility import Eligibility, eligibility
+from ledger.questions.explanation import Explanation, LineExplained, named_for_most
+from ledger.questions.history import History, history
+from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
+from ledger.rulebook.regulation import ScoringSteps
+from ledger.rulebook.steps import layer_names, layers_under
+from ledger.values import Code, viet
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+Cell = tuple[Decimal | None, int | None, bool]
+"""A line's figure in one layer, the event that gave it, and whether it is another than before."""
+
+
+class LineShown(NamedTuple):
+    """A line of the card as the table draws it.
+
+    `changed`: it has another figure than the unit gave itself, or had one for a time, or is to get
+    one. A line whose scorer confirmed the unit's figure is unchanged.
+    """
+
+    cells: tuple[Cell, ...]
+    changed: bool
+    comment: str
+
+
+@router.get("/seasons/{season}/units/{unit}/scorecard")
+def scorecard_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
+) -> Response:
+    """Return a unit's card with the way of its total, of each line, its verdicts and history."""
+    whole = card_page(ledger, season, unit, **cut._asdict())
+    explained, names = whole.explained, whole.names
+    totals = _by_layer(explained.totals)
+    scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
+    layers = _layers(explained, scoring)
+    drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
+    page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
+    given = {at for line in drawn.values() for _, at, _ in line.cells if at}
+    return render(
+        request,
+        "scorecard.html",
+        page,
+        answer=explained,
+        explained=explained,
+        names=names,
+        totals=totals,
+        layers=layers,
+        whole=next((layer for layer in reversed(totals) if totals[layer] is not None), None),
+        sums=_by_layer(explained.sums) if explained.sums else None,
+        uncut=_by_layer(explained.uncut) if explained.uncut else None,
+        drawn=drawn,
+        events={position: escape(page.link(f"/events/{position}")) for position in given},
+        line_begun=line_begun,
+        changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
+        common=named_for_most(explained.lines),
+        moves=moves_of(explained),
+        chart=way_of(explained, layer_names(scoring)["SELF"]),
+        verdicts=verdicts_on_card(ledger, explained, **cut._asdict()),
+        voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
+        papers=whole.papers,
+        charged=whole.charged,
+        disagreements=whole.disagreements,
+        awards=whole.awards,
+    )
+
+
+@router.get("/seasons/{season}/units/{unit}/eligibility")
+def eligibility_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
+) -> Response:
+    """Return what a unit can be proposed for, and why."""
+    answer = eligibility(ledger, season, unit, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
+    return render(request, "eligibility.html", page, answer=answer, names=names)
+
+
+@router.get("/seasons/{season}/units/{unit}/history")
+def history_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked, to: Sees
+) -> Response:
+    """Return everything recorded of a unit in a season."""
+    answer = history(ledger, season, unit, **cut._asdict(), to=to)
+    names = names_in_season(ledger, season, **cut._asdict())
+    page = _page_of("Lịch sử", answer, names, cut, "history")
+    voids = void_reasons(answer)
+    return render(request, "history.html", page, answer=answer, names=names, voids=voids)
+
+
+def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
+    """Return the layers that a card's page shows: the regulation's, and any that has been used."""
+    exist = layers_under(scoring, reviewed=card.layer == "REVIEW")
+    if len(exist) == len(LAYER_FIELDS):
+        return exist
+    used = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
+    return {code: name for code, name in layer_names(scoring).items() if code in {*exist, *used}}
+
+
+def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
+    """Return a line with each layer's figure, the event that gave it, and the last reason."""
+    cells: list[Cell] = []
+    giver: int | None = None
+    before: Decimal | None = None
+    last = {step.layer: step.position for step in line.steps if step.voided_by is None}
+    for layer, name in LAYER_FIELDS.items():
+        points: Decimal | None = getattr(line, name)
+        given = last.get(layer)
+        giver = given or giver
+        moved = given is not None and layer != "SELF" and points != before
+        if layer in layers:
+            cells.append((points, giver if points is not None else None, moved))
+        before = points
+    later = [step for step in line.steps if step.layer != "SELF"]
+    if not later:
+        return LineShown(tuple(cells), line.due is not None, "")
+    valid = [step for step in later if step.voided_by is None]
+    reasons = [step.reason for step in valid if step.reason]
+    voided = "Ghi nhầm, đã vô hiệu." if not valid else ""
+    changed = line.due is not None or any(step.before != step.after for step in later)
+    return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided)
+
+
+def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup]) -> Markup:
+    """Return a line's table row up to its last figure, each figure with the link to its event.
+
+    A card has hundreds of cells, which a template draws slowly.
+    """
+    parts: list[str] = [_row_head(line.criterion, line.name, viet(line.max), drawn.changed)]
+    for points, position, moved in drawn.cells:
+        if points is None and not moved:
+            parts.append(_NO_FIGURE)
+            continue
+        text = viet(points)
+        if position:
+            text = f'<a class="event" href="{links[position]}">{text}</a>'
+        parts.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
+    return Markup("\n".join(parts))  # noqa: S704 — numbers, and texts that are escaped
+
+
+@lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
+def _row_head(criterion: str, name: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
+    marked = Markup(' class="changed"') if changed else ""
+    return _ROW_HEAD.format(criterion, marked, f"{criterion}. {name}" if name else criterion, most)
+
+
+_NO_FIGURE = f'<td class="figure">{viet(None)}</td>'
+_ROW_HEAD = Markup('<tr id="{}"{}>\n<th scope="row">{}</th>\n<td class="figure">{}</td>')
+
+
+def void_reasons(happened: History) -> Mapping[int, str | None]:
+    """Return why facts were declared entered in error, by the declaration's position."""
+    return {e.position: e.reason for e in happened.entries if e.topic == EnteredInError.topic}
+
+
+def _by_layer(points: LayerPoints) -> dict[str, Decimal | None]:
+    return {layer: getattr(points, name) for layer, name in LAYER_FIELDS.items()}
+
+
+def _page_of(
+    what: str,
+    answer: Explanation | Eligibility | History,
+    names: Mapping[str, str],
+    cut: PageCut,
+    leaf: str,
+) -> Page:
+    season, unit = answer.season, answer.unit
+    name = names.get(unit, unit)
+    at = f"/seasons/{season}/units/{unit}"
+    cluster = getattr(answer, "cluster", None)
+    trail = [(f"{name}, năm {season}", f"{at}/scorecard")]
+    if cluster:
+        above = (names.get(cluster, cluster), f"/seasons/{season}/clusters/{cluster}/standings")
+        trail.insert(0, above)
+    if leaf != "scorecard":
+        trail.append((what, f"{at}/{leaf}"))
+    return Page(f"{what}: {name}, năm {season}", *cut, trail=tuple(trail))
