@@ -28,6 +28,7 @@ from api.pages import words
 from api.pages.facts import rows
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
+from api.pages.short_names import short_names
 from api.pages.waterfall import signed
 from api.sign_in.guard import SAFE
 from api.sign_in.identity import Caller
@@ -541,6 +542,7 @@ def _environment() -> Environment:
         stage=stage_said,
         batch=batch_named,
         called=called,
+        short_names=short_names,
         role=role_said,
         official=official_said,
         regulation=regulation_said,
