@@ -127,6 +127,8 @@ class AwardProgress:
     steps: tuple[str, ...] = ()
     beside: bool = False
     allowed: str | None = None
+    nominated: bool = False
+    """Whether its cluster nominated the unit for it, or for one that was lowered to it."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -509,6 +511,7 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         steps=steps_asked(known.rules, level),
         beside=level in known.rules.titles,
         allowed=judged.allowed if judged else None,
+        nominated=case.nominated or case.lowered,
     )
 
 
