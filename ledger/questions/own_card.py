@@ -6,8 +6,10 @@ what became of its disagreements.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import date
 
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     ExplanationGiven,
@@ -17,14 +19,14 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, cut_view, event_view, unknown_season
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
 from ledger.questions.calendar import clusters_of
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.dispute_list import DisputeRow, disputes
 from ledger.questions.history import history
 from ledger.refusals import Unknown
 from ledger.rulebook.steps import stages_under
-from ledger.values import Points
+from ledger.values import Points, viet, viet_day
 
 _LATEST = 12
 """How many events of the unit's history the page has."""
@@ -79,6 +81,46 @@ class OwnCard(Answer):
     """The latest events about the unit, the last one first."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class OwnDisagreement:
+    """A disagreement as its unit is told of it: what it is `about`, and what `became` of it."""
+
+    row: DisputeRow
+    about: str
+    became: str
+
+
+def own_disagreements(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> tuple[OwnDisagreement, ...]:
+    """Return the disagreements that a unit raised or that are about it, those that wait first."""
+    return tuple(
+        OwnDisagreement(row=row, about=_about(row), became=_became(row))
+        for row in disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes
+        if unit in {row.raised_by, row.unit}
+    )
+
+
+def _about(row: DisputeRow) -> str:
+    if not row.criterion:
+        return row.says[:1].upper() + row.says[1:]
+    claim = f": đề nghị {viet(row.claimed)} điểm" if row.claimed is not None else ""
+    instead = f" thay cho {viet(row.figure)}" if claim and row.figure is not None else ""
+    return f"Tiêu chí {row.criterion}{claim}{instead}"
+
+
+def _became(row: DisputeRow) -> str:
+    if row.decided_on:
+        figure = f": {viet(row.decided)} điểm" if row.decided is not None else ""
+        outcome = f" ({row.outcome_name})" if row.outcome_name else ""
+        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}{figure}{outcome}"
+    if row.stage == DisputeStage.ESCALATED:
+        return "Đang chờ Hội đồng quyết định"
+    return (
+        f"Đang chờ {row.head} xem xét" if row.turn else "Đã thống nhất, không phải trình Hội đồng"
+    )
+
+
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     """Return a unit's own card as it is now. Unknown: there is no such season."""
     cut, at = ledger.cut(None)
@@ -87,7 +129,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     if not histories[of_season]:
         raise unknown_season(ledger, season)
     card = Scorecard.folded(own, histories[own])
-    about = [row for row in disputes(ledger, season).disputes if unit in {row.raised_by, row.unit}]
+    about = [one.row for one in own_disagreements(ledger, season, unit)]
     cluster = next(iter(clusters_of(ledger, season, unit)), None)
     lines = _lines(card, about, _names(ledger, card))
     total, lacking = card.sum(Layer.COUNCIL)
