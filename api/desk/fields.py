@@ -55,7 +55,7 @@ _RADIOS = 6
 _PRINTED = "Loại, số và ngày"
 """What a document is called within its own field."""
 _BEHALF = "Cơ quan đã làm việc này, nếu anh/chị ghi thay."
-_LIKE = "Như trên bản giấy: Quyết định số 77/QĐ-UBND ngày 05/12/2024."
+_LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
 _CODE_LABELS = {"Mã": "Về", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
 """What fields are called in which a code is chosen by name."""
 _YES_NO = {"1": "Có", "0": "Không"}
@@ -111,7 +111,7 @@ class FormField:
     @property
     def filled(self) -> bool:
         """Tell whether something was typed or is wrong in it, so that its fold must be open."""
-        return any(one.value or one.values or one.faults for one in every([self]))
+        return any(one.value or any(one.values) or one.faults for one in every([self]))
 
     @property
     def folds(self) -> Mapping[str, Sequence["FormRow"]]:
@@ -403,11 +403,11 @@ class _Drawing:
         name = f"{begins}.upload"
         sent = self._filled.files.get(name)
         faults = (*given["faults"], *self._filled.faults.get(name, ()))
-        hint = "Bản đã ký: tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
+        hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
         return FormField(
             name,
             "upload",
-            given["label"],
+            "Bản đã ký" if given["label"] == "Tệp" else given["label"],
             hint,
             value=sent.name if sent else "",
             values=(self._filled.value(given["name"]),),

@@ -17,6 +17,7 @@ from api.desk.cited_again import with_details
 from api.desk.fields import Filled
 from api.desk.hats import Hat, Worn
 from api.desk.made_codes import with_code
+from api.desk.paper_lines import details_read
 from api.desk.places import concerned
 from api.desk.rows import DROP, list_of, with_rows
 from api.desk.sent import Sent, SentForm
@@ -172,6 +173,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         place=_place_of(ledger, hat, form, names, events),
         found=found,
         files=files,
+        details_read=details_read(found.typed),
         events=_described(ledger, events, names),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),

@@ -1,7 +1,6 @@
 """Try a form: read what was typed, and rehearse the act without recording anything."""
 
 import json
-import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
@@ -12,6 +11,7 @@ from api.bodies import PartlyReadError, strict_json
 from api.desk.fields import SEEN, Filled
 from api.desk.filled import body_of, left_empty, name_of, names_of_faults
 from api.desk.made_codes import with_code
+from api.desk.paper_lines import with_details_read
 from api.desk.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
@@ -85,7 +85,7 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
 def body_from(form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
     """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
     model = ACTIONS[form.act].body
-    given = body_of(model, Filled(with_days(with_files(typed, uploads))))
+    given = body_of(model, Filled(with_details_read(with_files(typed, uploads))))
     if sheet := SHEETS.get(form.act):
         given |= {name: value for name, value in typed if name in sheet.verbatim}
     body: BaseModel = model.model_validate(strict_json(model, json.dumps(given).encode()))
@@ -107,24 +107,6 @@ def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
 def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:
     """Return what was typed with the files of a form, as the fields that name them."""
     return [*typed, *((f"{u.field.removesuffix('upload')}file", u.sha256) for u in uploads)]
-
-
-def with_days(typed: Typed) -> Typed:
-    """Return what was typed with the day of each document that has it in its printed name.
-
-    >>> with_days([("document.printed", "Quyết định số 77/QĐ-UBND ngày 05/12/2024")])[1:]
-    [('document.date', '05/12/2024')]
-    """
-    given, found = {name for name, value in typed if value.strip()}, []
-    for name, value in typed:
-        day = f"{name.removesuffix('printed')}date"
-        printed = _PRINTED_DAY.findall(value) if name.endswith(".printed") else []
-        if len(printed) == 1 and day not in given:  # a document that names others has several days
-            found.append((day, "/".join(printed[0])))
-    return [*typed, *found]
-
-
-_PRINTED_DAY = re.compile(r"ngày (\d{1,2})(?:/| tháng )(\d{1,2})(?:/| năm )(\d{4})\b")
 
 
 def go_on(typed: Typed, moved: Sequence[MovedFigure]) -> Typed:

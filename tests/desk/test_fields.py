@@ -8,6 +8,7 @@ from pydantic import BaseModel
 
 from api.desk.fields import Filled, drawn, every
 from api.desk.filled import body_of
+from api.desk.paper_lines import details_in
 from ledger.acts.act import ACTIONS
 from ledger.fields import example_of
 
@@ -72,3 +73,17 @@ def test_every_act_can_be_drawn_without_a_ledger():
     for action in ACTIONS.values():
         names = [field.name for field in every(drawn(action.body, Filled()))]
         assert len(names) == len({*names}), action.name
+
+
+@pytest.mark.parametrize(
+    ("line", "details"),
+    [
+        ("Thông báo 12-TB/QU ngày 1 tháng 2 năm 2024", ("12", "TB/QU", "1/2/2024")),
+        ("Nghị định số 98/2023/NĐ-CP", ("98", "2023/NĐ-CP")),
+        ("Số 5/BC, về việc sửa số 4/BC", ("5", "BC", "Về việc sửa số 4/BC")),
+        ("Số 5/BC ngày 02/12/2024 và số 6/BC ngày 03/12/2024", ()),
+        ("Biên bản họp 12/2024", ()),
+    ],
+)
+def test_only_what_is_beyond_doubt_is_read_from_the_line_of_a_document(line, details):
+    assert tuple(details_in(line).values()) == details

@@ -309,6 +309,16 @@ def test_a_file_that_was_sent_before_is_chosen_again_with_the_details_of_its_doc
     assert clerk.ledger.journal.at(clerk.recorded).facts.document == first
 
 
+def test_details_are_read_from_the_line_of_a_document_and_shown_and_typed_ones_count(clerk):
+    line = "Quyết định số 30/QĐ-UBND ngày 02/12/2024"
+    typed = {**NEW, "document.printed": line, "document.date": "03/12/2024"}
+    check = clerk.send(f"{DESK}/acts/unit.register", **typed)
+    assert f"«{line}», sổ đọc ra: số 30, ký hiệu QĐ-UBND." in check.main.text
+    confirm(clerk, check)
+    paper = clerk.ledger.journal.at(clerk.recorded).facts.document
+    assert (paper.number, paper.symbol, str(paper.date)) == ("30", "QĐ-UBND", "2024-12-03")
+
+
 def test_a_role_that_nobody_grants_is_not_offered(at_desk):
     form = at_desk(ADMIN.person).read("/desk/PNV:ADMIN/acts/role.grant?new.person=p-moi").main
     offered = {o.attributes["value"] for o in form.one("select", name="role").all("option")}
