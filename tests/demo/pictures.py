@@ -18,8 +18,8 @@ SCENES = {
     "head": (
         13, "p-pc", "/desk/PC:HEAD/seasons/2024/clusters/CUM-06/review?criterion=I.3", "#open",
     ),
-    "offices": (13, "p-thanh-tra", "/desk/TTQ:INSPECTORATE/inspections", ".hat"),
-    "standing-body": (23, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".hat"),
+    "offices": (13, "p-thanh-tra", "/desk/TTQ:INSPECTORATE/inspections", ".top"),
+    "standing-body": (23, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".top"),
     "council": (23, "p-hoi-dong", "/seasons/2024/disputes/YK-01/hearing", "h1"),
     "inspector": (28, "p-giam-sat", CARD, "h1"),
 }  # fmt: skip
@@ -53,4 +53,4 @@ def test_guide(open_page, name):
 @pytest.mark.parametrize("ledger", [28], indirect=True)
 def test_readme(open_page):
     page = open_page(person="p-giam-sat", scripts=True)
-    photograph(page, CARD, "header", (1100, 930), "docs/pictures/scorecard.png")
+    photograph(page, CARD, ".top", (1100, 930), "docs/pictures/scorecard.png")

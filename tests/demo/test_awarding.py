@@ -8,6 +8,7 @@ from ledger.actors import Actor, Role
 from ledger.aggregates.award import Award
 from ledger.questions.turns import turns
 from tests.pages.axe import violations
+from tests.pages.clicks import BOARD
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -63,8 +64,8 @@ def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(op
 
 def test_the_council_sees_what_would_be_proposed_before_anybody_signs(open_page, ledger):
     page = open_page(person="p-hoi-dong")
-    page.click("nav >> text=Hội đồng")
-    page.click(".rooms >> text=Đề nghị khen thưởng")
+    page.click(BOARD)
+    page.click("main .rooms >> text=Đề nghị khen thưởng")
     assert (
         "Cụm, khối vượt 2 đơn vị so với số lượng được giao"
         in row(page, "UBND phường Mẫu 01").inner_text()

@@ -73,9 +73,10 @@ def test_a_page_is_linked_from_its_work_and_names_only_what_is_there(visits, che
         pages.append(start := visit.sign_in(person))
         assert start.main.all("a", href=guide)
         if hat:
-            bar = visit.read(f"/desk/{hat}").root.one("div", class_="hat")
+            bar = visit.read(f"/desk/{hat}").root.one("nav", class_="menu")
             assert bar.one("a", href=guide)
-            rooms = {a.attributes["href"] for a in bar.all("a")} - {guide}
+            rooms = {a.attributes["href"] for a in bar.all("a")}
+            rooms = {path for path in rooms if path.startswith(f"/desk/{hat}")}
             pages += (visit.read(path) for path in rooms)
         pages += (visit.read(path) for path in further)
     there = {seen(node) for page in pages for node in page.root.find(lambda n: n.tag in NAMED)}

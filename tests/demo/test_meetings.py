@@ -7,6 +7,7 @@ import pytest
 from ledger.demo.persons import lead
 from ledger.demo.steps import DemoSeeder
 from tests.pages.axe import violations
+from tests.pages.clicks import to_board
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -61,9 +62,8 @@ def test_a_head_records_the_preparatory_meeting_by_keyboard_alone(open_page, led
 
 def test_a_unit_goes_from_its_own_card_to_a_disagreement(open_page, ledger):
     page = open_page(person="p-pa", scripts=True, width=320)
-    page.click("text=Mục lục")
-    page.click("nav >> text=Đơn vị thành viên")
-    page.click("text=Phiếu của đơn vị")
+    to_board(page, "Đơn vị thành viên")
+    page.click("main >> text=Phiếu của đơn vị")
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
     assert violations(page) == []
     told = page.inner_text("[id='II.4']")

@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 
 from tests.pages.axe import violations
+from tests.pages.clicks import to_board
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -161,21 +162,21 @@ def test_one_letter_for_a_cluster_names_only_who_is_late_and_is_recorded_once(op
 
 def test_the_inspectorate_sees_who_is_not_considered_and_ends_an_inspection(open_page):
     page = open_page(person="p-thanh-tra")
-    page.click("nav >> text=Thanh tra quận Mẫu")
-    page.click(".rooms >> text=Thanh tra, kiểm tra")
+    to_board(page, "Thanh tra")
+    page.click("main .rooms >> text=Thanh tra, kiểm tra")
     assert "UBND phường Mẫu B" in page.inner_text("main .warn")
     page.click("tr:has-text('chưa được xét') >> text=Ghi kết luận")
     page.check("text=không có vi phạm")
     page.fill("[id='document.printed']", "Kết luận mẫu số 7/KL-TTQ ngày 12/12/2024")
     record(page)
-    page.click(".rooms >> text=Thanh tra, kiểm tra")
+    page.click("main .rooms >> text=Thanh tra, kiểm tra")
     assert page.locator("main .warn").count() == 0
 
 
 def test_the_administrator_sees_what_a_role_opens_before_giving_it(open_page, ledger):
     page = open_page(person="p-quan-tri")
-    page.click("nav >> text=Quản trị")
-    page.click(".rooms >> text=Người và vai trò")
+    to_board(page, "Quản trị")
+    page.click("main .rooms >> text=Người và vai trò")
     page.click(".jump >> text=Văn phòng HĐND và UBND")
     assert "Chuyển văn bản phê bình" in page.text_content("main")
     assert "Văn phòng HĐND và UBND" in page.inner_text("main li:has-text(', từ ')")

@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 
 from tests.pages.axe import violations
+from tests.pages.clicks import from_menu, to_board
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -20,8 +21,8 @@ def field(page, unit, column):
 
 def test_the_desk_s_menu_leads_a_head_to_the_whole_cluster(open_page):
     page = open_page(person="p-pc")
-    page.click("nav >> text=Cụm trưởng")
-    page.click("text=Rà soát điểm")
+    to_board(page, "Cụm trưởng")
+    from_menu(page, "Rà soát điểm")
     assert page.url.endswith(SHEET)
 
 

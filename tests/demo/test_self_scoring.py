@@ -157,7 +157,6 @@ def test_a_clerk_presents_the_sheet_and_the_leader_sends_it_and_is_recorded(open
     assert "đã trình lãnh đạo" in clerk.inner_text("[aria-labelledby=waiting]")
     leader = open_page(person="p-pf")
     assert "Gửi điểm tự chấm" in leader.inner_text("[aria-labelledby=presented]")
-    leader.click("nav >> text=Đơn vị thành viên")
     leader.click("nav >> text=Việc cần làm")
     leader.click("[aria-labelledby=presented] >> text=Gửi điểm tự chấm")
     leader.click(".bar >> text=Ghi vào sổ")

@@ -115,5 +115,5 @@ def test_a_unit_that_moves_next_year_keeps_this_years_criteria(two_seasons, at_d
 def test_the_pages_of_a_stored_form_stay_in_its_season(two_seasons, at_desk):
     place = {"o.season": "2025", "o.cluster": "C1"}
     page = at_desk(member(A).person).send(f"/desk/{A}:MEMBER/acts/dispute.raise", **place)
-    years = page.root.one("nav", **{"aria-label": "Năm thi đua"})
+    years = page.root.one("ul", **{"aria-label": "Năm thi đua"})
     assert years.one("a", **{"aria-current": "true"}).text == "Năm 2025"

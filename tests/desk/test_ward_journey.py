@@ -40,7 +40,7 @@ class Clerk:
     def _arrive(self, response) -> str:
         self.page = Read(response)
         assert response.status_code == 200, self.page.main.text
-        return self.page.main.text
+        return self.page.main.text.removeprefix(self.page.context.text).lstrip()
 
     def open(self, path: str, *links: str) -> str:
         text = self._arrive(self.client.get(path, headers=HTML))

@@ -64,7 +64,8 @@ class Official:
 
     @property
     def sees(self) -> str:
-        return self.page.inner_text("main")
+        above = self.page.inner_text("main > .context")
+        return self.page.inner_text("main").removeprefix(above).lstrip()
 
     def _shown(self, selector: str, words: str):
         """Return the first thing that can be seen and begins with the words."""

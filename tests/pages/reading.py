@@ -86,5 +86,10 @@ class Read:
         self.main = self.root.one("main")
 
     @property
+    def context(self) -> Node:
+        """The line above the heading: where and when."""
+        return self.main.one("div", class_="context")
+
+    @property
     def links(self) -> list[str]:
         return [a.attributes["href"] for a in self.root.all("a")]

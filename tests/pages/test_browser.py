@@ -11,7 +11,7 @@ import pytest
 import uvicorn
 
 from tests.pages.axe import violations
-from tests.pages.clicks import clicks_wait_for_the_whole_page
+from tests.pages.clicks import clicks_wait_for_the_whole_page, from_menu
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -114,11 +114,11 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     page.click("text=Sự kiện sau của chuỗi")
     assert page.url.endswith("/events/50")
     page.click("text=mở phiếu")
-    page.click("text=Xem ở một ngày khác")
+    page.click(".cut > summary")
     page.fill("#as_of", "50")
     page.click("text=Xem theo mốc")
     assert "as_of=50" in page.url
-    page.click("text=Đăng xuất")
+    from_menu(page, "Đăng xuất")
     assert "Vào xem sổ cái" in page.inner_text("main")
     page.goto(CARD)
     assert "Anh/chị chưa đăng nhập" in page.inner_text("main")
@@ -191,15 +191,16 @@ def test_the_keyboard_reaches_the_content_and_every_bar_and_shows_where_it_is(op
     assert [text.split()[0] for text in seen] == ["Tự", "Chấm", "Điều", "Điều", "Phê", "Hội", "Kết"]
 
 
-def test_the_menu_is_open_where_there_is_room_and_folded_on_a_telephone(open_page):
-    page = open_page()
-    awards = page.locator("nav.menu >> text=Khen thưởng")
-    assert awards.is_visible()
-    page.set_viewport_size({"width": 360, "height": 900})
-    assert not awards.is_visible()
-    page.click("nav.menu summary")
-    awards.click()
+def test_the_bar_has_two_rows_on_a_telephone_and_search_opens_in_it(open_page):
+    page = open_page(person="p-011", width=360)
+    assert page.locator(".top").bounding_box()["height"] < 100
+    page.click(".places >> text=Khen thưởng")
     page.wait_for_url("**/seasons/2024/awards")
+    page.click("#find")
+    assert page.locator("#find").bounding_box()["width"] > 250
+    page.keyboard.type("bac son")
+    page.keyboard.press("Enter")
+    page.wait_for_url("**/search?q=bac+son")
 
 
 def test_an_inspector_finds_a_unit_and_its_document_with_the_keyboard_alone(open_page):
@@ -246,7 +247,7 @@ def test_the_fonts_come_from_here_and_hold_every_letter(open_page):
     loaded = page.evaluate(
         "document.fonts.ready.then(() => [...document.fonts].map(f => f.status))"
     )
-    assert loaded == ["loaded", "loaded"]
+    assert loaded == ["loaded"] * 4
 
 
 @pytest.mark.parametrize("path", [STANDINGS, CARD, "/events/49"])

@@ -47,7 +47,7 @@ def record(page):
 def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
     head = board(open_page, HEAD)
     assert "trừ bị" not in head.inner_text("body")
-    head.click(".rooms >> text=Bộ tiêu chí")
+    head.click("main .rooms >> text=Bộ tiêu chí")
     drop = head.locator("#criteria button[value^='drop:']")
     for _ in range(drop.count() - 1):  # the sheet begins with the table of 2024
         drop.last.click()
@@ -61,13 +61,13 @@ def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
     record(head)
 
     unit = board(open_page, member(A))
-    unit.click(".rooms >> text=Tự chấm điểm")
+    unit.click("main .rooms >> text=Tự chấm điểm")
     unit.fill("[name$='.points']", "94,99")
     check(unit)
     record(unit)
 
     for step in ("cluster.open-reviews", "cluster.complete-reviews"):
-        head.click(".rooms >> text=Rà soát điểm")
+        head.click("main .rooms >> text=Rà soát điểm")
         head.click(f"form[action$='{step}'] button")
         record(head)
 

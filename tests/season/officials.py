@@ -4,7 +4,7 @@ from collections import Counter
 from contextlib import contextmanager
 from datetime import date
 
-from tests.pages.clicks import clicks_wait_for_the_whole_page
+from tests.pages.clicks import board_of, clicks_wait_for_the_whole_page
 
 CHECK = "Kiểm tra trước khi ghi vào sổ"
 ROLES = {
@@ -145,16 +145,26 @@ class Official:
             self._count("clicks")
             fold.locator("summary").first.click()
 
+    def to_board(self):
+        for selector in board_of(self.page, self.called):
+            self.click(selector)
+
+    def to_room(self, name):
+        """Open one of the role's pages: boards and receipts show them, elsewhere the menu does."""
+        if not self.page.locator("main .rooms").count():
+            self.click(".who > summary")
+        self.click(f".rooms a:text-is('{name}'):visible")
+
     def begin(self, act, **place):
         """Open the form of an act from the list of the role's acts."""
-        self.click(f"[aria-label='Bàn làm việc'] >> text={self.called}")
-        self.click("[aria-label='Các trang làm việc'] >> text='Việc khác'")
+        self.to_board()
+        self.to_room("Việc khác")
         self.click(f"main a:text-is('{act}')")
         self.choose(place)
 
     def turn_to(self, duty):
         """Open the form that meets a duty from the role's board."""
-        self.click(f"[aria-label='Bàn làm việc'] >> text={self.called}")
+        self.to_board()
         self.click(f"main ul.work > li > a:text-matches('^{duty}')")
 
     def meet(self, duty, fields):

@@ -10,6 +10,7 @@ from random import Random
 import pytest
 
 from ledger.acts import rehearsal
+from tests.pages.clicks import from_menu
 from tests.pages.conftest import application
 from tests.pages.test_browser import address, browser
 from tests.season.comparing import compare, compare_year
@@ -173,11 +174,11 @@ def guidance(of):
 def sign_out_and_in(of, official):
     """Let a session end while a form is being filled in; what was typed is sent afterwards."""
     other = of.tab(official.body)
-    other.click("text=Đăng xuất")
+    from_menu(other, "Đăng xuất")
     official.click(".bar button[value=check]")
     assert "vẫn còn trên trang này" in official.page.inner_text("main")
     other.click(f"button[name=person][value='p-{official.body}']")
-    other.wait_for_selector("text=Đăng xuất")
+    other.wait_for_selector(".who > summary")
     other.close()
     official.click("button:text-is('Gửi tiếp')")
     official.confirm()
@@ -226,8 +227,8 @@ def self_scores(of):
 
 def look_at(head, what):
     """Open what has to be looked at first on the sheet of the cluster's review."""
-    head.click("[aria-label='Bàn làm việc'] >> text=Cụm trưởng")
-    head.click("nav >> text='Rà soát điểm'")
+    head.to_board()
+    head.to_room("Rà soát điểm")
     head.click(f".todo >> text={what}")
 
 
@@ -250,7 +251,7 @@ def reviews(of):
         head.fill({"points": "-20"})
         head.record()
     with head.doing("Yêu cầu giải trình"):
-        head.click("nav >> text='Rà soát điểm'")
+        head.to_room("Rà soát điểm")
         head.click("main >> text=I.2. Cải cách")
         head.click("tr:has([id='u-C1-3']) >> text=Yêu cầu giải trình")
         head.fill({"reason": "Đề nghị nêu rõ số hồ sơ trễ hạn"})
@@ -263,7 +264,7 @@ def reviews(of):
         head.fill({"accepted": "0", "reason": "Biên bản lập sau ngày chốt số liệu"})
         head.record()
     with head.doing("Điều chỉnh điểm"):
-        head.click("nav >> text='Rà soát điểm'")
+        head.to_room("Rà soát điểm")
         head.click("main >> text=I.2. Cải cách")
         head.fill_in("tr:has([id='u-C1-3']) td.points", "240")
         head.fill_in("tr:has([id='u-C1-3']) td.why", "Ba hồ sơ trễ hạn")

@@ -11,7 +11,7 @@ import uvicorn
 
 from ledger.desk import local_accounts, one_time_codes
 from tests.pages.axe import violations
-from tests.pages.clicks import clicks_wait_for_the_whole_page
+from tests.pages.clicks import clicks_wait_for_the_whole_page, from_menu
 from tests.pages.test_browser import CHROMIUM, QUIET
 from tests.sign_in.conftest import ADMIN
 from tests.sign_in.test_local_accounts import OTHER, PASSWORD
@@ -80,7 +80,7 @@ def test_invited_signed_in_with_another_password_and_with_codes(ledger, page):
     page.fill("#password", PASSWORD)
     page.fill("#again", PASSWORD)
     page.click("main button")
-    page.click("text=Mật khẩu của anh/chị")
+    from_menu(page, "Mật khẩu của anh/chị")
     judge(page)
 
     page.fill("#password-now", PASSWORD)
@@ -96,7 +96,7 @@ def test_invited_signed_in_with_another_password_and_with_codes(ledger, page):
     assert "Đã bật mã xác thực" in page.inner_text("main")
     judge(page)
 
-    page.click("text=Đăng xuất")
+    from_menu(page, "Đăng xuất")
     sign_in(page, PASSWORD)
     judge(page)
     sign_in(page, OTHER)

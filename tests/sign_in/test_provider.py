@@ -12,6 +12,7 @@ import uvicorn
 from api.app import create_app
 from api.sign_in.identity import identity
 from tests.api.test_identity import settings
+from tests.pages.clicks import from_menu
 from tests.pages.test_browser import browser as chromium  # noqa: F401 — a fixture
 from tests.sign_in.openid import provider
 
@@ -147,7 +148,7 @@ def test_whoever_signs_out_is_out_at_the_provider_as_well(service, chromium):  #
     page.fill("input[name=account]", "p-thanhtra")
     page.click("text=Sign in")
     assert page.url == f"{service.address}{DEEP}"
-    page.click("text=Đăng xuất")
+    from_menu(page, "Đăng xuất")
     page.click("text=Sign out")
     assert "Anh/chị đã đăng xuất" in page.inner_text("main")
     page.goto(DEEP)
