@@ -1,0 +1,132 @@
+"""A hat (tư cách): a role at work, its rooms, and the addresses of its pages."""
+
+from collections.abc import Mapping
+from typing import NamedTuple
+from urllib.parse import urlencode
+
+from api.pages.rendering import address
+from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS
+from ledger.acts.rights import Right
+from ledger.acts.scope import Scope
+from ledger.acts.steps import is_asked, rights_among
+
+_LEADERS = (
+    ("Bộ tiêu chí", "criteria.issue"),
+    ("Chấm điểm đơn vị", "scorecard.enter"),
+    ("Rà soát điểm", "cluster.adjust"),
+    ("Chấm tiêu chí được giao", "cluster.score"),
+    ("Họp trừ bị", "cluster.hold-preparatory"),
+    ("Hội nghị tổng kết", "cluster.hold-conference"),
+)
+ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
+    Role.MEMBER: (("Tự chấm điểm", "scorecard.submit"), ("Phiếu của đơn vị", "/own-card")),
+    Role.HEAD: _LEADERS,
+    Role.DEPUTY: _LEADERS,
+    Role.COUNCIL: (
+        ("Phiên xét", "/session"),
+        ("Thẩm định điểm", "cluster.verify-scores"),
+        ("Xếp loại", "grade.decide-all"),
+        ("Đề nghị khen thưởng", "award.propose-all"),
+    ),
+    Role.DISTRICT: (
+        ("Quyết định khen thưởng", "award.decide-all"),
+        ("Số lượng khen thưởng", "guidance.issue"),
+    ),
+    Role.CITY: (("Quyết định khen thưởng", "award.decide-all"),),
+    Role.INSPECTORATE: (("Thanh tra, kiểm tra", "/inspections"),),
+    Role.ADMIN: (
+        ("Người và vai trò", "/roles"),
+        ("Thêm người", "/people"),
+        ("Tài khoản đăng nhập", "/accounts"),
+    ),
+    Role.OFFICE: (("Văn bản phê bình, nhắc nhở", "reprimand.forward"),),
+    Role.PARTY_ORG_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
+    Role.PARTY_INSPECTION: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
+    Role.PARTY_COMMITTEE: (("Xếp loại tổ chức đảng", "party-rating.record-units"),),
+    Role.SCORER: (("Chấm tiêu chí được giao", "cluster.score"),),
+    Role.STANDING_BODY: (
+        ("Phiên xét", "/session"),
+        ("Bộ tiêu chí", "criteria.issue"),
+        ("Nhập điểm tự chấm", "/loads/cluster.submit-scores"),
+        ("Chấm điểm đơn vị", "scorecard.enter"),
+        ("Rà soát điểm", "cluster.adjust"),
+        ("Chấm tiêu chí được giao", "cluster.score"),
+        ("Thẩm định điểm", "cluster.verify-scores"),
+        ("Xếp loại", "grade.decide-all"),
+        ("Đề nghị khen thưởng", "award.propose-all"),
+        ("Danh sách đơn vị", "/unit-list"),
+        ("Nạp năm thi đua từ tệp", "/season-files"),
+    ),
+}
+"""What a role does most: the name of the page, and the act that is done there or its address."""
+_OF_SEASON = frozenset({"/work", "/own-card", "/session", "/inspections"})
+"""Pages that each season has."""
+
+
+class Hat(NamedTuple):
+    """Who works here, for which body and in which role."""
+
+    actor: Actor
+    title: str = ""
+    """What the role is called here, such as Khối trưởng."""
+    seasons: tuple[str, ...] = ()
+    """The seasons in which the role works, the running one first."""
+    season: str | None = None
+    """The season that the page is about, if it is one of several: links to other pages keep it."""
+    scopes: tuple[Scope, ...] = (Scope(),)
+    """Under what the role works: in the season of the page, or else in each of its seasons."""
+
+    def rights(self, act: str) -> tuple[Right, ...]:
+        """Return who may submit an act here; nobody, if the regulation does not have it."""
+        return rights_among(self.scopes, act)
+
+    def may(self, act: str) -> bool:
+        """Tell whether this role is one of those that may submit an act here."""
+        return any(right.role is self.actor.role for right in self.rights(act))
+
+    @property
+    def written(self) -> str:
+        """Return the role as addresses have it, such as `PC:HEAD`."""
+        return f"{self.actor.body}:{self.actor.role.value}"
+
+    def link(self, path: str = "") -> str:
+        """Return the address of a page of the desk in this role."""
+        return address(f"/desk/{self.written}{path}")
+
+    def about(self, season: str | None) -> "Hat":
+        """Return the hat for a page that is about a season, or about none."""
+        is_one_of_several = season in self.seasons and len(self.seasons) > 1
+        return self._replace(season=season if is_one_of_several else None)
+
+    def in_season(self, path: str) -> str:
+        """Return the address of a season's page: of the same season, or else of the running one."""
+        season = self.season or next(iter(self.seasons), None)
+        return self.link(f"/seasons/{season}{path}" if season else "")
+
+    @property
+    def rooms(self) -> tuple[tuple[str, str], ...]:
+        """Return the pages on which this role does most of its work: name and address."""
+        rooms = ROOMS.get(self.actor.role, ())
+        return tuple((says, self.room(to)) for says, to in rooms if self._has_room(to))
+
+    def _has_room(self, to: str) -> bool:
+        act = to.removeprefix("/loads/")
+        if act.startswith("/"):
+            return True
+        return act in ACTIONS and self.may(act) and any(is_asked(s.rules, act) for s in self.scopes)
+
+    def room(self, to: str) -> str:
+        """Return the address of a page or of an act's form, without leaving the season."""
+        if not to.startswith("/"):
+            return self.form_of(to, season=self.season)
+        if self.season and to in _OF_SEASON:
+            return self.in_season(to)
+        asks = self.season and to.startswith(("/loads/", "/unit-list"))
+        return self.link(to) + (f"?{urlencode({'season': self.season})}" if asks else "")
+
+    def form_of(self, act: str, **given: object) -> str:
+        """Return the address of an act's form in this role, with what is known of it filled in."""
+        known = {name: value for name, value in given.items() if value}
+        query = urlencode(known, doseq=True)
+        return self.link(f"/acts/{act}") + (f"?{query}" if query else "")
