@@ -31,6 +31,7 @@ from ledger.desk.uploads import listed
 from ledger.ledger import Ledger
 from ledger.questions.coming_season import opened_after
 from ledger.questions.directory import names_now, names_over_time
+from ledger.questions.plain_words import for_officials
 from ledger.refusals import Unknown
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
@@ -105,7 +106,9 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     if sheet := SHEETS.get(form.act):
         return sheet.draw(request, ledger, hat, form, filled)
     action, names = action_of(form.act), names_over_time(ledger, None, None)
-    filled.faults = {n: [names.within(one) for one in says] for n, says in filled.faults.items()}
+    filled.faults = {
+        n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
+    }
     besides = about_one(action, filled)
     choices = Choices(ledger, hat.actor, action, {**form.place, **besides})
     fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)

@@ -37,7 +37,6 @@ from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
-from ledger.events import viet_stream
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.clauses import rules_at_hand, rules_of_clause
@@ -45,6 +44,7 @@ from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView, season_in_words
 from ledger.questions.explanation import Explanation
 from ledger.questions.officials import official_apart, official_called
+from ledger.questions.plain_words import for_officials, plainly, role_at, with_titles
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
@@ -167,7 +167,9 @@ def render(
     season = request.path_params.get("season") or place.get("season")
     if season and not failed:
         page = _with_season_named(page, request.app.state.ledger, season)
-    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given))
+    named = {**place, **request.path_params}
+    about = tuple(named[name] for name in ("unit", "cluster") if name in named)
+    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
@@ -328,7 +330,7 @@ def reading_link(
     """Return the link to how the ledger understands a clause; only shipped ones have readings.
 
     >>> reading_link("R-17", "B.II.2")
-    Markup('<a class="plain" href="/clauses/B.II.2?reading=R-17#readings">cách hiểu R-17</a>')
+    Markup('<a class="plain" href="/clauses/B.II.2?reading=R-17#readings">cách hiểu của sổ</a>')
     """
     rules = rules_of(under)
     if not (rule and clause and rules.is_shipped):
@@ -336,7 +338,7 @@ def reading_link(
     asked = {"regulation": rules.id} if rules.id != DEFAULT else {}
     query = f"{_query({**asked, 'reading': rule})}#readings"
     path = address(f"/clauses/{clause}")
-    return before + _CLAUSE.format("plain", path, query, f"cách hiểu {rule}")
+    return before + _CLAUSE.format("plain", path, query, "cách hiểu của sổ")
 
 
 _CLAUSE = Markup('<a class="{}" href="{}{}">{}</a>')
@@ -370,12 +372,9 @@ def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     """Return the sentence about an event, with the names of its day in place of codes."""
     if not isinstance(names, NamesView):
         return event.says
-    says = _COPIED.sub(lambda stream: f"{viet_stream(stream[0])},", event.says)
-    return names.within(says, event.on, [paper.printed for paper in event.documents])
-
-
-_COPIED = re.compile(r"(?<=chép từ )criteria(?:/[\w.-]+){3}")
-"""The criteria set of which another is a copy, as the sentence of its event names it."""
+    papers = [paper.printed for paper in event.documents]
+    about = [*event.stream.split("/")[1:], event.by.body]
+    return for_officials(event.says, names, event.on, about=about, keep=papers)
 
 
 def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> str:
@@ -383,7 +382,20 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
 
     With a day, they are the names that were effective on that day.
     """
-    return names.within(text, on) if isinstance(names, NamesView) else text
+    if not isinstance(names, NamesView):
+        return plainly(text)
+    return for_officials(text, names, on, about=_DRAWN.get().about if _DRAWN.get(None) else ())
+
+
+def led(title: str, code: str | None = None, on: date | None = None) -> str:
+    """Return «Cụm trưởng» or «Khối trưởng», as a unit's cluster calls it; any other title as it is.
+
+    Without a code, it is the unit or the cluster that the page is about.
+    """
+    drawing = _DRAWN.get(None)
+    if drawing is None:
+        return title
+    return with_titles(drawing.ledger, title, [code] if code else drawing.about, on)
 
 
 def regulation_title(code: str) -> str:
@@ -448,6 +460,8 @@ class _Drawing:
     caller: Caller | None = None
     given: Mapping[str, object] | None = None
     """What the template was given; imported macros do not see its variables."""
+    about: tuple[str, ...] = ()
+    """The unit or the cluster that its address names."""
 
     @cached_property
     def rules(self) -> Regulation:
@@ -549,6 +563,9 @@ def _environment() -> Environment:
         paper_code=paper_code,
         sentence=sentence_about,
         with_names=with_names,
+        plain=plainly,
+        led=led,
+        at=role_at,
         address=address,
         clause_said=clause_said,
     )

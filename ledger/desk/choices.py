@@ -43,6 +43,7 @@ from ledger.questions.dispute_list import arose_on
 from ledger.questions.duties import UNDATED
 from ledger.questions.officials import with_official
 from ledger.questions.persons import seer, stored_names
+from ledger.questions.plain_words import for_officials, role_at
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
@@ -264,7 +265,8 @@ class Choices(KnownPlace):
 
     def _said(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""
-        words = self._names.within(recorded.facts.words(), recorded.on)
+        about = recorded.stream.split("/")[1:]
+        words = for_officials(recorded.facts.words(), self._names, recorded.on, about=about)
         day = viet_day(recorded.on)
         return words if day in words else f"{words}, {day}"
 
@@ -400,7 +402,7 @@ class Choices(KnownPlace):
             one.person: with_official(self._ledger, "; ".join(roles), one.person, self._by.person)
             for one in people(self._ledger)
             if one.roles and (role is None or any(r.role is role for r in one.roles))
-            for roles in [{f"{r.role.viet}, {names.get(r.body, r.body)}": None for r in one.roles}]
+            for roles in [{role_at(r.role.viet, names.get(r.body, r.body)): 0 for r in one.roles}]
         }
 
     def _council_members(self) -> list[ChoiceGroup]:

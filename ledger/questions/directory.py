@@ -174,7 +174,7 @@ class MeetingNames:
 
     def __init__(self, ledger: Ledger, until: Cut | None) -> None:
         """Take the ledger and the point in time; None is now."""
-        self._ledger = ledger
+        self.ledger = ledger
         self._until = until
         self._held: dict[str, list[tuple[date, str]]] = {}
 
@@ -184,7 +184,7 @@ class MeetingNames:
         Clusters use the same code again in another year.
         """
         if code not in self._held:
-            histories = self._ledger.journal.histories(self._streams[code], self._until)
+            histories = self.ledger.journal.histories(self._streams[code], self._until)
             states = [Meeting.folded(stream, history) for stream, history in histories.items()]
             self._held[code] = sorted(
                 (m.held_on, f"{m.kind.gathering} ngày {viet_day(m.held_on)}")
@@ -197,7 +197,7 @@ class MeetingNames:
     @cached_property
     def _streams(self) -> Mapping[str, list[str]]:
         found = defaultdict(list)
-        for stream in self._ledger.journal.streams("meeting/", self._until):
+        for stream in self.ledger.journal.streams("meeting/", self._until):
             found[stream.rpartition("/")[2]].append(stream)
         return found
 

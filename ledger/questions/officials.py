@@ -11,6 +11,7 @@ from ledger.journal.names import persons_in_conduct
 from ledger.ledger import Ledger
 from ledger.questions.directory import names_now, people, roles_of
 from ledger.questions.persons import seer
+from ledger.questions.plain_words import role_at
 from ledger.values import on_one_line
 
 _NUMBERED = "người thứ"
@@ -79,8 +80,8 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
             if one.roles and one.person not in named:
                 held = max(one.roles, key=lambda role: (role.to_day or date.max, role.from_day))
                 place = names.get(held.body, held.body)
-                role = "Cán bộ" if held.role is Role.MEMBER else f"{held.role.viet},"
-                said = place if place.startswith(held.role.viet) else f"{role} {place}"
+                is_member = held.role is Role.MEMBER
+                said = f"Cán bộ {place}" if is_member else role_at(held.role.viet, place)
                 alike[said].append((min(role.from_day for role in one.roles), one.person))
         return {
             person: f"{said} ({_NUMBERED} {n})" if len(persons) > 1 else said

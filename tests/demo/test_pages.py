@@ -96,7 +96,7 @@ def test_the_calendar_has_the_self_score_of_a_unit_that_left_later(inspector):
 def test_pages_name_units_and_clusters_as_people_do(inspector):
     raised = position(inspector, "dispute/2024/YK-01", "dispute.disagreement-raised")
     lead = inspector.read(f"/events/{raised}").main.one("p", class_="lead").text
-    assert "của UBND phường Mẫu A về điểm tiêu chí I.3 của UBND phường Mẫu A" in lead
+    assert "của UBND phường Mẫu A về điểm tiêu chí I.3: hiện 70,00" in lead
     founded = position(inspector, "cluster/KHOI-05", "cluster.established")
     lead = inspector.read(f"/events/{founded}").main.one("p", class_="lead").text
     assert lead.startswith("Thành lập Khối thi đua các trường THCS Mẫu từ ngày")

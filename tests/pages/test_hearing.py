@@ -10,6 +10,7 @@ from starlette.testclient import TestClient
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.journal import Act, Mandate
 from ledger.questions.directory import names_now
+from ledger.questions.plain_words import for_officials
 from ledger.questions.dossier import Upto
 from ledger.questions.hearing import prepared, procedure_heard
 from tests import server
@@ -53,7 +54,7 @@ def test_the_page_shows_the_frozen_file_with_its_hash_and_that_the_journal_agree
     for position in (told["frozen"]["position"], told["file"]["steps"][0]["position"]):
         assert f"/events/{position}" in page.links
     assert "Đã khắc phục trước ngày 30/11" in page.main.text
-    assert "điểm tiêu chí I.3 của Phường An Bình" in page.main.text
+    assert "của Phường An Bình về điểm tiêu chí I.3" in page.main.text
     assert "Vòng 2" in page.main.text
 
 
@@ -63,7 +64,7 @@ def test_the_page_shows_the_findings_of_procedure_that_were_frozen(again):
     names = names_now(again.ledger)
     assert found
     for finding in found:
-        assert names.within(finding["says"]) in text
+        assert for_officials(finding["says"], names) in text
 
 
 def test_the_event_of_the_frozen_file_has_a_page_too(again):

@@ -417,8 +417,10 @@ def test_pages_stay_out_of_the_contract_of_the_api(visit):
 def test_every_finding_leads_to_the_reading_on_which_it_rests(visit):
     links = [a for a in visit.read(FINDINGS).main.all("a") if a.text.startswith("cách hiểu")]
     assert links
-    for address, rule in {(a.attributes["href"], a.text.split()[-1]) for a in links}:
-        assert f"{rule}:" in visit.read(address).main.text
+    for address in {a.attributes["href"] for a in links}:
+        marked = visit.read(address).main.all("li", class_="asked")
+        (rule,) = {item.attributes["data-rule"] for item in marked}
+        assert f"reading={rule}#" in address
 
 
 @pytest.mark.parametrize(

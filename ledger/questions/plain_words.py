@@ -1,0 +1,122 @@
+"""Sentences of the ledger as pages say them (lời văn): without what only programs need.
+
+Answers and papers keep the codes of regulations, the digests and the titles that fit any cluster.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from datetime import date
+
+from ledger.aggregates.reprimand import batch_named
+from ledger.events import viet_stream
+from ledger.ledger import Ledger
+from ledger.questions.directory import NamesView
+from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.regulation import SHIPPED, regulation
+
+_SHIPPED = "|".join(SHIPPED)
+_REWORDED = re.compile(
+    rf"(?:[Qq]uy định |(?<=tham khảo ))(?P<regulation>{_SHIPPED})\b"
+    r"|(?<=chép từ )(?P<copied>criteria(?:/[\w.-]+){3})"
+    r"|(?<=nhắc nhở )(?P<batch>20\d\d-\d\d(?:-\d+)?)(?:, năm \w+)?"
+    r"|(?<=ách hiểu )(?P<reading>R-\d\d)"
+    r"| \(R-\d\d\)| \(mã kiểm SHA-256 \w+…\)|; mã kiểm SHA-256 \w+…"
+)
+_SAID_TWICE = re.compile(
+    r"(?:tổ chức đảng|cụm, khối) (?=Tổ chức đảng|Cụm thi đua|Khối thi đua)"
+    r"|((?:phê bình|nhắc nhở) [^;:]+?) (?=\1)"
+)
+"""Words before a name or a document's title that it has itself."""
+_OWN_POINTS = re.compile(r"(khác nhau của (\S+) về [^;:]*?) của \2(?![\w-])")
+_WORD = re.compile(r"[\w.-]*\w")
+
+
+def plainly(text: str) -> str:
+    """Return a sentence with shipped regulations by name, and without digests and readings' codes.
+
+    >>> plainly("Áp dụng quy định ha-dong-2024 (mã kiểm SHA-256 d53875a2b224…)")
+    'Áp dụng Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông'
+    >>> plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
+    'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
+    """
+    return _REWORDED.sub(_reworded, text)
+
+
+def _reworded(found: re.Match[str]) -> str:
+    match found.lastgroup:
+        case "regulation":
+            rules = regulation(found["regulation"])
+            before = found[0].removesuffix(rules.id)
+            return rules.known_as if rules.paper else f"{before}«{rules.title}»"
+        case "copied":
+            return f"{viet_stream(found[0])},"
+        case "batch":
+            return batch_named(found["batch"])
+        case "reading":
+            return "của sổ"
+    return ""
+
+
+def for_officials(
+    text: str,
+    names: NamesView,
+    on: date | None = None,
+    *,
+    about: Iterable[str] = (),
+    keep: Iterable[str] = (),
+) -> str:
+    """Return a sentence with names in place of codes, as an official would say it.
+
+    `about` are codes that tell whose head it speaks of, where the sentence names no unit itself.
+    `keep` are parts that stay as they are written, such as the names of documents.
+    """
+    text = _OWN_POINTS.sub(r"\1", plainly(text))
+    if names.meetings and _has_title(text):
+        text = with_titles(names.meetings.ledger, text, [*_WORD.findall(text), *about], on)
+    return _SAID_TWICE.sub("", names.within(text, on, keep))
+
+
+def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None = None) -> str:
+    """Return a text with head and deputy called as in the cluster of some units or clusters.
+
+    It is unchanged if they are in no cluster, or in clusters of both kinds.
+    """
+    if not _has_title(text):
+        return text
+    known = ledger.kept.answer({"cluster"}, "kinds of clusters", lambda: _kinds(ledger))
+    kinds = {_on(known[code], on or date.max) for code in codes if code in known}
+    return leaders_called(text, kinds.pop()) if len(kinds) == 1 else text
+
+
+def _has_title(text: str) -> bool:
+    return "hối trưởng" in text or "hối phó" in text
+
+
+def _on(since: list[tuple[date, str]], day: date) -> str:
+    return next((kind for first, kind in reversed(since) if first <= day), since[0][1])
+
+
+def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:
+    """Return for each cluster its kind, and for each unit those of its clusters by first day."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            "select m.unit, c.cluster, m.from_day, c.kind"
+            " from reading.member m join reading.cluster c using (cluster) order by m.from_day"
+        ).fetchall()
+    kinds: dict[str, list[tuple[date, str]]] = defaultdict(list)
+    for unit, cluster, first, kind in rows:
+        kinds[unit].append((first, kind))
+        kinds[cluster] = [(first, kind)]
+    return dict(kinds)
+
+
+def role_at(title: str, place: str) -> str:
+    """Return a role with its place of work, whose name may say the role already.
+
+    >>> role_at("Thanh tra", "Thanh tra xã Mẫu"), role_at("Thanh tra viên", "Thanh tra xã Mẫu")
+    ('Thanh tra xã Mẫu', 'Thanh tra viên, Thanh tra xã Mẫu')
+    >>> role_at("Hội đồng TĐKT", "Hội đồng Thi đua - Khen thưởng xã Mẫu")
+    'Hội đồng Thi đua - Khen thưởng xã Mẫu'
+    """
+    return place if title.removesuffix(" TĐKT") in place else f"{title}, {place}"
