@@ -180,6 +180,10 @@ class Ledger:
         twin._expected = frozenset(files)  # noqa: SLF001 — it is our own
         return twin
 
+    def at_given_times(self, time: Callable[[], datetime]) -> "Ledger":
+        """Return the owner's ledger for loading the demo, which gives the times (ADR 44)."""
+        return Ledger(self._recorder.at_given_times(time), self.today, self.log)
+
     def unkept(self, addresses: Sequence[str]) -> set[str]:
         """Return those of some SHA-256 values for which no file is stored."""
         with self._recorder.connection() as connection:

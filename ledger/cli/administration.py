@@ -5,7 +5,7 @@ Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 
 import os
 import sys
-from datetime import date, datetime
+from datetime import datetime
 from shlex import quote
 from typing import Annotated
 
@@ -29,6 +29,7 @@ from ledger.bootstrap.opening import configured
 from ledger.cli.opening import day, recording, say
 from ledger.cli.writing import role
 from ledger.database_checks import is_office
+from ledger.demo.seeding import share_loaded
 from ledger.desk.local_accounts import LOCAL
 from ledger.first_start.address import forget_used, new_address
 from ledger.journal.erasure import reapply
@@ -39,9 +40,10 @@ from ledger.season_files import init
 from ledger.season_files.founding import appoint_administrator
 from ledger.settings import FIRST_START, Settings, ledgers_in, office_data_directory
 from ledger.signing.keys import origin_of
-from ledger.values import DocumentRef, viet_day
+from ledger.values import DocumentRef
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
+_BAR = 30
 _WORKER = (sys.executable, "-m", "ledger.cli.worker")
 
 
@@ -251,7 +253,8 @@ def serve_command() -> None:
             return
         owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
         try:
-            demo.seed(ledger, owner, report=_tell_day)
+            demo.seed(ledger, owner, report=lambda day: _show_loaded(share_loaded(ledger, day)))
+            _show_loaded(1)
         finally:
             owner.close()
             typer.echo("", err=True)
@@ -259,9 +262,12 @@ def serve_command() -> None:
     raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
 
 
-def _tell_day(on: date) -> None:
-    sys.stderr.write(f"\rĐang nạp mùa mẫu: ngày {viet_day(on)} ")
-    sys.stderr.flush()
+def _show_loaded(share: float) -> None:
+    """Draw the progress bar; a file or a pipe gets only the finished one."""
+    if share == 1 or sys.stderr.isatty():
+        bar = "█" * round(share * _BAR)
+        sys.stderr.write(f"\rĐang nạp dữ liệu mẫu {bar:░<{_BAR}} {share:4.0%}")
+        sys.stderr.flush()
 
 
 def _greeting(ledger: Ledger) -> str:
@@ -278,13 +284,9 @@ def _greeting(ledger: Ledger) -> str:
             f"Mở {where} trong trình duyệt để đăng nhập. Chương trình gọi API với thẻ truy cập "
             "(Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ."
         )
-    persons = "\n".join(f"  {p.id:<16} {p.label}: {', '.join(p.acting_as)}" for p in demo.PERSONS)
     return (
-        "Trên trang đầu, chọn một người mẫu để vào. Gọi API như một người mẫu:\n"
-        "  thidua token NGƯỜI                      in thẻ truy cập (Authorization: Bearer …)\n"
-        "  Acting-As: ĐƠN_VỊ:VAI_TRÒ               cho mỗi yêu cầu ghi\n"
-        "  thidua act VIỆC TỆP --as NGƯỜI:ĐƠN_VỊ:VAI_TRÒ\n"
-        f"Người mẫu và vai trò:\n{persons}\n{demo.summary(ledger).words()}"
+        "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
+        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/api.md."
     )
 
 

@@ -25,7 +25,7 @@ def hold(t: DemoSeeder, cluster: DemoCluster, kind: MeetingKind, away: str | Non
     code = f"{cluster.code}-{_CODES[kind]}"
     t.put(
         "meeting.hold",
-        f"{SEASON}/{code}",
+        f"{t.season}/{code}",
         lead(cluster.head),
         kind=kind,
         cluster=cluster.code,
@@ -43,9 +43,9 @@ def addressees(cluster: DemoCluster) -> list[Addressee]:
     return [*units, Addressee(kind="COUNCIL", code=COUNCIL)]
 
 
-def card_of(unit: str) -> str:
+def card_of(unit: str, season: str = SEASON) -> str:
     """Return the stream of a unit's card."""
-    return f"scorecard/{SEASON}/{unit}"
+    return f"scorecard/{season}/{unit}"
 
 
 def on_cards(
@@ -57,8 +57,8 @@ def on_cards(
 ) -> None:
     """Apply decisions to every scorecard of a cluster in one transaction."""
     steps: list[Decision] = [
-        (Scorecard, card_of(member.code), decision)
+        (Scorecard, card_of(member.code, t.season), decision)
         for member in cluster.members
         for decision in decisions(cluster, member)
     ]
-    t.together(name, by, steps, season=SEASON, cluster=cluster.code)
+    t.together(name, by, steps, season=t.season, cluster=cluster.code)

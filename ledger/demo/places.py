@@ -14,6 +14,8 @@ from importlib.resources import files
 from typing import NamedTuple
 
 SEASON = "2024"
+RUNNING = "NAM-NAY"
+"""The season that is under way; its code is the same on whichever day it is loaded."""
 COUNCIL = "HDTDKT"
 DECISION = "Quyết định mẫu số 10/QĐ-UBND ngày 02/01/2024 của UBND Thành phố"
 

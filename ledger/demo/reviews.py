@@ -22,10 +22,11 @@ ADJUSTED = 4
 def reviews_opened(t: DemoSeeder) -> None:
     """Open the review of every card of a cluster."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.open-review", cluster, lead(cluster.head), _opened)
+        on_cards(t, "scorecard.open-review", cluster, lead(cluster.head), opened)
 
 
-def _opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
+def opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
+    """Yield the decision that opens the review of a card."""
     yield lambda card: card.open_review()
 
 
@@ -33,17 +34,19 @@ def _opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
 def heads_score(t: DemoSeeder) -> None:
     """Score the lines that the Head scores, sometimes lower than the unit did."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.score", cluster, lead(cluster.head), _scored_by("HEAD"))
+        on_cards(t, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
 
 
 @on("2024-12-12")
 def standing_body_scores(t: DemoSeeder) -> None:
     """Score the lines that the standing body scores, all as the units did."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.score", cluster, CLERK.actor(), _scored_by("STANDING_BODY"))
+        on_cards(t, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
 
 
-def _scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
+def scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
+    """Return the decisions that score the lines of one body."""
+
     def scored(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
         own = body == "HEAD" and member.code == cluster.head
         leaves = [leaf.code for leaf in cluster.leaves if leaf.scored_by == body]
@@ -111,10 +114,11 @@ def _lowered(cluster: DemoCluster, member: Member) -> Adjusted:
 def reviews_completed(t: DemoSeeder) -> None:
     """Complete the review of every card."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), _completed)
+        on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), completed)
 
 
-def _completed(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
+def completed(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
+    """Yield the decision that completes the review of a card."""
     conflict: Conflicted = "OWN_UNIT" if member.code == cluster.head else None
     yield lambda card: card.complete_review(with_deputy=True, conflict=conflict)
 

@@ -1,19 +1,31 @@
 """Demo: fill an empty ledger (nạp dữ liệu mẫu) with all its acts.
 
-The events' `recorded_at` is the real time of this run. To see what was known on a day of the demo,
-use the position after that day's last act, which the printed table lists.
+The finished season comes first, then the running one. Both are recorded at the times of their
+story, as long as that contradicts nothing that was signed (ADR 44).
 """
 
 from collections.abc import Callable
-from datetime import date
+from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
 from ledger.acts.policy import LEDGER_INIT
-from ledger.demo import award_procedure, awards, reviews, story, story_end, working_year, year
+from ledger.demo import (
+    award_procedure,
+    awards,
+    reviews,
+    running,
+    running_end,
+    story,
+    story_end,
+    working_year,
+    year,
+)
 from ledger.demo.letterheads import type_letterheads
-from ledger.demo.persons import ADMIN, STANDING
-from ledger.demo.places import COUNCIL, SEASON
-from ledger.demo.steps import PREFIX, STEPS, DemoSeeder
+from ledger.demo.office_hours import office_time
+from ledger.demo.persons import ADMIN, CLERK, STANDING
+from ledger.demo.places import COUNCIL, RUNNING, SEASON
+from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION
+from ledger.demo.steps import PREFIX, RUNNING_STEPS, STEPS, DemoSeeder, Step, paper
 from ledger.ledger import Ledger
 from ledger.season_files import init
 from ledger.values import viet_day
@@ -22,7 +34,11 @@ FOUNDED = date(2024, 1, 1)
 COUNCIL_NAME = "Hội đồng Thi đua - Khen thưởng quận Mẫu"
 LAST = f"{PREFIX}.{max(STEPS).isoformat()}."
 """Prefix of the command ids of the last day."""
-CHAPTERS = (year, reviews, awards, award_procedure, story, story_end, working_year)
+CLOSED = date(2025, 3, 31)
+"""When the finished season is closed, to make room for the running one."""
+CHAPTERS = (
+    year, reviews, awards, award_procedure, story, story_end, working_year, running, running_end,
+)  # fmt: skip
 """The modules with the steps; importing them registers the steps."""
 
 SeedState = Literal["EMPTY", "BEGUN", "TOLD", "OTHER"]
@@ -51,18 +67,23 @@ def seed_state(ledger: Ledger) -> SeedState:
     if first.command != LEDGER_INIT.act or getattr(first.facts, "name", "") != COUNCIL_NAME:
         return "OTHER"
     last = journal.history(story_end.AWARD_OF_B)
-    return "TOLD" if any((r.command or "").startswith(LAST) for r in last) else "BEGUN"
+    if not any((r.command or "").startswith(LAST) for r in last):
+        return "BEGUN"
+    closing = journal.of_command(CLERK.id, f"{PREFIX}.{CLOSED.isoformat()}.001")
+    goes_on = closing or _at_story_times(ledger)  # that of an earlier release ends here
+    return "BEGUN" if goes_on and not running_end.is_told(ledger) else "TOLD"
 
 
 def demo_only(ledger: Ledger) -> bool:
-    """Tell whether a ledger has only the demo's season, and thus no real data."""
+    """Tell whether a ledger has only the demo's seasons, and thus no real data."""
     if seed_state(ledger) not in {"BEGUN", "TOLD"}:
         return False
     with ledger.glancing() as connection:
         rows = connection.execute(
             "select season, council from reading.season where starts_on is not null"
         ).fetchall()
-    return {*rows} <= {(SEASON, COUNCIL)}
+    own = (SEASON, RUNNING) if _loaded_on(ledger) else (SEASON,)
+    return {*rows} <= {(season, COUNCIL) for season in own}
 
 
 def seed(
@@ -71,7 +92,15 @@ def seed(
     """Record the demo, or the rest of it after an interruption; `owner` founds the ledger.
 
     `report` is called at the beginning of each day. If the demo is complete, nothing is recorded.
+    Where the log may have signed something, the events get the clock's time and not their story's.
+    Refused: the ledger has other data.
     """
+    state = seed_state(ledger)
+    if state == "TOLD":
+        return summary(ledger)
+    seeder = DemoSeeder(ledger, FOUNDED)
+    if _is_unsigned(ledger) and (state == "EMPTY" or _at_story_times(ledger)):
+        seeder.ledger = owner = owner.at_given_times(seeder.time)
     init(
         owner,
         person=ADMIN.id,
@@ -81,14 +110,55 @@ def seed(
         body_name="Phòng Nội vụ quận Mẫu",
         from_day=FOUNDED,
     )
-    seeder = DemoSeeder(ledger)
-    for day in sorted(STEPS):
+    seeder.loaded_on = _loaded_on(ledger) or ledger.today()
+    for day, steps in sorted(_days(seeder.loaded_on).items()):
         report(day)
         seeder.day(day)
-        for step in STEPS[day]:
+        seeder.season = RUNNING if day > CLOSED else SEASON
+        for step in steps:
             step(seeder)
     type_letterheads(ledger)
     return summary(ledger)
+
+
+def share_loaded(ledger: Ledger, day: date) -> float:
+    """Return which share of the demo's days lies before one."""
+    days = _days(_loaded_on(ledger) or ledger.today())
+    return sum(one < day for one in days) / len(days)
+
+
+def _days(loaded_on: date) -> dict[date, list[Step]]:
+    """Return the steps of both seasons by their days."""
+    under_way = {loaded_on - timedelta(ago): steps for ago, steps in RUNNING_STEPS.items()}
+    return {**STEPS, CLOSED: [_close], **under_way}
+
+
+def _close(t: DemoSeeder) -> None:
+    t.put(
+        "season.close",
+        SEASON,
+        CLERK.actor(),
+        reason="Đã tổng kết và trao thưởng",
+        document=paper("Thông báo mẫu số 09/TB-HĐTĐKT ngày 31/03/2025"),
+    )
+
+
+def _loaded_on(ledger: Ledger) -> date | None:
+    """Return the day from which the running season counts; None if the demo has not begun it."""
+    issued = ledger.journal.history(f"regulation/{REGULATION}")
+    if not issued or not (issued[0].command or "").startswith(f"{PREFIX}."):
+        return None
+    return issued[0].on + timedelta(FIRST_DAY_AGO)
+
+
+def _is_unsigned(ledger: Ledger) -> bool:
+    """Tell whether the log has taken nothing yet; of one on another machine that is unknown."""
+    log = ledger.log
+    return log is None or not (log.policy_text() is None or log.integrated() or log.published())
+
+
+def _at_story_times(ledger: Ledger) -> bool:
+    return ledger.journal.at(1).recorded_at == office_time(FOUNDED, 0)
 
 
 def summary(ledger: Ledger) -> DemoSummary:

@@ -6,12 +6,14 @@ acts that were recorded get their first result, and the rest is added.
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime
 from typing import Any, TypeVar
 
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.policy import require, resolve
+from ledger.demo.office_hours import office_time
+from ledger.demo.places import SEASON
 from ledger.events import Event, State
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
@@ -42,6 +44,20 @@ def on(day: str) -> Callable[[Step], Step]:
     return enter
 
 
+RUNNING_STEPS: dict[int, list[Step]] = {}
+"""The steps of the running season, by days before the day of loading; filled by `ago`."""
+
+
+def ago(days: int) -> Callable[[Step], Step]:
+    """Register a step of the running season, at least one day before the day of loading."""
+
+    def enter(step: Step) -> Step:
+        RUNNING_STEPS.setdefault(days, []).append(step)
+        return step
+
+    return enter
+
+
 @dataclass(slots=True)
 class DemoSeeder:
     """Records acts in a ledger for the current day of the demo, and counts them."""
@@ -49,6 +65,13 @@ class DemoSeeder:
     ledger: Ledger
     on: date = date.min
     _acts: int = field(default=0)
+    season: str = SEASON
+    loaded_on: date = date.min
+    """The day from which those of the running season are counted."""
+
+    def time(self) -> datetime:
+        """Return when the story records the current act."""
+        return office_time(self.on, self._acts)
 
     def day(self, on: date) -> None:
         """Begin a day; it must be later than the one before."""

@@ -12,13 +12,14 @@ Any failure rolls everything back. It takes two round trips: one to take the loc
 of the streams' chains of entries, one for all the writes and the commit.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from copy import copy
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import groupby
 from operator import itemgetter
-from typing import Any, NoReturn, Protocol
+from typing import Any, NoReturn, Protocol, Self
 
 import psycopg
 from eventsourcing.persistence import InterfaceError, OperationalError, StoredEvent
@@ -60,6 +61,13 @@ HANGING_SECONDS = 60
 
 AHEAD = 16
 """From this many events on, the server writes them while their entries are being signed."""
+
+_ADVANCE_TO = (
+    "update ledger.head set position = position + %s,"
+    " recorded_at = greatest(least(%s, clock_timestamp()), recorded_at)"
+    " returning position, recorded_at"
+)
+"""Draws positions at a given time, which is kept between the last event and now."""
 
 DATABASE_AWAY = (
     OperationalError,
@@ -151,6 +159,16 @@ class LedgerRecorder(PostgresApplicationRecorder):
         self.read_models = read_models
         self.entries = entries
         self.turns = Turns(self.connection)
+        self._given_time: Callable[[], datetime] | None = None
+
+    def at_given_times(self, time: Callable[[], datetime]) -> Self:
+        """Return a recorder on the same connections that takes its times from the caller (ADR 44).
+
+        The database refuses its appends unless the connections are the owner's.
+        """
+        twin = copy(self)
+        twin._given_time = time  # noqa: SLF001 — it is our own
+        return twin
 
     def create_table(self) -> NoReturn:
         """Refuse: the numbered migrations create the tables."""
@@ -254,7 +272,10 @@ class LedgerRecorder(PostgresApplicationRecorder):
         self, cursor: Cursor[Row], pipeline: Pipeline, act: Append
     ) -> tuple[Sequence[AnyRecorded], Made]:
         cursor.execute("begin")
-        cursor.execute("select head, at from ledger.advance(%s)", (act.many,))
+        if self._given_time is None:
+            cursor.execute("select head, at from ledger.advance(%s)", (act.many,))
+        else:
+            cursor.execute(_ADVANCE_TO, (act.many, self._given_time()))
         looking = cursor.connection.cursor(row_factory=tuple_row)
         if act.relies_on:
             looking.execute(_RELIED_ON, (list(act.relies_on),))

@@ -1,0 +1,27 @@
+"""Demo: the times at which its story records the acts (giờ hành chính)."""
+
+from datetime import date, datetime, time, timedelta
+
+from ledger.demo.figures import drawn
+from ledger.values import VIETNAM
+
+RECORDED_LATE = {
+    date(2024, 4, 10): date(2024, 4, 19),
+    date(2024, 9, 10): date(2024, 10, 15),
+    date(2025, 1, 20): date(2025, 2, 10),
+}
+"""Days whose acts are recorded late, and when: always before the story's next day."""
+
+_MORNING, _LUNCH, _WORK, _EACH = 210 * 60, 120 * 60, 420 * 60, 4 * 60
+"""Seconds: from 8:00 to 11:30, the break, a whole day's work, and one act."""
+
+
+def office_time(on: date, act: int) -> datetime:
+    """Return when the act with a number is recorded: in order, and within office hours.
+
+    >>> f"{office_time(date(2024, 9, 10), 1):%d/%m}", f"{office_time(date(2024, 1, 3), 999):%H:%M}"
+    ('15/10', '17:00')
+    """
+    worked = min(drawn(90 * 60, on.isoformat()) + act * _EACH, _WORK)
+    opens = datetime.combine(RECORDED_LATE.get(on, on), time(8), VIETNAM)
+    return opens + timedelta(seconds=worked + _LUNCH * (worked > _MORNING))

@@ -1,0 +1,148 @@
+"""Demo: the running season (năm đang diễn ra), from its opening to the self-scores.
+
+A step is a function under `@ago(days)`; none may lie before the first or after the last one. The
+rest is in `ledger.demo.running_end`.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import timedelta
+from decimal import Decimal
+
+from ledger.acts.whole_cluster import SentLine
+from ledger.aggregates.meeting import MeetingKind
+from ledger.demo.cards import hold
+from ledger.demo.figures import drawn, self_scored
+from ledger.demo.persons import CLERK, PARTY, SECRETARY, lead, member
+from ledger.demo.places import CLUSTERS, COUNCIL, RUNNING, SEASON, STORY, DemoCluster, Member
+from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, regulation_text, span, years
+from ledger.demo.steps import DemoSeeder, ago, paper
+from ledger.demo.story import F, G
+from ledger.demo.year import organisation
+from ledger.values import DocumentRef, viet_day
+
+SELF_SCORES_IN = 4
+"""In how many days the self-scores are due."""
+
+
+def _a_year_on(cluster: DemoCluster) -> DemoCluster:
+    """Return a cluster with other totals, and without the unit that has left."""
+    members = tuple(
+        m._replace(points=m.points + Decimal(drawn(61, m.code, RUNNING) - 30) / 2)
+        for m in cluster.members
+        if m.code != F
+    )
+    return replace(cluster, members=members)
+
+
+ALL_NOW = tuple(_a_year_on(cluster) for cluster in (*CLUSTERS, STORY))
+AHEAD, OFFICES, *SCHOOLS, DISPUTING = ALL_NOW
+"""The first has nominated, the second is reviewed, the schools are sending, the last disagrees."""
+
+
+def only(cluster: DemoCluster, *units: str) -> DemoCluster:
+    """Return a cluster with some of its members."""
+    return replace(cluster, members=tuple(m for m in cluster.members if m.code in units))
+
+
+def of_today(t: DemoSeeder, printed: str) -> DocumentRef:
+    """Return a document that bears the current day."""
+    return paper(f"{printed} ngày {viet_day(t.on)}")
+
+
+@ago(FIRST_DAY_AGO)
+def opening(t: DemoSeeder) -> None:
+    """Issue the regulation and open the season, with the leaders and criteria of the first."""
+    first, last = span(t.loaded_on)
+    clerk, document = CLERK.actor(), of_today(t, "Quyết định mẫu số 01/QĐ-UBND")
+    text = regulation_text(t.loaded_on)
+    t.put("regulation.issue", "", clerk, text=text, council=COUNCIL, document=document)
+    t.put(
+        "season.open", "", clerk, code=RUNNING, kind="CALENDAR", starts_on=first, ends_on=last,
+        name=f"Năm thi đua {years(t.loaded_on)} (dữ liệu mẫu)", council=COUNCIL,
+        regulation=REGULATION,
+    )  # fmt: skip
+    for cluster in ALL_NOW:
+        for unit, role in ((cluster.head, "HEAD"), (cluster.deputy, "DEPUTY")):
+            t.put(
+                "cluster.assign-leadership", cluster.code, SECRETARY.actor(), unit=unit, role=role,
+                from_day=first, to_day=last, season=RUNNING, document=document,
+            )  # fmt: skip
+        for stream in t.ledger.journal.streams(f"criteria/{SEASON}/{cluster.code}/"):
+            t.put(
+                "criteria.clone",
+                f"{RUNNING}/{cluster.code}/{stream.rpartition('/')[2]}",
+                lead(cluster.head),
+                from_season=SEASON,
+                document=of_today(t, f"Bộ tiêu chí mẫu của {cluster.name}"),
+            )
+
+
+@ago(290)
+def signing(t: DemoSeeder) -> None:
+    """Hold the signing conferences, which set the day for self-scores."""
+    for cluster in ALL_NOW:
+        t.put(
+            "year.adopt-document",
+            f"{RUNNING}/{cluster.code}",
+            lead(cluster.head),
+            kind="REGULATION",
+            meeting=hold(t, cluster, MeetingKind.SIGNING),
+            document=of_today(t, f"Quy chế mẫu của {cluster.name}"),
+            self_score_due=t.loaded_on + timedelta(SELF_SCORES_IN),
+        )
+
+
+@ago(160)
+def midyear(t: DemoSeeder) -> None:
+    """Hold the mid-year conferences."""
+    for cluster in ALL_NOW:
+        hold(t, cluster, MeetingKind.MIDYEAR)
+
+
+@ago(24)
+def ratings(t: DemoSeeder) -> None:
+    """Rate the party organisations of the wards and offices; those of the schools are to come."""
+    for unit in (m for cluster in (AHEAD, OFFICES, DISPUTING) for m in cluster.members):
+        t.put(
+            "party-rating.record", f"{RUNNING}/{organisation(unit.code)}", PARTY.actor(),
+            level=unit.rating or "GOOD", status="OFFICIAL", rated_by="Quận ủy Mẫu",
+            rated_by_body="QU", as_of=t.on, document=of_today(t, "Thông báo mẫu số 61-TB/QU"),
+        )  # fmt: skip
+
+
+@ago(22)
+def early_self_scores(t: DemoSeeder) -> None:
+    """Send the self-scores of the wards and offices, but for G's."""
+    for cluster in (AHEAD, OFFICES):
+        _enter(t, cluster, cluster.members)
+    for unit in DISPUTING.members:
+        if unit.code != G:
+            lines = [line.scored for line in _lines(DISPUTING, unit)]
+            t.put("scorecard.submit", f"{RUNNING}/{unit.code}", member(unit.code), lines=lines)
+
+
+@ago(3)
+def self_scores_of_schools(t: DemoSeeder) -> None:
+    """Enter the first self-scores of the schools."""
+    for cluster, sent in zip(SCHOOLS, (8, 5, 3), strict=True):
+        _enter(t, cluster, cluster.members[:sent])
+
+
+def _enter(t: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:
+    """Enter, as the standing body, what units sent on paper."""
+    t.put(
+        "cluster.submit-scores",
+        f"{RUNNING}/{cluster.code}",
+        CLERK.actor(),
+        lines=[line for unit in units for line in _lines(cluster, unit)],
+        document=of_today(t, f"Bảng tự chấm mẫu của {cluster.name}"),
+    )
+
+
+def _lines(cluster: DemoCluster, unit: Member) -> list[SentLine]:
+    evidence = (paper(f"Báo cáo tự chấm của {unit.name}"),)
+    return [
+        SentLine(unit=unit.code, criterion=code, points=points, evidence=evidence if points else ())
+        for code, points in self_scored(cluster, unit).items()
+    ]

@@ -1,0 +1,192 @@
+"""Demo: the last weeks of the running season, which leave work for every role (việc đang chờ)."""
+
+from datetime import timedelta
+from decimal import Decimal
+
+from ledger.acts.agreement import Agreed
+from ledger.aggregates.award import StandardFound
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.scorecard import Scorecard
+from ledger.demo.cards import addressees, card_of, hold, on_cards
+from ledger.demo.figures import self_scored
+from ledger.demo.persons import CLERK, INSPECTORATE, SECRETARY, lead, member
+from ledger.demo.places import RUNNING
+from ledger.demo.reviews import completed, opened, scored_by
+from ledger.demo.running import AHEAD, DISPUTING, OFFICES, of_today, only
+from ledger.demo.steps import Decision, DemoSeeder, ago
+from ledger.demo.story import HEAD, OPEN_LAND, A, B, C, D
+from ledger.ledger import Ledger
+
+SESSION = "HD-01"
+"""The council's session, which is to hear the two disagreements."""
+REVIEWED = (AHEAD, OFFICES, only(DISPUTING, A, B, C, D))
+"""E's card waits for the Head's review, and G has sent none."""
+LOWERED = {
+    B: (OPEN_LAND, 6, "Hai công trình xây dựng sai phép chưa xử lý xong"),
+    A: ("I.4", 8, "Ba điểm tập kết rác sai quy định còn tồn tại khi kiểm tra"),
+    D: ("I.6", 4, "Thiếu minh chứng về tỷ lệ tiêm chủng"),
+}
+"""The line that the Head lowers, by how much, and why. D has not objected yet."""
+DISPUTES = {
+    B: ("YK-01", "Một trong hai công trình đã tháo dỡ xong trước ngày kiểm tra"),
+    A: ("YK-02", "Hai điểm tập kết rác thuộc dự án do Thành phố quản lý"),
+}
+"""B's is about the criterion that the council decided for A in the finished season."""
+FLAG, MERIT, LOCAL = "CO-TP", "BK-TP", "GK-PHUONG"
+_RANKED = sorted(AHEAD.members, key=lambda m: (m.rating != "EXCELLENT", -m.points))
+NOMINATED = dict(
+    zip((m.code for m in _RANKED), (FLAG, FLAG, MERIT, MERIT, LOCAL, LOCAL), strict=False)
+)
+"""The flags wait for the ballot. Of each other award, one is proposed and one waits for it."""
+
+
+@ago(18)
+def reviews(t: DemoSeeder) -> None:
+    """Open the reviews, and score the lines of the Head and of the standing body."""
+    for cluster in REVIEWED:
+        on_cards(t, "scorecard.open-review", cluster, lead(cluster.head), opened)
+        on_cards(t, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
+        on_cards(t, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
+
+
+@ago(16)
+def adjustments(t: DemoSeeder) -> None:
+    """Lower one line of three wards."""
+    for unit, (criterion, less, reason) in LOWERED.items():
+        before = _own(unit, criterion)
+        t.put(
+            "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=criterion, seen=before,
+            points=before - less, reason=reason, with_deputy=unit != B,
+            documents=(of_today(t, "Biên bản kiểm tra mẫu số 11/BB-KT"),),
+        )  # fmt: skip
+
+
+@ago(15)
+def notices(t: DemoSeeder) -> None:
+    """Complete the reviews and announce their results."""
+    for cluster, whole in zip(REVIEWED, (AHEAD, OFFICES, DISPUTING), strict=True):
+        on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), completed)
+        t.put(
+            "cluster.notify-results",
+            f"{RUNNING}/{cluster.code}",
+            lead(cluster.head),
+            units=[m.code for m in cluster.members],
+            addressees=addressees(whole),
+            document=of_today(t, f"Thông báo kết quả rà soát của {cluster.name}"),
+        )
+
+
+@ago(12)
+def disagreements(t: DemoSeeder) -> None:
+    """Raise two disagreements, each for the unit's own figure."""
+    for unit, (code, reason) in DISPUTES.items():
+        criterion = LOWERED[unit][0]
+        t.put(
+            "dispute.raise", f"{RUNNING}/{DISPUTING.code}", member(unit), code=code, kind="SCORE",
+            unit=unit, criterion=criterion, claimed=_own(unit, criterion), reason=reason,
+            documents=(of_today(t, "Báo cáo giải trình mẫu"),),
+        )  # fmt: skip
+
+
+@ago(10)
+def agreement(t: DemoSeeder) -> None:
+    """Agree the cards of the first cluster and of the offices."""
+    for cluster in (AHEAD, OFFICES):
+        t.put(
+            "cluster.agree-scores",
+            f"{RUNNING}/{cluster.code}",
+            lead(cluster.head),
+            meeting=hold(t, cluster, MeetingKind.PREPARATORY),
+            cards=[Agreed(unit=m.code) for m in cluster.members],
+        )
+
+
+@ago(8)
+def verification(t: DemoSeeder) -> None:
+    """Verify the first cluster's figures; those of the offices wait."""
+    document = of_today(t, "Biên bản thẩm định mẫu số 14/BB-HĐTĐKT")
+    decisions: list[Decision] = [
+        (Scorecard, card_of(m.code, RUNNING), lambda card: card.verify(document=document))
+        for m in AHEAD.members
+    ]
+    t.together("scorecard.verify", CLERK.actor(), decisions, season=RUNNING, cluster=AHEAD.code)
+
+
+@ago(7)
+def escalations(t: DemoSeeder) -> None:
+    """Keep the lowered figures, and report both disagreements to the council."""
+    for unit, (code, _) in DISPUTES.items():
+        dispute = f"{RUNNING}/{code}"
+        t.put("dispute.state-position", dispute, HEAD, statement=f"Giữ điểm. {LOWERED[unit][2]}")
+        t.put(
+            "dispute.escalate",
+            dispute,
+            HEAD,
+            reason="Cụm và đơn vị không thống nhất được",
+            document=of_today(t, "Báo cáo mẫu số 12/BC-CTĐ"),
+        )
+
+
+@ago(6)
+def conference(t: DemoSeeder) -> None:
+    """Hold the first cluster's year-end conference and nominate."""
+    meeting = hold(t, AHEAD, MeetingKind.YEAREND)
+    for unit, level in NOMINATED.items():
+        t.put("award.nominate", f"{RUNNING}/{unit}", lead(AHEAD.head), level=level, meeting=meeting)
+
+
+@ago(5)
+def inspection(t: DemoSeeder) -> None:
+    """Begin an inspection of an office, which is still to be concluded."""
+    t.put(
+        "conduct.open-inspection", f"{RUNNING}/{OFFICES.members[1].code}", INSPECTORATE.actor(),
+        code="TT-02", body="Thanh tra quận Mẫu", signs_of_violation=True,
+        subject="Thanh tra việc mua sắm tài sản công",
+        document=of_today(t, "Quyết định mẫu số 52/QĐ-TTQ"),
+    )  # fmt: skip
+
+
+@ago(4)
+def standards(t: DemoSeeder) -> None:
+    """Find the standards of the City's awards met, and publish the nominations."""
+    document = of_today(t, "Biên bản mẫu số 16/BB-HĐTĐKT")
+    met = [StandardFound(standard="Tiêu chuẩn theo Luật Thi đua, khen thưởng", met=True)]
+    for unit, level in NOMINATED.items():
+        if level != LOCAL:
+            of, clerk = f"{RUNNING}/{unit}", CLERK.actor()
+            t.put("award.find-standards", of, clerk, level=level, standards=met, document=document)
+            t.put(
+                "award.publish", of, clerk, level=level, first_day=t.on, document=document,
+                last_day=t.on + timedelta(1), place="Cổng thông tin điện tử quận Mẫu",
+            )  # fmt: skip
+
+
+@ago(2)
+def proposals(t: DemoSeeder) -> None:
+    """Propose one award for the City to decide, and one for the district."""
+    for level in (MERIT, LOCAL):
+        unit = next(unit for unit, of in NOMINATED.items() if of == level)
+        document = of_today(t, "Tờ trình mẫu số 35/TTr-HĐTĐKT")
+        t.put(
+            "award.propose", f"{RUNNING}/{unit}", SECRETARY.actor(), level=level, document=document
+        )
+
+
+@ago(1)
+def session(t: DemoSeeder) -> None:
+    """Open the council's session, with nothing decided yet: the demo's last act."""
+    members = ("UBNDQ", "PNV", "VP", "TTQ", "TCKH")
+    t.put(
+        "meeting.hold", f"{RUNNING}/{SESSION}", CLERK.actor(), kind=MeetingKind.COUNCIL,
+        chair="UBNDQ", members=members, present=members,
+    )  # fmt: skip
+
+
+def is_told(ledger: Ledger) -> bool:
+    """Tell whether the last act is recorded."""
+    return bool(ledger.journal.history(f"meeting/{RUNNING}/{SESSION}"))
+
+
+def _own(unit: str, criterion: str) -> Decimal:
+    (of_unit,) = only(DISPUTING, unit).members
+    return self_scored(DISPUTING, of_unit)[criterion].quantize(Decimal("0.01"))
