@@ -1,7 +1,8 @@
-"""The demo (dữ liệu mẫu): a season of six invented clusters, recorded with the ledger's own acts.
+"""The demo (dữ liệu mẫu): two seasons of six invented clusters, recorded with the ledger's acts.
 
 places, tables -> directory (an office's files) persons -> who acts year, reviews, awards (five
-clusters) story, story_end (domain §13) -> steps -> seeding
+clusters) story, story_end (domain §13) -> steps -> seeding. The season that is under way:
+running_rules -> running -> running_end.
 """
 
 from ledger.demo.directory import write, write_workbooks

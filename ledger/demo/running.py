@@ -11,10 +11,11 @@ from decimal import Decimal
 
 from ledger.acts.whole_cluster import SentLine
 from ledger.aggregates.meeting import MeetingKind
-from ledger.demo.cards import hold
+from ledger.demo.cards import hold, on_cards
 from ledger.demo.figures import drawn, self_scored
 from ledger.demo.persons import CLERK, PARTY, SECRETARY, lead, member
 from ledger.demo.places import CLUSTERS, COUNCIL, RUNNING, SEASON, STORY, DemoCluster, Member
+from ledger.demo.reviews import opened
 from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, regulation_text, span, years
 from ledger.demo.steps import DemoSeeder, ago, paper
 from ledger.demo.story import F, G
@@ -23,6 +24,8 @@ from ledger.values import DocumentRef, viet_day
 
 SELF_SCORES_IN = 4
 """In how many days the self-scores are due."""
+SCORERS = {"III.1": "VP", "III.2": "TCKH", "III.3": "TTQ", "IV.3": "UBKT"}
+"""The lines of the schools that an office scores."""
 
 
 def _a_year_on(cluster: DemoCluster) -> DemoCluster:
@@ -68,14 +71,23 @@ def opening(t: DemoSeeder) -> None:
                 "cluster.assign-leadership", cluster.code, SECRETARY.actor(), unit=unit, role=role,
                 from_day=first, to_day=last, season=RUNNING, document=document,
             )  # fmt: skip
-        for stream in t.ledger.journal.streams(f"criteria/{SEASON}/{cluster.code}/"):
-            t.put(
-                "criteria.clone",
-                f"{RUNNING}/{cluster.code}/{stream.rpartition('/')[2]}",
-                lead(cluster.head),
-                from_season=SEASON,
-                document=of_today(t, f"Bộ tiêu chí mẫu của {cluster.name}"),
-            )
+        _issue_criteria(t, cluster)
+
+
+def _issue_criteria(t: DemoSeeder, cluster: DemoCluster) -> None:
+    """Issue a cluster's table of the first season, in which offices now score some lines."""
+    (stream,) = t.ledger.journal.streams(f"criteria/{SEASON}/{cluster.code}/")
+    scorers = SCORERS if cluster in SCHOOLS else {}
+    t.put(
+        "criteria.issue",
+        f"{RUNNING}/{cluster.code}/{stream.rpartition('/')[2]}",
+        lead(cluster.head),
+        criteria=[
+            row.model_copy(update={"scored_by": scorers.get(row.code, row.scored_by)})
+            for row in t.ledger.journal.history(stream)[0].facts.criteria
+        ],
+        document=of_today(t, f"Bộ tiêu chí mẫu của {cluster.name}"),
+    )
 
 
 @ago(290)
@@ -124,9 +136,11 @@ def early_self_scores(t: DemoSeeder) -> None:
 
 @ago(3)
 def self_scores_of_schools(t: DemoSeeder) -> None:
-    """Enter the first self-scores of the schools."""
+    """Enter the first self-scores of the schools; one Head opens their review for the offices."""
     for cluster, sent in zip(SCHOOLS, (8, 5, 3), strict=True):
         _enter(t, cluster, cluster.members[:sent])
+    first = replace(SCHOOLS[0], members=SCHOOLS[0].members[:4])
+    on_cards(t, "scorecard.open-review", first, lead(first.head), opened)
 
 
 def _enter(t: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:

@@ -32,9 +32,9 @@ def years(loaded_on: date) -> str:
     """Return the years of the season, as its name has them.
 
     >>> years(date(2026, 12, 26)), years(date(2026, 12, 10))
-    ('2026–2027', '2026')
+    ('2026-2027', '2026')
     """
-    return "–".join(dict.fromkeys(str(day.year) for day in span(loaded_on)))
+    return "-".join(dict.fromkeys(str(day.year) for day in span(loaded_on)))
 
 
 def regulation_text(loaded_on: date) -> str:

@@ -118,22 +118,29 @@ def season_called(ledger: Ledger, season: str) -> str:
 
 
 def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
-    """Return a season's code after a word such as «Năm thi đua», or else its school year."""
+    """Return a season's code after a word such as «Năm thi đua», or else its years.
 
-    def school_years() -> dict[str, str]:
+    Under an office's own rules, a school year and a code without a digit are told by their years.
+    """
+
+    def by_years() -> dict[str, tuple[bool, str]]:
         with ledger.glancing() as connection:
             rows = connection.execute(
-                "select season, regulation, starts_on, ends_on from reading.season"
-                " where kind = 'SCHOOL' and starts_on is not null"
+                "select season, regulation, kind = 'SCHOOL', starts_on, ends_on from reading.season"
+                " where (kind = 'SCHOOL' or season !~ '[0-9]') and starts_on is not null"
             ).fetchall()
         return {
-            code: f"{first.year}-{last.year}"
-            for code, under, first, last in rows
+            code: (school, f"{first.year}-{last.year}" if school else _years(first, last))
+            for code, under, school, first, last in rows
             if not ledger.regulations.by_id(under).is_shipped
         }
 
-    years = ledger.kept.answer({"season"}, "school years", school_years).get(season)
-    return f"{word.partition(' ')[0]} học {years}" if years else f"{word} {season}"
+    school, years = ledger.kept.answer({"season"}, "years", by_years).get(season, (False, season))
+    return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
+
+
+def _years(first: date, last: date) -> str:
+    return str(first.year) if first.year == last.year else f"{first.year}-{last.year}"
 
 
 def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:

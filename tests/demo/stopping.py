@@ -49,8 +49,9 @@ def _told_until(postgres: str, empty: str, day: date) -> str:
             seed(known, owners, stop)
 
     def go_on(owner: str) -> None:
-        with closing(_of_service(owner)) as known:
-            seeder = DemoSeeder(known)
+        with closing(open_ledger(owner)) as owners:
+            seeder = DemoSeeder(owners)
+            seeder.ledger = owners.at_given_times(seeder.time)
             for on in sorted(on for on in STEPS if earlier[-1] <= on < day):
                 seeder.day(on)
                 for step in STEPS[on]:

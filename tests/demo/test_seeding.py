@@ -213,7 +213,8 @@ def test_every_cluster_has_full_standings(demo):
 def test_the_table_of_days_is_printed(demo):
     lines = demo.summary.words().splitlines()
     assert lines[0] == "Biết đến hết ngày  →  mốc (as_of)"
-    assert lines[-1].split() == ["05/03/2025", str(demo.summary.events)]
+    assert ["05/03/2025", "1512"] in [line.split() for line in lines]
+    assert lines[-1].split()[1] == str(demo.summary.events)
 
 
 def test_the_working_year_of_the_cluster_is_told(demo):
