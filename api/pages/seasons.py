@@ -1,12 +1,12 @@
-"""Pages of a season: its clusters, and their standings.
+"""Pages of a season: how far it has come, its units, and the standings of each cluster.
 
-Each calls the same queries as its address under /v1, all for one point in time.
+Each asks all its questions for one point in time.
 """
 
 from collections import Counter
-from collections.abc import Sequence
-from decimal import ROUND_FLOOR, Decimal
-from typing import Annotated, NamedTuple
+from collections.abc import Callable
+from itertools import islice
+from typing import Annotated, NamedTuple, TypeVar
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Depends, Query
@@ -14,36 +14,45 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
+from api.pages import season_summary as summary
+from api.pages.dots import MANY, DotChart, dot_chart
+from api.pages.pipeline import Pipeline, pipeline_of
 from api.pages.places import next_season_link
-from api.pages.rendering import CutAsked, Page, address, render
-from ledger.questions.answer import unknown_season
-from ledger.questions.directory import directory, names_in_season, names_now
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
+from ledger.ledger import Ledger
+from ledger.questions.award_register import AwardProgress, award_register
+from ledger.questions.calendar import findings_of_season
+from ledger.questions.directory import NamesView, names_in_season
+from ledger.questions.dispute_list import disputes
 from ledger.questions.eligibility import eligibilities_at
+from ledger.questions.event_list import KINDS, Wanted, event_list
 from ledger.questions.present_roles import at_work
+from ledger.questions.season_overview import (
+    SeasonOverview,
+    is_left_out,
+    progress,
+    season_overview,
+)
 from ledger.questions.standings import standings
-from ledger.values import SCALE, Code
+from ledger.values import Code
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
-_STEPS = 20
-"""Bars of the standings begin at a round figure below the lowest total: one of so many steps."""
+T = TypeVar("T")
 
 
-class BarScale(NamedTuple):
-    """Where the bars of the standings begin and end, in points."""
+class _Glance(NamedTuple):
+    """What the page of a season shows, whoever reads it."""
 
-    low: Decimal
-    high: Decimal
-
-    @property
-    def cropped(self) -> bool:
-        """Return whether the bars begin above zero."""
-        return self.low > 0
-
-    def place(self, points: Decimal) -> Decimal:
-        """Return where a figure ends, in per cent of the scale."""
-        share = (points - self.low) * 100 / (self.high - self.low)
-        return share.quantize(Decimal("0.01"))
+    answer: SeasonOverview
+    names: NamesView
+    steps: list[summary.ScoringStep]
+    heading: str
+    chart: DotChart | None
+    urgent: list[summary.Urgent]
+    awards: tuple[AwardProgress, ...]
+    way: Pipeline
+    after_notice: int
 
 
 @router.get("/cut")
@@ -58,16 +67,75 @@ def cut(
 
 @router.get("/seasons/{season}")
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
-    """Return the page of a season: its present clusters, with links for the point in time asked."""
-    known = next((s for s in directory(ledger).seasons if s.season == season), None)
-    if known is None:
-        raise unknown_season(ledger, season)
-    page = Page(known.name, *cut)
+    """Return a season at a glance."""
+    glance = _kept(ledger, _glance, season, cut)
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
-    onward = [link for role in roles if (link := next_season_link(ledger, role, season))]
-    names = names_now(ledger)
-    return render(request, "season.html", page, season=known, names=names, onward=onward)
+    return render(
+        request,
+        "season.html",
+        Page(glance.answer.name, *cut),
+        **glance._asdict(),
+        onward=[link for role in roles if (link := next_season_link(ledger, role, season))],
+        many=len(glance.answer.clusters) > MANY,
+        progress=progress,
+        step_reached=summary.step_reached,
+        is_left_out=is_left_out,
+    )
+
+
+def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
+    answer = _overview(ledger, season, cut)
+    at, on = answer.as_of.position, cut.valid_on
+    names = names_in_season(ledger, season, *cut)
+    rules = ledger.regulations.by_id(answer.regulation)
+    steps = summary.steps_of(rules)
+    register = award_register(ledger, season, as_of=at, valid_on=on)
+    findings = findings_of_season(ledger, season, as_of=at, valid_on=on).findings
+    disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
+    changed = event_list(ledger, season, Wanted(after_notice=True), size=1, as_of=at, valid_on=on)
+    breaches = islice(summary.breaches(findings, register.awards, names), summary.MOST_URGENT)
+    waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
+    return _Glance(
+        answer,
+        names,
+        steps,
+        summary.heading(answer.clusters, steps, closed=answer.closed),
+        dot_chart({cluster.cluster: cluster.rows for cluster in answer.clusters}, rules, names),
+        summary.most_urgent([*breaches], [*waiting]),
+        register.awards,
+        pipeline_of(register, rules),
+        changed.total,
+    )
+
+
+def _overview(ledger: Ledger, season: str, cut: PageCut) -> SeasonOverview:
+    return season_overview(ledger, season, **cut._asdict())
+
+
+def _kept(ledger: Ledger, ask: Callable[[Ledger, str, PageCut], T], season: str, cut: PageCut) -> T:
+    """Return an answer about a whole season; that of the present is kept until the next event."""
+    if cut != (None, None):
+        return ask(ledger, season, cut)
+    key = (ask, season, ledger.today())
+    return ledger.kept.answer({*KINDS, "regulation"}, key, lambda: ask(ledger, season, cut))
+
+
+@router.get("/seasons/{season}/units")
+def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return all units of a season by cluster, each with its rank and total."""
+    answer = _kept(ledger, _overview, season, cut)
+    return render(
+        request,
+        "season_units.html",
+        Page(f"Các đơn vị, năm {season}", *cut),
+        answer=answer,
+        names=names_in_season(ledger, season, *cut),
+        steps=summary.steps_of(ledger.regulations.by_id(answer.regulation)),
+        many=len(answer.clusters) > MANY,
+        progress=progress,
+        step_reached=summary.step_reached,
+    )
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/standings")
@@ -84,41 +152,19 @@ def standings_page(
     rules = ledger.regulations.by_id(answer.regulation)
     awards = [award.code for award in rules.awards if not (award.lowered_only or award.by_place)]
     verdicts = eligibilities_at(ledger, season, units, at, **cut._asdict()) if awards else []
-    percents = [row.percent for row in answer.rows if row.percent is not None]
+    stages = Counter(row.stage for row in answer.rows if row.left_on is None)
     return render(
         request,
         "standings.html",
-        Page(
-            f"{name}, năm {season}",
-            *cut,
-            trail=((name, path),),
-        ),
+        Page(f"{name}, năm {season}", *cut, trail=((name, path),)),
         answer=answer,
         names=names,
+        heading=summary.cluster_heading(answer.rows, names),
+        chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
+        usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
         awards=awards,
         graded=bool(rules.grades),
         verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
         lowered={e.unit: e.lowered for e in verdicts},
-        rules=[f"{rules.known_as} ({answer.regulation_status})"],
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
-        scale=scale_of(percents, Decimal(100))
-        or scale_of(
-            [row.figure for row in answer.rows if row.figure is not None],
-            max((row.out_of for row in answer.rows if row.out_of), default=SCALE),
-        ),
     )
-
-
-def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | None:
-    """Return the scale that shows these totals apart; None when there are none.
-
-    `whole` are the points in all of the cards; a total may exceed them.
-
-    >>> scale_of([Decimal("938.50"), Decimal("871.25")])
-    BarScale(low=Decimal('850'), high=Decimal('1000.00'))
-    """
-    if not figures:
-        return None
-    step = (whole / _STEPS).to_integral_value() or Decimal(1)
-    low = ((min(figures) - step / 5) / step).to_integral_value(ROUND_FLOOR) * step
-    return BarScale(max(low, Decimal(0)), max(whole, *figures))

@@ -136,7 +136,7 @@ def test_a_person_without_a_role_is_told_that_the_ledger_is_closed_to_them(visit
 
 def test_the_standings_rank_units_show_ties_and_link_each_total_to_its_event(visit):
     page = visit.read(STANDINGS)
-    rows = page.main.one("table").one("tbody").all("tr")
+    rows = page.main.one("table", class_="standings").one("tbody").all("tr")
     ranks = [r.all("td")[0].text.removeprefix("Hạng ") for r in rows]
     assert ranks == ["1", "2 đồng hạng", "2 đồng hạng", "—"]
     assert [r.one("th").text for r in rows][:2] == ["Phường An Bình", "Phường Bắc Sơn"]

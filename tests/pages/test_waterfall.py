@@ -5,7 +5,7 @@ from decimal import Decimal
 from hypothesis import given
 from hypothesis import strategies as st
 
-from api.pages.seasons import scale_of
+from api.pages.dots import scale_of
 from api.pages.waterfall import TICKS, WaterfallRow, waterfall
 
 POINTS = st.decimals(0, 1000, places=2)

@@ -1,0 +1,172 @@
+"""What a season's page says in words: its heading, and the things that need attention."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from api.pages.dots import brief
+from api.pages.harm import kind_of, serious
+from api.pages.short_names import short_names
+from ledger.questions.award_register import AwardProgress
+from ledger.questions.calendar import FindingView
+from ledger.questions.directory import NamesView
+from ledger.questions.dispute_list import DisputeRow
+from ledger.questions.plain_words import for_officials
+from ledger.questions.season_overview import ClusterOverview, progress
+from ledger.questions.standings import Standing
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import layers_under
+from ledger.values import viet_day
+
+MOST_URGENT = 3
+_NUMBERS = ("không", "một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười")
+
+
+class ScoringStep(NamedTuple):
+    """A layer of scoring: its heading, and what is said of units before and after it."""
+
+    layer: str
+    name: str
+    done: str
+    awaited: str
+
+
+_STEPS = (
+    ScoringStep("SELF", "Tự chấm", "đã gửi điểm tự chấm", "chưa gửi điểm tự chấm"),
+    ScoringStep("REVIEW", "Rà soát", "đã được rà soát", "chờ rà soát"),
+    ScoringStep("AGREED", "Thống nhất", "đã thống nhất điểm", "chờ thống nhất điểm"),
+    ScoringStep("COUNCIL", "Thẩm định", "đã được thẩm định", "chờ thẩm định"),
+)
+
+
+class Urgent(NamedTuple):
+    """A thing that needs attention; its act leads to `path`, below the season's address."""
+
+    says: str
+    why: str
+    act: str
+    path: str
+    asked: tuple[tuple[str, str], ...] = ()
+
+
+def steps_of(rules: Regulation) -> list[ScoringStep]:
+    """Return the steps that every card takes under a regulation."""
+    layers = layers_under(rules.scoring, reviewed=False)
+    return [step for step in _STEPS if step.layer in layers]
+
+
+def step_reached(rows: Sequence[Standing], steps: Sequence[ScoringStep]) -> ScoringStep | None:
+    """Return the first step that some unit has not taken; None once all have a result."""
+    return next((s for s in steps if len({*progress(rows, s.layer)}) > 1), None)
+
+
+def heading(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], *, closed: bool = False
+) -> str:
+    """Return in one sentence how far the scoring of a season has come."""
+    rows = [row for cluster in clusters for row in cluster.rows]
+    scored = [cluster for cluster in clusters if progress(cluster.rows, "COUNCIL")[1]]
+    if not scored:
+        return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có cụm, khối nào"
+    done = [cluster for cluster in scored if not step_reached(cluster.rows, steps)]
+    verified, of = progress(rows, "COUNCIL")
+    step = step_reached(rows, steps)
+    if step is None:
+        who = _counted(done) if len(done) > 1 else f"{of} đơn vị"
+        return f"Cả {who} đã có kết quả"
+    if closed:
+        return f"Năm thi đua đã kết thúc; {verified} trong {of} đơn vị được thẩm định"
+    if done:
+        rest = step.awaited if step is steps[-1] else "đang chấm điểm"
+        return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
+    if behind := progress(rows, step.layer)[0]:
+        return f"{behind} trong {of} đơn vị {step.done}"
+    if step is steps[0]:
+        return f"{of} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
+    return f"{of} đơn vị {steps[steps.index(step) - 1].done}, đang {step.awaited}"
+
+
+def _counted(clusters: Sequence[ClusterOverview]) -> str:
+    kinds = sorted({"khối" if cluster.kind == "KHOI" else "cụm" for cluster in clusters})
+    count = len(clusters)
+    return f"{_NUMBERS[count] if count < len(_NUMBERS) else count} {', '.join(kinds)}"
+
+
+def most_urgent(breaches: Sequence[Urgent], waiting: Sequence[Urgent]) -> list[Urgent]:
+    """Return the worst breaches first; the last place is for what waits, if anything does."""
+    return [*breaches[: MOST_URGENT - 1], *waiting, *breaches[MOST_URGENT - 1 :]][:MOST_URGENT]
+
+
+def breaches(
+    findings: Sequence[FindingView], awards: Sequence[AwardProgress], names: NamesView
+) -> Iterator[Urgent]:
+    """Yield the worst open finding of each unit that bears on an award or a score, worst first."""
+    told: set[str | None] = set()
+    for finding in serious(findings):
+        if (about := finding.unit or finding.cluster) in told:
+            continue
+        told.add(about)
+        name, kind = _unbroken(names.get(about or "", "")), kind_of(finding)
+        own = [award for award in awards if award.unit == finding.unit]
+        moved = next((award for award in own if award.review_flagged), None)
+        faulty = next((a for a in own for c in a.contradictions if c.code == finding.finding), None)
+        if finding.finding == "MOVED_AFTER_AWARD" and moved:
+            says = f"{moved.level_name} của {name} cần xét lại"
+            then, now = moved.points_then, moved.points
+            if then is not None and now is not None and then != now:
+                way = "xuống" if now < then else "lên"
+                why = f"Sau khi tặng, điểm từ {brief(then)} {way}\u00a0{brief(now)}."
+                yield Urgent(says, why, "Xem điểm đã đổi", "/awards/changed")
+                continue
+            why = "Căn cứ đã thay đổi sau khi tặng."
+            yield Urgent(says, why, "Xem hồ sơ", f"/units/{moved.unit}/scorecard")
+        elif faulty:
+            first, *more = sorted(faulty.contradictions, key=lambda c: c.code != finding.finding)
+            why = for_officials(first.says, names) + (
+                f"; thêm {len(more)} sai sót khác." if more else "."
+            )
+            says = f"{faulty.level_name} của {name} chưa đúng quy định"
+            yield Urgent(says, why, "Xem hồ sơ", "/awards", (("against", "1"),))
+        else:
+            says = f"{kind.name}: {name}" if name else kind.name
+            why = for_officials(finding.says, names, about=[about] if about else [])
+            yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
+
+
+def _unbroken(name: str) -> str:
+    """Return a name whose last word, often a number, cannot stand alone on a line."""
+    return "\u00a0".join(name.rsplit(" ", 1))
+
+
+def waiting(
+    clusters: Sequence[ClusterOverview],
+    steps: Sequence[ScoringStep],
+    disputes: Sequence[DisputeRow],
+    names: Mapping[str, str],
+) -> Iterator[Urgent]:
+    """Yield the open disagreements, then the units that wait at each step, the earliest first."""
+    if open_ := [row for row in disputes if row.turn]:
+        since = min(row.waiting_since or row.raised_on for row in open_)
+        says = f"{len(open_)} ý kiến khác nhau chưa giải quyết"
+        yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
+    short = short_names([cluster.cluster for cluster in clusters], names)
+    for step in steps:
+        there = [cluster for cluster in clusters if step_reached(cluster.rows, steps) is step]
+        if not there:
+            continue
+        done, of = progress([row for cluster in there for row in cluster.rows], step.layer)
+        few = len(there) <= MOST_URGENT
+        where = "; ".join(short[cluster.cluster] for cluster in there) if few else _counted(there)
+        path = f"/clusters/{there[0].cluster}/standings" if len(there) == 1 else "/units"
+        yield Urgent(f"{of - done} đơn vị {step.awaited}", f"Thuộc {where}.", "Xem đơn vị", path)
+
+
+def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
+    """Return who leads a cluster, and with how many points."""
+    first = [row for row in rows if row.rank == 1]
+    if not first or first[0].figure is None:
+        return "Chưa đơn vị nào có điểm"
+    row = first[0]
+    who = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
+    leads = "dẫn đầu" if len({*progress(rows, "COUNCIL")}) == 1 else "tạm dẫn đầu"
+    figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
+    return f"{who} {leads} với {figure}"
