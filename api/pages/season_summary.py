@@ -78,7 +78,13 @@ def heading(
     if done:
         rest = step.awaited if step is steps[-1] else "đang chấm điểm"
         return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
-    if behind := progress(rows, step.layer)[0]:
+    return _at_step(rows, steps, step)
+
+
+def _at_step(rows: Sequence[Standing], steps: Sequence[ScoringStep], step: ScoringStep) -> str:
+    """Return how many units have taken the first step that is not complete."""
+    behind, of = progress(rows, step.layer)
+    if behind:
         return f"{behind} trong {of} đơn vị {step.done}"
     if step is steps[0]:
         return f"{of} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"

@@ -139,7 +139,7 @@ def test_the_standings_rank_units_show_ties_and_link_each_total_to_its_event(vis
     rows = page.main.one("table", class_="standings").one("tbody").all("tr")
     ranks = [r.all("td")[0].text.removeprefix("Hạng ") for r in rows]
     assert ranks == ["1", "2 đồng hạng", "2 đồng hạng", "—"]
-    assert [r.one("th").text for r in rows][:2] == ["Phường An Bình", "Phường Bắc Sơn"]
+    assert [r.one("th").one("a").text for r in rows[:2]] == ["Phường An Bình", "Phường Bắc Sơn"]
     total = rows[0].one("a", class_="event")
     assert total.text == "926,75"
     event = visit.read(total.attributes["href"])

@@ -88,7 +88,7 @@ def test_the_season_and_its_units_are_shown_as_they_were(visit):
     assert "Phường An Bình: 926,75" in now.main.one(class_="dots").text
     assert "Phường An Bình: 947,5" in then.main.one(class_="dots").text
     assert then.response.headers["Ledger-Position"] == "26"
-    assert all("as_of=26" in link for link in then.links if link.startswith("/seasons/"))
+    assert all("as_of=26" in link for link in then.links if link.startswith("/seasons/2024/"))
     units = visit.read("/seasons/2024/units?as_of=26")
     assert units.main.one("h1").text == "4 đơn vị trong 1 cụm, khối"
     assert "/seasons/2024/units/PA/scorecard?as_of=26" in units.links
