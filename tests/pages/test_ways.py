@@ -91,6 +91,5 @@ def test_the_duties_of_all_clusters_can_be_those_of_one_role(visit):
 
 
 def test_a_page_that_knows_the_present_only_says_so_to_whoever_comes_from_the_past(visit):
-    for path in ("/bodies/PA"):
-        assert "theo sổ cái hiện nay" not in visit.read(path).main.text
-        assert "theo sổ cái hiện nay" in visit.read(f"{path}?as_of=50").main.text
+    assert "theo sổ cái hiện nay" not in visit.read("/bodies/PA").main.text
+    assert "theo sổ cái hiện nay" in visit.read("/bodies/PA?as_of=50").main.text
