@@ -431,7 +431,7 @@ class Choices(KnownPlace):
             found = {code: found[code] for code in self._meetings_since if code in found}
         if kind == "meeting" and self._by.role is Role.STANDING_BODY and self._is_heads:
             council = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
-            return {code: found[code] for code, of in council.items() if of == "COUNCIL"}
+            return {code: said for code, said in found.items() if council[code] == "COUNCIL"}
         if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
             return found
         of_season, mine, today = {"season": self.season}, self._clusters(), self._ledger.today()
