@@ -35,7 +35,6 @@ from ledger.questions.coming_season import (
     regulation_remarks,
 )
 from ledger.questions.directory import names_now
-from ledger.questions.plain_words import for_officials
 from ledger.refusals import Unknown
 from ledger.values import Code
 
@@ -90,9 +89,6 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, action, names = form.place["season"], ACTIONS[ACT], names_now(ledger)
     coming, (scope,) = coming_season(ledger, season), scopes_of(ledger, hat.actor, [season])
-    filled.faults = {
-        n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
-    }
     regulation = coming.regulation
     with suppress(Unknown):  # the act says so
         regulation = ledger.regulations.by_id(filled.value("regulation") or regulation).id

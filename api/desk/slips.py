@@ -103,12 +103,12 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
 
 def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
     """Return the page of a slip as far as it is filled in, with what is wrong."""
-    if sheet := SHEETS.get(form.act):
-        return sheet.draw(request, ledger, hat, form, filled)
     action, names = action_of(form.act), names_over_time(ledger, None, None)
     filled.faults = {
         n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
     }
+    if sheet := SHEETS.get(form.act):
+        return sheet.draw(request, ledger, hat, form, filled)
     besides = about_one(action, filled)
     choices = Choices(ledger, hat.actor, action, {**form.place, **besides})
     fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)

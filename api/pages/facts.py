@@ -17,16 +17,17 @@ from pydantic.fields import FieldInfo
 from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.award.wording import EventOnAwards
+from ledger.aggregates.reprimand import batch_named
 from ledger.aggregates.scorecard import SCORERS
 from ledger.code_names import names_of
 from ledger.events import TOPICS, Event, viet_stream
 from ledger.fields import EVENT, FOR_PROGRAMS, STREAM, Codes, fields_with, label_of, marks_of
 from ledger.questions.award_words import RATINGS
 from ledger.rulebook.formulas import LeafType
-from ledger.rulebook.regulation import AWARDS
+from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
 from ledger.values import DocumentRef, Value, viet, viet_day
 
-Kind = Literal["text", "stream", "number", "code", "event", "paper", "rows", "table", "list"]
+Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
 _DIGEST = re.compile(r"[0-9a-f]{64}")
 
@@ -77,12 +78,17 @@ def rows(
     if isinstance(facts, EventOnAwards) and (own := facts.wording):
         names = {**names, **{one.code: one.name for one in (*own.bodies, *own.awards)}}
     return tuple(
-        FactRow(
-            label_of(type(facts), name), described(type(facts).model_fields[name], value, names)
-        )
+        FactRow(label_of(type(facts), name), _field(type(facts), name, value, names))
         for name, value in _said(facts)
         if name not in without
     )
+
+
+def _field(kind: type[Value], name: str, value: object, names: Mapping[str, str]) -> DrawnValue:
+    """Return the value of a field; `says` is a sentence of the ledger's own, with codes in it."""
+    if name == "says":
+        return DrawnValue("sentence", value)
+    return described(kind.model_fields[name], value, names)
 
 
 def described(field: FieldInfo, value: Any, names: Mapping[str, str] = _OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
@@ -117,11 +123,13 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
     if codes := next(marks_of(field, Codes), None):
         return DrawnValue("text", codes.named(text))
     if STREAM in marks_of(field, type(STREAM)):
-        return DrawnValue("stream", viet_stream(text))
+        return DrawnValue("sentence", viet_stream(text))
     names = names_of(field.annotation) or open_names
+    if text in SHIPPED:
+        return DrawnValue("text", regulation(text).known_as)
     if text in names:
         return DrawnValue("text", names[text])
-    return DrawnValue("code" if _DIGEST.fullmatch(text) else "text", text)
+    return DrawnValue("code" if _DIGEST.fullmatch(text) else "text", batch_named(text))
 
 
 def _said(facts: Value) -> Iterator[tuple[str, Any]]:
@@ -139,9 +147,7 @@ def _grid(records: tuple[Value, ...], open_names: Mapping[str, str]) -> Grid:
     return Grid(
         tuple(label_of(kind, n) for n in names),
         tuple(
-            tuple(
-                described(kind.model_fields[n], t[n], open_names) if n in t else None for n in names
-            )
+            tuple(_field(kind, n, t[n], open_names) if n in t else None for n in names)
             for t in said
         ),
     )

@@ -44,7 +44,7 @@ from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.directory import NamesView, season_in_words
 from ledger.questions.explanation import Explanation
 from ledger.questions.officials import official_apart, official_called
-from ledger.questions.plain_words import for_officials, plainly, role_at, with_titles
+from ledger.questions.plain_words import for_officials, item_named, plainly, role_at, with_titles
 from ledger.questions.present_roles import at_work
 from ledger.questions.proof import proof_view
 from ledger.refusals import Unknown
@@ -565,6 +565,7 @@ def _environment() -> Environment:
         with_names=with_names,
         plain=plainly,
         led=led,
+        item=lambda code, on=None: item_named(_DRAWN.get().ledger, code, on),
         at=role_at,
         address=address,
         clause_said=clause_said,

@@ -294,8 +294,7 @@ def in_whose_stead(
     if named is None:
         if right.behalf.required:
             raise Refused(
-                f"phải nêu mã cơ quan mà việc này được ghi thay: {whom}"
-                f"{_to_name(ledger, right.behalf)}",
+                f"phải nêu cơ quan, vì đây là việc {whom}{_to_name(ledger, right.behalf)}",
                 field="on_behalf_of",
             )
         return None
@@ -336,7 +335,7 @@ def _to_name(ledger: Ledger, behalf: Behalf) -> str:
     if not behalf.kinds:
         return ""
     if known := bodies_of_kinds(ledger, behalf.kinds):
-        return f"; ghi {', '.join(f'{code} ({name})' for code, name in known.items())}"
+        return f"; ghi {' hoặc '.join(f'{code} ({name})' for code, name in known.items())}"
     return "; sổ chưa có cơ quan nào như vậy, hãy làm việc «Đăng ký cơ quan» trước"
 
 

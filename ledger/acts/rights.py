@@ -33,7 +33,7 @@ class Behalf(NamedTuple):
         """Return the same with the names that a regulation gives to bodies."""
         named = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
         named += [names.get(kind.value, kind.viet) for kind in self.kinds]
-        whom = ", ".join(named) or "cơ quan khác"
+        whom = " hoặc ".join(named) or "cơ quan khác"
         return f"ghi thay {whom}" if self.required else f"có thể ghi thay {whom}"
 
 

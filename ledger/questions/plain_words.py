@@ -7,6 +7,8 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from datetime import date
+from itertools import chain
+from operator import attrgetter, itemgetter
 
 from ledger.aggregates.reprimand import batch_named
 from ledger.events import viet_stream
@@ -25,10 +27,15 @@ _REWORDED = re.compile(
 )
 _SAID_TWICE = re.compile(
     r"(?:tổ chức đảng|cụm, khối) (?=Tổ chức đảng|Cụm thi đua|Khối thi đua)"
-    r"|((?:phê bình|nhắc nhở) [^;:]+?) (?=\1)"
+    r"|((?:phê bình|nhắc nhở) [^;:]+?|ngày [\d/]{10}),? (?=\1)"
 )
 """Words before a name or a document's title that it has itself."""
 _OWN_POINTS = re.compile(r"(khác nhau của (\S+) về [^;:]*?) của \2(?![\w-])")
+_UNIT_OR_NAMED = re.compile(
+    r"[Đđ]ơn vị (?P<unit>[\w.-]*\w)|(?P<code>[\w.-]*\w) \((?P<name>[^()]+)\)"
+)
+_ITEMS = re.compile(r"(?<=gồm: )[\w-]+(?:, [\w-]+)*|(?<=thiếu: )[\w-]+(?:[,;] [\w-]+)*")
+"""What a file for an award has or lacks, which its events name by the codes of the guidance."""
 _WORD = re.compile(r"[\w.-]*\w")
 
 
@@ -72,9 +79,40 @@ def for_officials(
     `keep` are parts that stay as they are written, such as the names of documents.
     """
     text = _OWN_POINTS.sub(r"\1", plainly(text))
-    if names.meetings and _has_title(text):
-        text = with_titles(names.meetings.ledger, text, [*_WORD.findall(text), *about], on)
+    text = _UNIT_OR_NAMED.sub(lambda found: _code_alone(found, names), text)
+    if names.meetings:
+        ledger = names.meetings.ledger
+        text = with_titles(ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), about), on)
+        text = _ITEMS.sub(lambda found: _items_named(ledger, found[0], on), text)
     return _SAID_TWICE.sub("", names.within(text, on, keep))
+
+
+def _code_alone(found: re.Match[str], names: NamesView) -> str:
+    """Return a code without the word «đơn vị» before it or its name behind it: the name follows."""
+    if found["unit"] in names:
+        return found["unit"]
+    return (
+        found["code"] if found["code"] and names.get(found["code"]) == found["name"] else found[0]
+    )
+
+
+def _items_named(ledger: Ledger, codes: str, on: date | None) -> str:
+    return _WORD.sub(lambda code: item_named(ledger, code[0], on), codes)
+
+
+def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
+    """Return what the guidance up to a day calls a paper of an award's file; else the code."""
+
+    def listed() -> dict[str, list[tuple[date, str]]]:
+        names = defaultdict(list)
+        issued = chain.from_iterable(ledger.journal.below("guidance/").values())
+        for recorded in sorted(issued, key=attrgetter("on")):
+            for item in getattr(recorded.facts, "dossier_items", ()):
+                names[item.code].append((recorded.on, item.name))
+        return dict(names)
+
+    known = ledger.kept.answer({"guidance"}, "papers of a file", listed)
+    return _on(known[code], on or date.max) if code in known else code
 
 
 def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None = None) -> str:
@@ -94,7 +132,8 @@ def _has_title(text: str) -> bool:
 
 
 def _on(since: list[tuple[date, str]], day: date) -> str:
-    return next((kind for first, kind in reversed(since) if first <= day), since[0][1])
+    """Return the last value that began by a day; before any began, the first."""
+    return next((value for first, value in reversed(since) if first <= day), since[0][1])
 
 
 def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:

@@ -134,7 +134,7 @@ class Leadership:
             whose = f"đơn vị {unit}" if unit else "cụm, khối"
             raise Refused(
                 f"ngày {viet_day(on)} {whose} không có nhiệm kỳ {VIET_LEADS[role]} "
-                "đang chạy để kết thúc",
+                "nào còn hiệu lực để kết thúc",
                 under=LEADERSHIP,
                 field="unit",
             )

@@ -275,7 +275,7 @@ def test_the_description_says_when_a_field_that_may_be_left_out_is_needed(action
         (
             "award.propose",
             "on_behalf_of",
-            "Bắt buộc khi Thường trực Hội đồng TĐKT ghi thay Hội đồng TĐKT, cơ quan tổ chức thi đua.",
+            "Bắt buộc khi Thường trực Hội đồng TĐKT ghi thay Hội đồng TĐKT hoặc cơ quan tổ chức thi đua.",
         ),
         (
             "scorecard.submit",

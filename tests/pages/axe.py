@@ -11,8 +11,9 @@ def violations(page) -> list[tuple[str, str, list[str]]]:
 
     The page is read from its end, where the bar with the buttons lies over nothing else.
     """
-    page.evaluate(_SOURCE.read_text())
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(_SOURCE.read_text())
     page.evaluate("scrollTo(0, document.body.scrollHeight)")
-    asked = {"runOnly": {"type": "tag", "values": _RULES}}
+    asked = {"runOnly": {"type": "tag", "values": _RULES}, "resultTypes": ["violations"]}
     found = page.evaluate("asked => axe.run(document, asked)", asked)["violations"]
     return [(v["id"], v["impact"], [n["html"][:200] for n in v["nodes"]][:3]) for v in found]

@@ -30,7 +30,7 @@ def drawn(shown: DrawnValue | None) -> Iterator[str]:
     """Yield every label and text of a value as it is drawn."""
     if shown is None or shown.kind in {"number", "code", "event", "paper"}:
         return
-    if shown.kind in {"text", "stream"}:
+    if shown.kind in {"text", "sentence"}:
         yield shown.value
     elif shown.kind == "rows":
         for row in shown.value:
