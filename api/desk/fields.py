@@ -16,6 +16,7 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
+from api.desk.hints import beyond_label
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.new_codes import person_code
 from ledger.acts.party import RatedUnit
@@ -58,6 +59,8 @@ _BEHALF = "Cơ quan đã làm việc này, nếu anh/chị ghi thay."
 _LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
 _CODE_LABELS = {"Mã": "Về", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
 """What fields are called in which a code is chosen by name."""
+_ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
+"""What a rating can say about the party body beside its name."""
 _YES_NO = {"1": "Có", "0": "Không"}
 _SCORED = (".points", ".measured", ".key")
 """What a line of a table of criteria is for: no «nếu có» stands there on every line."""
@@ -240,7 +243,19 @@ def drawn(
         if not only or name in only
         if within or choices is None or name not in choices.needless
     )
-    return tuple(field for field in fields if not field.is_idle)
+    return _with_rater_folded([field for field in fields if not field.is_idle])
+
+
+def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
+    """Return fields in which the body that rated is asked for once; more about it is folded."""
+    more = tuple(field for field in fields if field.name in _ABOUT_RATER)
+    shown: list[FormField] = []
+    for field in fields:
+        if field.name not in _ABOUT_RATER:
+            shown.append(field)
+        elif field is more[0]:
+            shown.append(FormField("rater", "fold", "Nơi xếp loại là cấp ủy nào", parts=more))
+    return tuple(shown)
 
 
 class _Drawing:
@@ -265,14 +280,12 @@ class _Drawing:
         said = self._worded({"label": label, "hint": hint})
         cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
         label, hint = said["label"], " ".join([said["hint"], *cases]).strip()
+        if groups is not None:
+            hint = _ABOUT_CODES.sub("", f"{hint} ").strip()
         given: dict[str, Any] = {
             "name": name,
             "label": label,
-            "hint": _LIKE
-            if last == "printed"
-            else _ABOUT_CODES.sub("", f"{hint} ").strip()
-            if groups is not None
-            else hint,
+            "hint": beyond_label(hint, label),
             "required": needed,
             "faults": tuple(self._filled.faults.get(name, ())),
             "seldom": last in _SELDOM and not needed,

@@ -172,7 +172,8 @@ def chosen(
         is_first_group = name == "group" and not names  # its code tells the reader nothing
         # The form's month decides which batch it becomes.
         if proposed and not (part.is_batch or is_first_group):
-            said = names.get(proposed) or batch_named(proposed)
+            unnamed = group_named(proposed) if name == "group" else batch_named(proposed)
+            said = names.get(proposed) or unnamed
             # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
             place.named.append(
                 (part.label, said.removeprefix(f"{part.label} ") if name == "season" else said)
@@ -212,6 +213,7 @@ def concerned(
     return [
         (_label(name, action), _named(name, place[name], names, choices))
         for name in action.parameters
+        if name != "group" or choices.names("group").keys() - {place[name]}  # one among others
     ]
 
 
@@ -235,9 +237,23 @@ def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> 
     """Return what people call a part of a place: its name, or what was recorded of it first."""
     if name == "batch":
         return batch_named(code)
+    if name == "group":
+        return group_named(code)
     if name in WITHIN_UNIT or name == "person":
         return next((g.names[code] for g in choices.of(name) if code in g.names), code)
     return called(code, names)
+
+
+def group_named(code: str) -> str:
+    """Return what people call a group of units with its own criteria; the desk numbers them.
+
+    >>> group_named("NHOM-02"), group_named("CHUNG"), group_named("THCS")
+    ('nhóm 2', 'nhóm chung', 'nhóm THCS')
+    """
+    return f"nhóm {'chung' if code == 'CHUNG' else code.removeprefix('NHOM-').lstrip('0')}"
+
+
+ENVIRONMENT.filters["group_named"] = group_named
 
 
 def _label(name: str, action: Action) -> str:
@@ -291,7 +307,7 @@ class _Part:
         """Return the field in which it is chosen."""
         groups = self._choices.open_to_act(self.name, self.groups)
         if self.is_new:
-            groups = (ChoiceGroup("", {"": "Chưa có trong sổ: dùng mã mới ghi ở dưới"}), *groups)
+            groups = (ChoiceGroup("", {"": "Chưa có trong sổ: lập mới"}), *groups)
         return FormField(self.name, "select", self.label, required=True, value=value, groups=groups)
 
     def new_field(self, value: str) -> tuple[FormField, ...]:
@@ -302,6 +318,6 @@ class _Part:
         return (
             FormField(
                 f"{NEW}{self.name}", "line", f"{self.label}: mã mới", hint, required=True,
-                value=value or self.proposed,
+                value=value or self.proposed, seldom=self.name != "person",
             ),
         )  # fmt: skip
