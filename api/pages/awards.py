@@ -1,10 +1,13 @@
-"""The page of a season's award register: quotas, then each award with its steps and errors."""
+"""The page of a season's award register: the way of the awards, and what is wrong with any."""
 
 from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
+from api.pages.harm import TITLES
+from api.pages.narrowing import NarrowedTo, page_of
+from api.pages.pipeline import STEPS, pipeline_of
 from api.pages.rendering import CutAsked, Page, called, render
 from ledger.questions.award_register import AwardProgress, award_register
 from ledger.questions.directory import names_in_season
@@ -15,20 +18,51 @@ router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
 
 @router.get("/seasons/{season}/awards")
-def awards_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
-    """Return the page of a season's award register."""
+def awards_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    against: str = "",
+    step: str = "",
+) -> Response:
+    """Return the page of a season's award register.
+
+    It lists only the awards against the rules if `against`, and those past a step if `step`.
+    """
     title = f"Sổ khen thưởng, năm {season}"
     answer = award_register(ledger, season, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    by_cluster: dict[str | None, list[AwardProgress]] = {}
-    for award in sorted(answer.awards, key=lambda a: (a.cluster or "", called(a.unit, names))):
-        by_cluster.setdefault(award.cluster, []).append(award)
+    chart = pipeline_of(answer, ledger.regulations.by_id(answer.regulation))
+    awards = sorted(answer.awards, key=lambda a: (a.cluster or "", called(a.unit, names)))
+    faults = [(award, found) for award in awards if (found := _faults(award))]
+    faults.sort(key=lambda pair: [*TITLES].index(pair[1][0]))
+    step = step if step in STEPS else ""
+    rows = [award for award, _ in faults] if against else awards
+    if step:
+        past = {(a.unit, a.level) for a in chart.past(step)}
+        rows = [award for award in rows if (award.unit, award.level) in past]
     return render(
         request,
         "awards.html",
         Page(title, *cut, trail=((title, f"/seasons/{season}/awards"),)),
         answer=answer,
-        by_cluster=by_cluster,
         names=names,
+        chart=chart,
+        faults=faults,
+        titles=TITLES,
+        shown=page_of(rows, asked, {}),
+        against="1" if against else "",
+        step=step,
+        steps=STEPS,
         unguided=(STRUCTURE, DOSSIER),
     )
+
+
+def _faults(award: AwardProgress) -> list[str]:
+    """Return the codes of what is wrong with an award, the worst first."""
+    codes = {one.code for one in award.contradictions}
+    if award.review_flagged:
+        codes.add("MOVED_AFTER_AWARD")
+    return [code for code in TITLES if code in codes] if codes else []

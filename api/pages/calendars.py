@@ -1,5 +1,7 @@
 """Pages of a cluster's working year: the calendar of its duties, and the findings."""
 
+from collections import Counter
+from collections.abc import Mapping
 from functools import partial
 
 from fastapi import APIRouter, Depends
@@ -7,9 +9,11 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
-from api.pages.narrowing import NarrowedTo, duties_shown, findings_shown
+from api.pages.duty_grid import by_month
+from api.pages.harm import KINDS, first_to_see, kind_of, serious, topic_name
+from api.pages.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
 from api.pages.rendering import CutAsked, Page, PageCut, called, render
-from ledger.questions.calendar import calendar, findings_of_cluster, findings_of_season
+from ledger.questions.calendar import FindingsView, calendar, findings_of_cluster, findings_of_season
 from ledger.questions.directory import names_in_season
 from ledger.values import Code
 
@@ -23,9 +27,12 @@ def calendar_page(
     """Return the duties of a cluster's year, as of a day."""
     answer = calendar(ledger, season, cluster, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shown = duties_shown(answer.duties, asked, answer.on, partial(called, names=names))
+    shown, routine = duties_shown(answer.duties, asked, answer.on, partial(called, names=names))
     page = _page("Lịch nghĩa vụ", answer.name or cluster, season, cluster, cut, "calendar")
-    return render(request, "calendar.html", page, answer=answer, names=names, shown=shown)
+    return render(
+        request, "calendar.html", page, answer=answer, names=names, shown=shown, routine=routine,
+        months=by_month(answer.duties),
+    )  # fmt: skip
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/findings")
@@ -35,12 +42,9 @@ def findings_page(
     """Return what was not done as the guidance asks in a cluster's year."""
     answer = findings_of_cluster(ledger, season, cluster, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shown = findings_shown(answer.findings, asked, answer.on, partial(called, names=names))
     name = names.get(cluster, cluster)
     page = _page("Phát hiện", name, season, cluster, cut, "findings")
-    return render(
-        request, "findings.html", page, answer=answer, names=names, name=name, shown=shown
-    )
+    return _findings(request, page, answer, names, asked)
 
 
 @router.get("/seasons/{season}/findings")
@@ -50,12 +54,26 @@ def findings_of_season_page(
     """Return what was not done as the guidance asks in all clusters of a season."""
     answer = findings_of_season(ledger, season, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shown = findings_shown(answer.findings, asked, answer.on, partial(called, names=names))
     title = f"Phát hiện: tất cả cụm, khối, năm {season}"
     page = Page(title, *cut, trail=(("Phát hiện", f"/seasons/{season}/findings"),))
-    name = "tất cả cụm, khối"
+    return _findings(request, page, answer, names, asked)
+
+
+def _findings(
+    request: Request, page: Page, answer: FindingsView, names: Mapping[str, str], asked: Narrowed
+) -> Response:
+    counts = Counter(kind_of(finding).code for finding in answer.findings)
     return render(
-        request, "findings.html", page, answer=answer, names=names, name=name, shown=shown
+        request,
+        "findings.html",
+        page,
+        answer=answer,
+        names=names,
+        shown=findings_shown(answer.findings, asked, answer.on, partial(called, names=names)),
+        kinds=[(kind, counts[kind.code]) for kind in KINDS if counts[kind.code]],
+        serious=len(serious(answer.findings)),
+        topics=first_to_see(answer.findings),
+        topic_name=topic_name,
     )
 
 

@@ -6,6 +6,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, reader
 from api.downloads import download
+from api.pages.duty_grid import by_cluster
 from api.pages.event_list import day_typed
 from api.pages.narrowing import (
     NarrowedTo,
@@ -50,6 +51,7 @@ def duties_page(
         status=422 if fault else 200,
         answer=answer,
         shown=duties_of_many_shown(answer.duties, asked, answer.on, answer.disputes),
+        grid=by_cluster(duties_asked_for(answer.duties, asked, answer.on)),
         disputes=disputes_asked_for(answer.disputes, asked, answer.on),
         season=listed,
         names=names_in_season(ledger, season, **cut._asdict()),

@@ -67,6 +67,7 @@ FIELDS = {
 """The filters, in the order of the form, by the names of `Wanted`."""
 
 
+_ROWS = 25
 _TICKS = ("late", "after_notice", "own_unit")
 
 
@@ -161,7 +162,7 @@ class ListLinks:
         return self.to(sort=by, order="desc" if descending else "asc")
 
     def direction(self, by: str) -> str | None:
-        """Return how a column is sorted, in the words of `aria-sort`; None if it is not."""
+        """Return in which direction the list is sorted by something; None if it is not."""
         if self._sorting.by != by:
             return None
         return "descending" if self._sorting.descending else "ascending"
@@ -174,7 +175,7 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
     names = names_in_season(ledger, season, **cut._asdict())
     listed = season_listed(ledger, season)
     answer = event_list(
-        ledger, season, asked.wanted, asked.sorting, page=asked.page, **cut._asdict()
+        ledger, season, asked.wanted, asked.sorting, page=asked.page, size=_ROWS, **cut._asdict()
     )
     path = f"/seasons/{season}/events"
     caller = getattr(request.state, "caller", None)
@@ -195,6 +196,7 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         links=ListLinks(path, asked, cut),
         fields=FIELDS,
         ticks=_TICKS,
+        orders=ORDERS,
         choices=choices,
         chosen=_chosen(asked.typed, choices),
     )

@@ -9,6 +9,7 @@ from starlette.responses import Response
 from api.asking import Asked, Sees, ledger_of, reader
 from api.pages.facts import SHOWN_APART, event_of
 from api.pages.rendering import CutAsked, Page, render
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.events import viet_stream
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView
@@ -38,13 +39,15 @@ def event_page(
     answer = event(ledger, position, **cut._asdict(), to=to)
     happened = answer.event
     title = f"Sự kiện số {position}"
+    facts = event_of(happened.topic, answer.facts)
     return render(
         request,
         "event.html",
         Page(title, *cut, trail=((title, f"/events/{position}"),)),
         answer=answer,
         names=names_over_time(ledger, **cut._asdict()),
-        happened=event_of(happened.topic, answer.facts),
+        happened=facts,
+        moves=[m for m in lines_set(facts) if m.before is not None and m.before != m.after],
         apart=SHOWN_APART,
         stored=entry(ledger, position, **cut._asdict()),
         rule=_rule(ledger, happened),

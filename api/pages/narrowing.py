@@ -1,4 +1,4 @@
-"""Filters on lists of duties and findings: what is late or of this month, and whose turn it is.
+"""Filters on lists of duties, findings and awards: what is late or of this month, and whose turn it is.
 
 They stand in the address, so that a filtered list is a link.
 """
@@ -9,16 +9,20 @@ from typing import Annotated, Generic, NamedTuple, TypeVar
 
 from fastapi import Depends, Query
 
+from api.pages.duty_grid import subject_of
+from api.pages.harm import by_harm, kind_of
 from ledger.questions.calendar import DutyView, FindingView
 from ledger.questions.dispute_list import DisputeRow
 from ledger.questions.season_duties import DutyOfMany
 
 T = TypeVar("T")
 
-ROWS = 100
+ROWS = 20
 """So many rows a page shows at most."""
 WAITING = frozenset({"MISSING", "NOT_YET_DUE", "OPEN"})
 """The states of duties that somebody still has to carry out."""
+SETTLED = frozenset({"IN_TIME", "DONE", "BEFORE_LEDGER"})
+"""The states of duties of which there is nothing to say."""
 _LATE = ("MISSING", "LATE")
 
 
@@ -33,6 +37,15 @@ class Narrowed(NamedTuple):
     """The number of the first row to show, from 1."""
     cluster: str = ""
     """The code of the only cluster to show, in a list of all clusters; empty for all."""
+    kind: str = ""
+    """The only kind of findings, or the only duty, to show; empty for all."""
+    paged: bool = False
+    """Whether the address names a row, and so asks for the list and not for the overview."""
+
+    @property
+    def narrows(self) -> bool:
+        """Whether anything is left out."""
+        return bool(self.late or self.month or self.turn or self.cluster or self.kind)
 
 
 async def _narrowed(
@@ -40,9 +53,10 @@ async def _narrowed(
     month: str = "",
     turn: Annotated[str, Query(max_length=200)] = "",
     row: str = "",
+    kind: Annotated[str, Query(max_length=400)] = "",
 ) -> Narrowed:
     first = int(row) if row.isascii() and row.isdecimal() and len(row) < _DIGITS else 1
-    return Narrowed(bool(late), bool(month), turn, max(first, 1))
+    return Narrowed(bool(late), bool(month), turn, max(first, 1), kind=kind, paged=bool(row))
 
 
 _DIGITS = 8
@@ -72,18 +86,26 @@ class PageOfRows(NamedTuple, Generic[T]):
 
 def duties_shown(
     duties: Iterable[DutyView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> PageOfRows[DutyView]:
-    """Return the duties that are asked for; somebody's turn is only what is still to be done."""
+) -> tuple[PageOfRows[list[DutyView]], list[list[DutyView]]]:
+    """Return the duties that are asked for: a page of those that need a look, and the routine.
+
+    Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
+    """
     known = list(duties)
     turns = {_owed(duty): _owed_said(duty, called) for duty in known if duty.state in WAITING}
-    rows = [
-        duty
-        for duty in known
-        if (not asked.late or duty.state in _LATE)
-        and (not asked.month or _same_month(duty.due, on))
-        and (not asked.turn or (duty.state in WAITING and _owed(duty) == asked.turn))
-    ]
-    return _page(rows, asked, turns)
+    alike: dict[object, list[DutyView]] = {}
+    for duty in known:
+        if (
+            (not asked.late or duty.state in _LATE)
+            and (not asked.month or _same_month(duty.due, on))
+            and (not asked.turn or (duty.state in WAITING and _owed(duty) == asked.turn))
+        ):
+            key = (duty.name, duty.due, duty.state_name, duty.owed_by.role, duty.note)
+            alike.setdefault(key, []).append(duty)
+    routine = [same for same in alike.values() if same[0].state in SETTLED]
+    rows = [same for same in alike.values() if same[0].state not in SETTLED]
+    rows.sort(key=lambda same: (same[0].state != "MISSING", same[0].state not in WAITING))
+    return page_of(rows, asked, turns), routine
 
 
 def duties_of_many_shown(
@@ -93,7 +115,8 @@ def duties_of_many_shown(
     known = list(duties)
     turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
     turns |= {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
-    return _page(duties_asked_for(known, asked, on), asked, turns)
+    rows = sorted(duties_asked_for(known, asked, on), key=lambda d: d.lateness != "MISSING")
+    return page_of(rows, asked, turns)
 
 
 def duties_asked_for(
@@ -109,6 +132,7 @@ def duties_asked_for(
         if (not asked.month or _same_month(duty.due, on))
         and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
         and (not asked.cluster or duty.cluster in {None, asked.cluster})
+        and (not asked.kind or subject_of(duty) == asked.kind)
     )
 
 
@@ -119,7 +143,8 @@ def disputes_asked_for(
     return tuple(
         row
         for row in disputes
-        if (not asked.month or _same_month(row.due, on))
+        if not asked.kind
+        and (not asked.month or _same_month(row.due, on))
         and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
         and (not asked.cluster or row.cluster == asked.cluster)
     )
@@ -128,7 +153,7 @@ def disputes_asked_for(
 def findings_shown(
     findings: Iterable[FindingView], asked: Narrowed, on: date, called: Callable[[str], str]
 ) -> PageOfRows[FindingView]:
-    """Return the findings that are asked for; somebody's turn is only what is not yet mended."""
+    """Return the findings that are asked for, the worst first; a turn is what is not mended."""
     known = list(findings)
     turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
     rows = [
@@ -137,11 +162,14 @@ def findings_shown(
         if (not asked.late or finding.finding.startswith(_LATE))
         and (not asked.month or _same_month(finding.arose_on, on))
         and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
+        and asked.kind in {"", finding.finding, kind_of(finding).code}
     ]
-    return _page(rows, asked, turns)
+    return page_of(by_harm(rows), asked, turns)
 
 
-def _page(rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str]) -> PageOfRows[T]:
+def page_of(rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str]) -> PageOfRows[T]:
+    """Return the page of rows that is asked for; the first one, if there are not so many rows."""
+    asked = asked if asked.first <= len(rows) else asked._replace(first=1)
     by_name = dict(sorted(turns.items(), key=lambda turn: turn[1]))
     return PageOfRows(rows[asked.first - 1 : asked.first - 1 + ROWS], len(rows), asked, by_name)
 

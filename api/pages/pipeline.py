@@ -12,6 +12,7 @@ _ORDER: tuple[Mark, ...] = ("done", "needless", "fault", "todo")
 
 STEPS = {
     "NOMINATED": "Suy tôn",
+    "CONDITIONS": "Đúng điều kiện",
     "FILE": "Nhận hồ sơ",
     "STANDARDS": "Xét tiêu chuẩn",
     "PUBLISHED": "Công khai",
@@ -25,7 +26,7 @@ _STEP_OF = {
     "NO_STANDARDS": "STANDARDS", "STANDARDS_UNMET": "STANDARDS", "NOT_PUBLISHED": "PUBLISHED",
     "NO_BALLOT": "BALLOT", "BALLOT_UNMET": "BALLOT", "NOT_PROPOSED": "PROPOSED",
 }  # fmt: skip
-"""The step that a contradiction is about. Any other is about the furthest act on the award."""
+"""The step that a contradiction is about. Any other is about conditions and places."""
 _COLUMNS = 48
 """Beyond so many awards, those that went the same way share a column."""
 
@@ -56,12 +57,17 @@ class Pipeline(NamedTuple):
     rows: tuple[Row, ...]
     merged: bool
 
+    def past(self, step: str) -> list[AwardProgress]:
+        """Return the awards for which a step is done."""
+        return [a for column in self.columns if column.marks[step] == "done" for a in column.awards]
+
 
 def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[str, Mark]:
     """Return the mark of each step of an award. `files`: dossiers are asked for."""
     granted, proposed = award.status == "GRANTED", bool(award.proposed_by)
     met = {
         "NOMINATED": award.nominated or None,
+        "CONDITIONS": award.nominated or proposed or granted or None,
         "FILE": award.file == "COMPLETE" if award.file else None,
         "STANDARDS": award.standards_met,
         "PUBLISHED": True if award.published_from else None,
@@ -69,12 +75,11 @@ def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[st
         "PROPOSED": proposed or None,
         "GRANTED": granted or None,
     }
-    furthest = "GRANTED" if granted else "PROPOSED" if proposed else "NOMINATED"
-    faults = {_STEP_OF.get(c.code, furthest) for c in award.contradictions}
+    faults = {_STEP_OF.get(c.code, "CONDITIONS") for c in award.contradictions}
     if award.review_flagged:
-        faults.add("GRANTED")
+        faults.add("CONDITIONS")
     rule = rules.award(award.level)
-    ahead = {*(rule.before if rule else ()), "GRANTED", *(["FILE"] if files else [])}
+    ahead = {*(rule.before if rule else ()), "CONDITIONS", "GRANTED", *(["FILE"] if files else [])}
     if award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
         ahead = set()
     elif proposed:

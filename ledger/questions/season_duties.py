@@ -86,7 +86,7 @@ def season_duties(
     regulation = ""
     for cluster, regulation, duties in duties_by_cluster(ledger, season, cut, on):  # noqa: B007
         for duty in duties:
-            lateness = _OF_STATE.get(duty.state)
+            lateness = lateness_of(duty)
             if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
                 own = None if duty.unit is None and duty.owed_by.code is None else cluster
                 key = (duty.due, (duty.name, duty.state_name, duty.owed_by.role, own))
@@ -99,6 +99,11 @@ def season_duties(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=until,
         regulation=regulation, duties=tuple(rows), disputes=still.disputes,
     )  # fmt: skip
+
+
+def lateness_of(duty: DutyView) -> Lateness | None:
+    """Return whether a duty is missing, was late or is coming; None if it is none of these."""
+    return _OF_STATE.get(duty.state)
 
 
 def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
