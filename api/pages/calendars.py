@@ -13,7 +13,12 @@ from api.pages.duty_grid import by_month
 from api.pages.harm import KINDS, first_to_see, kind_of, serious, topic_name
 from api.pages.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
 from api.pages.rendering import CutAsked, Page, PageCut, called, render
-from ledger.questions.calendar import FindingsView, calendar, findings_of_cluster, findings_of_season
+from ledger.questions.calendar import (
+    FindingsView,
+    calendar,
+    findings_of_cluster,
+    findings_of_season,
+)
 from ledger.questions.directory import names_in_season
 from ledger.values import Code
 

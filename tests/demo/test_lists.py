@@ -12,12 +12,13 @@ from ledger.questions.answer import documents_of
 from ledger.values import viet
 from tests.demo.test_pages import inspector  # noqa: F401 — the fixture
 from tests.demo.test_seeding import demo  # noqa: F401 — likewise
-from tests.pages.test_event_list import listed, moves
+from tests.pages.test_event_list import listed, moves, pages_from, rows_from
 
 pytestmark = pytest.mark.slow
 
 SEASON = "/seasons/2024"
-OF_CLUSTER = f"{SEASON}/clusters/CUM-06/standings"
+OF_SEASON = f"{SEASON}/findings"
+OF_CLUSTER = f"{SEASON}/clusters/CUM-06/findings"
 
 
 @pytest.fixture(scope="module")
@@ -44,10 +45,10 @@ def test_who_changed_a_criterion_when_and_on_which_document(inspector, every):  
     ]  # fmt: skip
     assert listed(page) == [r.position for r, _ in changed]
     assert len(changed) > 1
-    for (recorded, move), row in zip(changed, page.main.one("tbody").all("tr"), strict=True):
+    for (recorded, move), row in zip(changed, page.main.all(class_="entry"), strict=True):
         assert f"{viet(move.before)} → {viet(move.after)}" in row.text
-        assert recorded.by.role.viet in row.text
-        assert recorded.on.strftime("%d/%m/%Y") in row.text
+        assert recorded.by.role.viet.split(", ")[0] in row.text
+        assert row.one("time").attributes["datetime"] == recorded.on.isoformat()
         assert all(paper.printed in row.text for paper in documents_of(recorded.facts))
 
 
@@ -58,14 +59,14 @@ def test_which_units_were_changed_after_their_notice(inspector, every):  # noqa:
             noticed.setdefault(r.stream, r.position)
         elif moves(r) and r.stream in noticed:
             wanted.add(r.position)
-    page = ask(inspector, SEASON, "Đơn vị nào bị đổi điểm sau khi")
+    page = ask(inspector, OF_SEASON, "Đơn vị nào bị đổi điểm sau khi")
     assert wanted
     assert set(listed(page)) == wanted
 
 
 def test_what_the_head_did_for_their_own_unit(inspector, every):  # noqa: F811
-    page = ask(inspector, OF_CLUSTER, "Cụm trưởng")
-    assert "điều chỉnh chính đơn vị mình" in page.main.one("tbody").text
+    page = ask(inspector, OF_CLUSTER, "Người chấm làm gì")
+    assert "điều chỉnh chính đơn vị mình" in page.main.text
     wanted = {r.position for r in every if r.stream == "scorecard/2024/PC" and r.by.body == "PC"
               and r.by.role.value == "HEAD"}  # fmt: skip
     assert wanted
@@ -82,13 +83,13 @@ def test_which_documents_lowered_points_in_a_cluster(inspector, every):  # noqa:
 def test_everything_one_person_recorded_in_december(inspector, every):  # noqa: F811
     page = inspector.read(f"{SEASON}/events?person=p-pc&since=12/2024&until=12/2024")
     wanted = [r for r in every if r.by.person == "p-pc" and (r.on.year, r.on.month) == (2024, 12)]
-    assert page.main.one(role="status").text.startswith(f"{len(wanted)} việc")
+    assert page.main.one("h1").text.startswith(f"{len(wanted)} việc")
 
 
 def test_who_was_late_and_by_how_much(inspector):  # noqa: F811
-    page = ask(inspector, SEASON, "Ai muộn, muộn bao lâu")
+    page = ask(inspector, OF_SEASON, "Ai muộn, muộn bao lâu")
     (row,) = [
-        row for row in page.main.all("tr")
+        row for row in rows_from(inspector, str(page.response.url), "duties")
         if "Gửi điểm tự chấm" in row.text and "UBND phường Mẫu G" in row.text
     ]  # fmt: skip
     days = (inspector.ledger.today() - date(2024, 12, 6)).days
@@ -97,7 +98,7 @@ def test_who_was_late_and_by_how_much(inspector):  # noqa: F811
 
 def test_what_was_missing_before_a_session(inspector):  # noqa: F811
     page = inspector.read(f"{SEASON}/duties?before=20/12/2024")
-    first = page.main.one("tbody").all("tr")[0].text
+    first = page.main.one(class_="duties").one("tbody").all("tr")[0].text
     assert first.startswith("Gửi điểm tự chấm")
     assert "14 ngày" in first
 
@@ -114,7 +115,7 @@ def test_duties_of_one_cluster_come_without_those_of_others_on_the_page_and_to_e
 
 
 def test_which_awards_rest_on_a_figure_that_changed(inspector, every):  # noqa: F811
-    page = ask(inspector, SEASON, "Khen thưởng nào dựa trên")
+    page = ask(inspector, OF_SEASON, "Khen thưởng nào dựa trên")
     rows = {row.all("a")[0].text: row.text for row in page.main.one("tbody").all("tr")}
     assert rows.keys() == {"UBND phường Mẫu 01", "UBND phường Mẫu 02", "UBND phường Mẫu 03"}
     for unit, says in zip(("PM01", "PM02", "PM03"), rows.values(), strict=True):
@@ -132,10 +133,10 @@ def test_all_clusters_are_in_one_spreadsheet(inspector):  # noqa: F811
         "Cụm số 1", "Cụm số 6", "Khối các phòng, ban Mẫu", "Khối các trường Mầm non Mẫu",
         "Khối các trường Tiểu học Mẫu", "Khối các trường THCS Mẫu",
     ]  # fmt: skip
-    shown = inspector.read(f"{SEASON}/awards").main
+    shown = " ".join(page.main.text for page in pages_from(inspector, f"{SEASON}/awards"))
     head, *awards = book["Khen thưởng"].iter_rows(min_row=4, values_only=True)
     for row in (dict(zip(head, award, strict=True)) for award in awards):
-        assert row["Đơn vị"] in shown.text
+        assert row["Đơn vị"] in shown
         if row["Tình trạng"] == "Đã tặng":
             assert "QĐ" in row["Quyết định"]
             assert row["Ngày quyết định"]

@@ -91,16 +91,16 @@ def test_the_calendar_has_the_self_score_of_a_unit_that_left_later(inspector):
     page = inspector.read("/seasons/2024/clusters/CUM-06/calendar")
     duties = [r.text for r in page.main.all("tr") if "Gửi điểm tự chấm" in r.text]
     assert any("UBND phường Mẫu F" in duty and "đã làm" in duty for duty in duties)
-    assert len(duties) == 7
+    assert sum(duty.count("UBND phường") for duty in duties) == 7
 
 
 def test_pages_name_units_and_clusters_as_people_do(inspector):
     raised = position(inspector, "dispute/2024/YK-01", "dispute.disagreement-raised")
-    lead = inspector.read(f"/events/{raised}").main.one("p", class_="lead").text
+    lead = inspector.read(f"/events/{raised}").main.one(class_="head").text
     assert "của UBND phường Mẫu A về điểm tiêu chí I.3: hiện 70,00" in lead
     founded = position(inspector, "cluster/KHOI-05", "cluster.established")
-    lead = inspector.read(f"/events/{founded}").main.one("p", class_="lead").text
-    assert lead.startswith("Thành lập Khối thi đua các trường THCS Mẫu từ ngày")
+    lead = inspector.read(f"/events/{founded}").main.one(class_="head").text
+    assert "Thành lập Khối thi đua các trường THCS Mẫu từ ngày" in lead
 
 
 def test_what_an_event_holds_is_told_by_names_too(inspector):

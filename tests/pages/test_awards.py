@@ -5,12 +5,14 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
+from api.pages.pipeline import pipeline_of
 from ledger.actors import Actor, Role
 from ledger.aggregates.award import Award, Received, Verdict, Votes
 from ledger.aggregates.guidance import DossierItem, Guidance, Quota
 from ledger.aggregates.paper import PaperRegister
 from ledger.journal.mapper import Mandate
 from ledger.questions.award_register import award_register
+from ledger.rulebook.regulation import regulation
 from tests.conftest import standing
 from tests.pages.conftest import Visit, application, with_story
 from tests.pages.stage import HOSTILE, paper
@@ -78,6 +80,16 @@ def test_the_register_shows_quotas_steps_papers_and_what_is_against_the_rules(de
     assert page.response.text.count("<script") == 0
     earlier = decided.read(f"{AWARDS}?as_of=64")
     assert "Chưa có đơn vị nào được suy tôn" in earlier.main.text
+
+
+def test_an_award_against_the_rules_has_a_cross_at_each_step_that_is_wrong_and_a_filter(decided):
+    (column,) = pipeline_of(award_register(decided.ledger, "2024"), regulation()).columns
+    assert (column.marks["BALLOT"], column.marks["GRANTED"]) == ("fault", "done")
+    main = decided.read(AWARDS).main
+    assert main.one("h1").text == "Đã tặng 1 trên 1 đề nghị; 1 đề nghị chưa đúng quy định"
+    assert len(main.one(class_="pipeline").all("path")) == [*column.marks.values()].count("fault")
+    for asked, rows in (("against=1", 1), ("step=GRANTED", 1), ("step=BALLOT", 0)):
+        assert len(decided.read(f"{AWARDS}?{asked}").main.all(id="PA-CITY_FLAG")) == rows
 
 
 def test_the_status_and_the_points_of_an_award_lead_to_the_events_that_gave_them(decided):

@@ -111,9 +111,9 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     page.click("svg.waterfall a:has-text('Điều chỉnh I.3')")
     assert page.url.endswith("/events/49")
     assert "84,25" in page.inner_text("main")
-    page.click("text=Sự kiện sau của chuỗi")
+    page.click("text=Việc tiếp theo")
     assert page.url.endswith("/events/50")
-    page.click("text=mở phiếu")
+    page.click("text=Phiếu chấm điểm của đơn vị")
     page.click(".cut > summary")
     page.fill("#as_of", "50")
     page.click("text=Xem theo mốc")
@@ -133,20 +133,20 @@ def test_the_door_s_form_asks_for_a_cut(open_page):
 
 def test_an_inspector_asks_narrows_sorts_and_takes_a_list_home_without_scripts(open_page):
     page = open_page()
-    page.goto("/seasons/2024")
+    page.goto("/seasons/2024/findings")
     page.click("text=làm giảm điểm")
-    assert "84,25" in page.inner_text("table")
+    assert "84,25" in page.inner_text("main")
     page.click("summary:has-text('Lọc danh sách')")
     page.select_option("#unit", "PA")
     page.fill("#since", "12/2024")
     page.press("#since", "Enter")
-    assert "trong tháng 12/2024" in page.inner_text("[role=status]")
-    page.click("th >> text=Điểm")
-    assert page.get_attribute("th[aria-sort]", "aria-sort") == "descending"
+    assert "trong tháng 12/2024" in page.inner_text(".head")
+    page.click(".sorting >> text=mức đổi điểm")
+    assert "giảm dần" in page.inner_text(".sorting [aria-current]")
     with page.expect_download() as saved:
-        page.click("text=Excel (XLSX)")
+        page.click("text=Tải Excel")
     assert saved.value.suggested_filename == "cac-viec-da-ghi-2024.xlsx"
-    page.click("table.doings a:has-text('số ') >> nth=0")
+    page.click("a.position >> nth=0")
     assert "/events/" in page.url
 
 
@@ -262,7 +262,9 @@ def test_a_page_prints_on_a4(open_page, path):
     assert not page.is_visible(".top form")
 
 
-@pytest.mark.parametrize("path", [STANDINGS, "/seasons/2024/events", "/seasons/2024/awards"])
+@pytest.mark.parametrize(
+    "path", [STANDINGS, "/seasons/2024/findings?row=1", "/seasons/2024/duties?row=1"]
+)
 def test_what_are_cards_on_a_telephone_is_a_table_on_paper(open_page, path):
     page = open_page(width=680, scripts=True)  # as wide as the text on A4
     page.goto(path)

@@ -3,6 +3,7 @@
 import csv
 from datetime import date, datetime
 from io import BytesIO, StringIO
+from urllib.parse import urljoin
 
 import openpyxl
 import pytest
@@ -11,6 +12,7 @@ from api.pages.event_list import asked_in
 from ledger.aggregates.scorecard import ResultNotified
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.events import EnteredInError, standing
+from ledger.questions.calendar import findings_of_season
 from ledger.values import viet
 
 EVENTS = "/seasons/2024/events"
@@ -18,8 +20,21 @@ EVENTS = "/seasons/2024/events"
 
 def listed(page) -> list[int]:
     """Return the positions of the events in a list, in its order."""
-    links = [a for row in page.main.one("tbody").all("tr") for a in row.all("a", class_="event")]
-    return [int(a.text.removeprefix("số ")) for a in links if a.text.startswith("số ")]
+    return [int(a.text.removeprefix("số ")) for a in page.main.all("a", class_="position")]
+
+
+def pages_from(visit, address: str) -> list:
+    """Return a page of a list and all that follow it."""
+    pages = [visit.read(address)]
+    while onward := pages[-1].main.all("a", rel="next"):
+        pages.append(visit.read(urljoin(address, onward[0].attributes["href"])))
+    return pages
+
+
+def rows_from(visit, address: str, table: str) -> list:
+    """Return the rows of the tables of a class, over all pages of a list."""
+    tables = [one for page in pages_from(visit, address) for one in page.main.all(class_=table)]
+    return [row for one in tables for row in one.one("tbody").all("tr")]
 
 
 def moves(recorded):
@@ -36,14 +51,14 @@ def test_a_list_names_who_did_what_for_whom_and_from_what_to_what(visit, every):
     changed = [r for r in every if moves(r)]
     page = visit.read(f"{EVENTS}?change=ANY&order=asc")
     assert listed(page) == [r.position for r in changed]
-    for recorded, row in zip(changed, page.main.one("tbody").all("tr"), strict=True):
+    for recorded, row in zip(changed, page.main.all(class_="entry"), strict=True):
         for move in moves(recorded):
             assert f"{move.criterion} " in row.text
             assert f"{viet(move.before)} → {viet(move.after)}" in row.text
         [who] = (a for a in row.all("a") if "/persons/" in a.attributes["href"])
         assert who.attributes["href"] == f"/persons/{recorded.by.person}"
         assert recorded.by.person not in row.text
-        assert recorded.by.role.viet in row.text
+        assert any(title in row.text for title in recorded.by.role.viet.split(", "))
 
 
 def test_what_lowered_points_is_told_from_what_raised_them(visit, every):
@@ -82,25 +97,21 @@ def test_a_month_a_person_and_a_part_of_a_document_s_number_narrow_the_list(visi
     assert of
     assert listed(page) == [r.position for r in of]
     found = visit.read(f"{EVENTS}?paper=van ban so 15/ubnd")
-    assert "Ban hành bộ tiêu chí" in found.main.one("tbody").text
+    assert "Ban hành bộ tiêu chí" in found.main.all(class_="entry")[0].text
 
 
 def test_a_list_is_sorted_by_a_link_in_its_head_and_says_so(visit, every):
     page = visit.read(f"{EVENTS}?change=ANY")
-    link = next(a for a in page.main.one("thead").all("a") if a.text.startswith("Điểm"))
+    link = next(a for a in page.main.one(class_="sorting").all("a") if "điểm" in a.text)
     page = visit.read(link.attributes["href"])
-    assert page.main.one("th", **{"aria-sort": "descending"}).text.startswith("Điểm")
+    assert page.main.one("a", **{"aria-current": "true"}).text == "mức đổi điểm ↓ giảm dần"
     sums = {r.position: sum(m.after - m.before for m in moves(r)) for r in every}
     found = [sums[position] for position in listed(page)]
     assert found == sorted(found, reverse=True)
 
 
 def test_a_long_list_comes_in_pages_that_together_hold_everything(visit, every):
-    found, address = [], f"{EVENTS}?order=asc"
-    while address:
-        page = visit.read(address)
-        found += listed(page)
-        address = next((a.attributes["href"] for a in page.main.all("a", rel="next")), None)
+    found = [at for page in pages_from(visit, f"{EVENTS}?order=asc") for at in listed(page)]
     whole = [r.position for r in every if r.stream.partition("/")[0] != "log"]
     assert found == whole
 
@@ -112,7 +123,7 @@ def test_what_cannot_be_read_is_told_at_its_field_and_nothing_typed_is_lost(visi
     }  # fmt: skip
     typed = {i.attributes["name"]: i.attributes.get("value") for i in page.main.all("input")}
     assert (typed["since"], typed["criterion"], typed["paper"]) == ("31/02/2024", "!", "412")
-    assert not page.main.all("table")
+    assert not listed(page)
 
 
 def test_what_is_chosen_stays_chosen_although_the_season_s_lists_lack_it(visit):
@@ -173,7 +184,7 @@ def test_the_results_of_all_clusters_are_in_one_workbook(visit):
 
 
 def test_the_season_s_questions_lead_to_pages_that_answer(visit):
-    page = visit.read("/seasons/2024")
+    page = visit.read("/seasons/2024/findings")
     ready = [a.attributes["href"] for a in page.main.one(class_="ready").all("a")]
     assert len(ready) == 8
     for address in ready:
@@ -181,13 +192,29 @@ def test_the_season_s_questions_lead_to_pages_that_answer(visit):
 
 
 def test_who_was_late_is_told_over_all_clusters_with_the_days(visit):
-    page = visit.read("/seasons/2024/duties")
-    calendar = visit.read("/seasons/2024/clusters/C1/calendar")
-    overdue = [td.text for td in calendar.main.all("td", class_="warn")]
+    calendar = rows_from(visit, "/seasons/2024/clusters/C1/calendar", "duties")
+    overdue = [state.text for row in calendar for state in row.all(class_="tone")]
     assert overdue
-    late = [row.one("td", class_="figure").text for row in page.main.all("tr") if row.all("td")]
+    late = [r.one(class_="tone").text for r in rows_from(visit, "/seasons/2024/duties", "duties")]
     for says in overdue:
         assert any(days.removeprefix("muộn ") in says for days in late), says
+
+
+def test_a_cell_of_the_grid_of_duties_opens_as_many_duties_as_it_counts(visit):
+    cells = [a for td in visit.read("/seasons/2024/duties").main.one(class_="owed").all("td")
+             for a in td.all("a", class_="due-missing")]  # fmt: skip
+    assert len(cells) > 3
+    for cell in cells:
+        heading = visit.read(cell.attributes["href"]).main.one("h1").text
+        assert heading.startswith(f"{cell.one('b').text} việc quá hạn")
+
+
+def test_each_kind_of_findings_opens_as_many_as_it_counts_and_together_they_are_all(visit):
+    path = "/seasons/2024/findings"
+    kinds = visit.read(path).main.one(class_="kinds").all("a")
+    rows = [rows_from(visit, kind.attributes["href"], "found") for kind in kinds]
+    assert [len(of) for of in rows] == [int(kind.one("b").text) for kind in kinds]
+    assert sum(map(len, rows)) == len(findings_of_season(visit.ledger, "2024").findings)
 
 
 def test_what_is_missing_before_a_day_is_what_was_due_by_then_and_not_done(visit):
@@ -203,7 +230,7 @@ def test_what_is_missing_before_a_day_is_what_was_due_by_then_and_not_done(visit
 def test_the_late_duties_come_as_a_spreadsheet_too(visit):
     response = visit.client.get("/seasons/2024/duties.xlsx")
     rows = list(openpyxl.load_workbook(BytesIO(response.content)).active.iter_rows(min_row=2))
-    shown = visit.read("/seasons/2024/duties").main.text
+    shown = " ".join(row.text for row in rows_from(visit, "/seasons/2024/duties", "duties"))
     assert rows
     assert all(row[1].value in shown for row in rows)
 
@@ -227,5 +254,5 @@ def test_two_units_stand_side_by_side_with_what_changed_each_figure(visit, every
 def test_a_month_alone_is_that_month_and_not_all_that_came_after(visit):
     assert asked_in({"since": "2/2024"}).wanted.until == date(2024, 2, 29)
     assert asked_in({"since": "01/02/2024"}).wanted.until is None
-    asked = visit.read(f"{EVENTS}?since=12/2024").main.one(role="status").text
-    assert "trong tháng 12/2024" in asked
+    asked = visit.read(f"{EVENTS}?since=12/2024").main.one(class_="head").text
+    assert "Trong tháng 12/2024" in asked

@@ -152,7 +152,7 @@ def test_the_standings_rank_units_show_ties_and_link_each_total_to_its_event(vis
 def test_the_calendar_and_the_findings_are_a_link_away_and_link_their_events_and_clauses(visit):
     assert {CALENDAR, FINDINGS} <= set(visit.read(STANDINGS).links)
     calendar = visit.read(CALENDAR)
-    rows = calendar.main.one("table").one("tbody").all("tr")
+    rows = [row for body in calendar.main.all("tbody") for row in body.all("tr")]
     assert len(rows) > 12
     assert all("/clauses/" in str([a.attributes["href"] for a in row.all("a")]) for row in rows)
     done = [row.all("a", class_="event")[-1] for row in rows if "đã làm" in row.text]

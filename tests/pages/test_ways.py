@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from tests.pages.test_event_list import rows_from
 from tests.pages.test_pages import CALENDAR, FINDINGS, STANDINGS
 
 SEASON = "/seasons/2024"
@@ -55,11 +56,12 @@ def test_nobody_signed_in_is_told_so_and_sees_no_menu(stranger):
 
 @pytest.mark.parametrize("path", [CALENDAR, FINDINGS, f"{SEASON}/findings"])
 def test_a_list_shows_only_what_is_late_or_of_this_month_and_says_of_how_many(visit, path):
-    whole = visit.read(path).main.one("tbody").all("tr")
-    late = visit.read(f"{path}?late=1").main.one("tbody").all("tr")
+    table = "duties" if path == CALENDAR else "found"
+    whole = rows_from(visit, path, table)
+    late = rows_from(visit, f"{path}?late=1", table)
     assert 0 < len(late) < len(whole)
     assert all(re.search(r"[Mm]uộn|[Qq]uá hạn", row.text) for row in late)
-    month = visit.read(f"{path}?month=1").main.one("tbody").all("tr")
+    month = rows_from(visit, f"{path}?month=1", table)
     assert 0 < len(month) < len(whole)
     assert all("/12/2024" in row.text for row in month)
 
@@ -67,7 +69,7 @@ def test_a_list_shows_only_what_is_late_or_of_this_month_and_says_of_how_many(vi
 def test_the_calendar_says_whose_turn_it_is(visit):
     page = visit.read(CALENDAR)
     whose = {o.text: o.attributes["value"] for o in page.main.one("select").all("option")}
-    rows = visit.read(f"{CALENDAR}?turn={whose['Cụm trưởng, Khối trưởng, Phường An Bình']}").main
+    rows = visit.read(f"{CALENDAR}?turn={whose['Cụm trưởng, Phường An Bình']}").main
     found = rows.one("tbody").all("tr")
     assert found
     assert all("Phường An Bình" in row.text and "đã làm" not in row.text for row in found)
@@ -81,13 +83,9 @@ def test_the_duties_of_all_clusters_can_be_those_of_one_role(visit):
         for o in whole.main.one("select", id="turn").all("option")
         if o.attributes["value"]
     )
-    found = [
-        row
-        for body in visit.read(f"{path}?turn={role}").main.all("tbody")
-        for row in body.all("tr")
-    ]
-    assert 0 < len(found) < sum(len(body.all("tr")) for body in whole.main.all("tbody"))
-    assert all(name in row.text for row in found)
+    found = rows_from(visit, f"{path}?turn={role}", "duties")
+    assert 0 < len(found) < len(rows_from(visit, path, "duties"))
+    assert all(name.split(", ")[0] in row.text for row in found)
 
 
 def test_a_page_that_knows_the_present_only_says_so_to_whoever_comes_from_the_past(visit):

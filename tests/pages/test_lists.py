@@ -1,0 +1,57 @@
+"""The order of findings and the columns of awards, without a database."""
+
+import re
+from dataclasses import replace
+from datetime import date
+from itertools import pairwise
+from pathlib import Path
+from typing import get_args
+
+from api.pages.harm import TITLES, by_harm, first_to_see, serious
+from api.pages.pipeline import marks_of, pipeline_of
+from ledger.questions import findings
+from ledger.questions.award_register import AwardProgress, AwardRegister, ContradictionView
+from ledger.questions.calendar import FindingView
+from ledger.rulebook.awarding import ContradictionCode
+from ledger.rulebook.regulation import regulation
+
+DAY = date(2024, 12, 20)
+NOMINATED = AwardProgress(unit="A", level="CITY_FLAG", status="NOMINATED", nominated=True)
+WITHOUT_BALLOT = replace(
+    NOMINATED,
+    status="GRANTED",
+    contradictions=(ContradictionView(code="NO_BALLOT", clause=None, says=""),),
+)
+
+
+def finding(code: str, cured_on: date | None = None) -> FindingView:
+    return FindingView(finding=code, clause=None, rule="", says="", arose_on=DAY, cured_on=cured_on)
+
+
+def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():
+    source = "".join(p.read_text("utf-8") for p in Path(findings.__file__).parent.glob("*.py"))
+    assert {*re.findall(r'code="(\w+)"', source), *get_args(ContradictionCode)} == set(TITLES)
+
+
+def test_an_award_against_the_rules_comes_first_and_what_is_mended_last():
+    late, absent, against = map(finding, ("MISSING_MODELS", "ABSENT", "AGAINST_RULES"))
+    mended = finding("MOVED_AFTER_AWARD", DAY)
+    assert by_harm([mended, late, absent, against]) == [against, absent, late, mended]
+    assert serious([mended, late, absent, against]) == [against]
+    assert first_to_see([mended, late, absent]) == {"ABSENT": [absent], "DEADLINES": [late]}
+
+
+def test_a_step_is_still_to_come_until_the_award_passes_it_by():
+    assert marks_of(NOMINATED, regulation(), files=False)["BALLOT"] == "todo"
+    assert marks_of(WITHOUT_BALLOT, regulation(), files=False)["BALLOT"] == "fault"
+    assert marks_of(NOMINATED, regulation(), files=True)["FILE"] == "todo"
+    assert marks_of(NOMINATED, regulation(), files=False)["FILE"] == "needless"
+
+
+def test_one_skipped_step_among_six_hundred_awards_keeps_a_column_that_can_be_seen():
+    register = AwardRegister.model_construct(awards=(*[NOMINATED] * 599, WITHOUT_BALLOT))
+    columns = pipeline_of(register, regulation()).columns
+    assert [len(column.awards) for column in columns] == [1, 599]
+    assert columns[0].width > 1.5
+    assert all(left.x + left.width < right.x for left, right in pairwise(columns))
+    assert columns[-1].x + columns[-1].width <= 100
