@@ -46,7 +46,7 @@ def awards_page(
     return render(
         request,
         "awards.html",
-        Page(title, *cut, trail=((title, f"/seasons/{season}/awards"),)),
+        Page(title, *cut, trail=(("Sổ khen thưởng", f"/seasons/{season}/awards"),)),
         answer=answer,
         names=names,
         chart=chart,

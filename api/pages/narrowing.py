@@ -1,4 +1,4 @@
-"""Filters on lists of duties, findings and awards: what is late or of this month, and whose turn it is.
+"""Filters on lists of duties, findings and awards: what is late, of this month, or whose turn.
 
 They stand in the address, so that a filtered list is a link.
 """

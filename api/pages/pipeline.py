@@ -12,7 +12,7 @@ _ORDER: tuple[Mark, ...] = ("done", "needless", "fault", "todo")
 
 STEPS = {
     "NOMINATED": "Suy tôn",
-    "CONDITIONS": "Đúng điều kiện",
+    "CONDITIONS": "Điều kiện, chỉ tiêu",
     "FILE": "Nhận hồ sơ",
     "STANDARDS": "Xét tiêu chuẩn",
     "PUBLISHED": "Công khai",
