@@ -230,7 +230,7 @@ def test_what_is_missing_before_a_day_is_what_was_due_by_then_and_not_done(visit
 def test_the_late_duties_come_as_a_spreadsheet_too(visit):
     response = visit.client.get("/seasons/2024/duties.xlsx")
     rows = list(openpyxl.load_workbook(BytesIO(response.content)).active.iter_rows(min_row=2))
-    shown = " ".join(row.text for row in rows_from(visit, "/seasons/2024/duties", "duties"))
+    shown = " ".join(page.main.text for page in pages_from(visit, "/seasons/2024/duties"))
     assert rows
     assert all(row[1].value in shown for row in rows)
 

@@ -85,7 +85,7 @@ def test_words_that_nothing_has_are_answered_with_what_else_to_try(search):
 
 def test_signs_of_query_languages_are_ordinary_text(search):
     for words in ("' & | !", "%", "\\", "a:*b", "<b>", "*", "b'"):
-        assert search(words).main.one("h1").text == "Tìm trong sổ cái"
+        assert search(words).main.one("input", id="again").attributes["value"] == words
 
 
 def test_a_person_is_found_by_name_only_by_those_who_may_see_names(search):
