@@ -46,6 +46,8 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 
 ABOUT = "about"
 """Ends the name of a row's hidden field: which award the row was about when it was first shown."""
+_MANY_ROWS = 20
+"""More units without any award than this stand in a fold."""
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 
 
@@ -62,6 +64,8 @@ class AwardSheetStep(NamedTuple):
     """Whether somebody chooses the award of each unit; otherwise a row is about a proposed one."""
     step: Step | None = None
     """Its name in a regulation, if only some awards need it."""
+    awaited: str = ""
+    """What units wait for before the step, in Vietnamese."""
 
 
 _OF_CLUSTER = "/seasons/{season}/clusters/{cluster}/awards"
@@ -77,6 +81,7 @@ STEPS = (
         f"{_OF_CLUSTER}/files",
         f"{_PICK} Giấy tờ đã đánh dấu đủ, hãy bỏ dấu ở giấy tờ còn thiếu.",
         lambda award: award.file is not None,
+        awaited="nhận hồ sơ",
     ),
     AwardSheetStep(
         "cluster.find-standards",
@@ -85,6 +90,7 @@ STEPS = (
         f"{_PICK} Đơn vị không đạt tiêu chuẩn nào thì ghi tiêu chuẩn đó ở dòng của đơn vị.",
         lambda award: award.standards_met is not None,
         step="STANDARDS",
+        awaited="thẩm định tiêu chuẩn",
     ),
     AwardSheetStep(
         "cluster.publish-awards",
@@ -93,6 +99,7 @@ STEPS = (
         _PICK,
         lambda award: award.published_from is not None,
         step="PUBLISHED",
+        awaited="công khai",
     ),
     AwardSheetStep(
         "award.propose-all",
@@ -101,6 +108,7 @@ STEPS = (
         "Đơn vị đã được suy tôn có sẵn mức mà kết quả xét điều kiện hôm nay cho phép. "
         "Anh/chị đổi được; đơn vị để trống thì không đề nghị.",
         lambda award: bool(award.proposed_by),
+        awaited="đề nghị",
     ),
     AwardSheetStep(
         "award.decide-all",
@@ -109,6 +117,7 @@ STEPS = (
         "Chọn kết quả như trong văn bản đã ký; dòng để trống thì chưa quyết định.",
         lambda award: award.status != "PROPOSED",
         chooses_level=False,
+        awaited="quyết định",
     ),
 )
 """In the order in which people take them."""
@@ -127,6 +136,17 @@ class AwardRow:
     """The code of the award or title that the row is about."""
     fields: Mapping[str, FormField]
     faults: tuple[str, ...]
+
+    @property
+    def is_touched(self) -> bool:
+        """Tell whether an award is chosen in the row, or something is wrong in it."""
+        wrong = self.faults or any(field.faults for field in self.fields.values())
+        return bool(wrong or self.fields["level"].value)
+
+    @property
+    def is_routine(self) -> bool:
+        """Tell whether the unit has no award under way, and none by its place."""
+        return not (self.about or self.candidate.awards or self.candidate.by_place)
 
 
 def page(
@@ -153,8 +173,11 @@ def draw(
         action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}
     )
     by_cluster: dict[str, list[AwardRow]] = {}
+    others: dict[str, list[AwardRow]] = {}
+    folds = _MANY_ROWS < sum(row.is_routine for row in rows) < len(rows)
     for row in rows:
-        by_cluster.setdefault(row.candidate.cluster, []).append(row)
+        part = others if folds and row.is_routine else by_cluster
+        part.setdefault(row.candidate.cluster, []).append(row)
     return render(
         request,
         "desk/awards.html",
@@ -173,6 +196,9 @@ def draw(
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
+        others=others,
+        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices)}),
+        breaching=len({a.unit for r in rows for a in r.candidate.awards if a.contradictions}),
         fields=fields,
         wrong=[*_wrong(fields, rows, filled, names)],
         chosen=sum(filled.is_filled(row.name) for row in rows) if form.id else _filled_in(rows),
@@ -188,6 +214,12 @@ def draw(
         kept_until=kept_until(ledger, form),
         seen=shared.saves(ledger, form) if form.id else 0,
     )
+
+
+def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices) -> bool:
+    """Tell whether a row waits for the step: a new sheet has its award filled in."""
+    new = _suggested(Filled([]), row.name, step, row.candidate, row.about, choices)
+    return not step.chooses_level or bool(new.value(f"{row.name}level"))
 
 
 def _is_asked(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:

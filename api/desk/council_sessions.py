@@ -1,19 +1,27 @@
 """The page of the council's session (phiên xét): what it has to hear, and how far each matter is.
 
-Each disagreement is heard, voted on and decided on its own sheet, see `hearings`.
+Each disagreement is heard, voted on and decided on its own sheet, see `hearings`; then come the
+ballots on awards.
 """
+
+from collections.abc import Mapping
 
 from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
-from api.desk.hats import Worn
-from api.pages.rendering import Page, render
+from api.desk.award_ballots import AWARD_BALLOT
+from api.desk.hats import Hat, Worn
+from api.desk.hearings import BALLOT, DECISION
+from api.pages.rendering import Page, address, called, render
 from ledger.actors import Role
+from ledger.ledger import Ledger
+from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import names_in_season, standing_bodies
 from ledger.questions.dispute_list import disputes
 from ledger.questions.hearing_sheet import hearing_sheet, last_session
+from ledger.questions.turns import Turn, council_ballots
 from ledger.refusals import NotAllowed
 from ledger.values import Code
 
@@ -28,7 +36,7 @@ def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable s
 
 @router.get("/seasons/{season}/session")
 def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
-    """Return the disagreements that wait for the council, and those that it decided."""
+    """Return the disagreements and ballots that wait for the council, and what it decided."""
     by = hat.actor
     councils = {
         council
@@ -49,6 +57,40 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
         names=names_in_season(ledger, season, None, None),
         season=season,
         sheets=sheets,
+        ballots=_ballots(ledger, hat, season),
         session=last_session(ledger, season),
         decided=[row for row in rows if row.outcome],
     )
+
+
+def next_matter(
+    ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str], names: Mapping[str, str]
+) -> list[tuple[str, str]]:
+    """Return where a session goes on after an act, in words and by address; empty for other acts.
+
+    After a ballot on a disagreement that is its decision, and then the next matter on the agenda.
+    """
+    if act not in {BALLOT, DECISION, AWARD_BALLOT}:
+        return []
+    season, steps = place["season"], []
+    rows = disputes(ledger, season, turn="COUNCIL").disputes
+    sheets = {
+        row.dispute: address(f"/seasons/{season}/disputes/{row.dispute}/hearing") for row in rows
+    }
+    if (heard := place.get("dispute", "")) in sheets and hat.may(DECISION):
+        steps.append(("Ghi quyết định về ý kiến này", f"{sheets[heard]}#decide"))
+    codes = [*sheets]
+    at = codes.index(heard) if heard in sheets else -1
+    if others := [row for row in (*rows[at + 1 :], *rows[: at + 1]) if row.dispute != heard]:
+        unit = called(others[0].raised_by, names)
+        steps.append((f"Việc tiếp theo: ý kiến của {unit}", sheets[others[0].dispute]))
+    elif ballots := _ballots(ledger, hat, season):
+        level = ballots[0].asked["level"]
+        award = rules_at_hand(ledger, season).award_name(level)
+        form = hat.form_of(AWARD_BALLOT, season=season, level=level)
+        steps.append((f"Việc tiếp theo: bỏ phiếu đề nghị {award}", form))
+    return [*steps, ("Chương trình phiên xét", hat.link(f"/seasons/{season}/session"))]
+
+
+def _ballots(ledger: Ledger, hat: Hat, season: str) -> tuple[Turn, ...]:
+    return council_ballots(ledger, season) if hat.may(AWARD_BALLOT) else ()

@@ -15,6 +15,7 @@ from starlette.responses import Response
 from api.asking import Asked, By, reader
 from api.desk.fields import Filled, FormField, drawn
 from api.desk.hats import Hat
+from api.desk.hearing_stands import cautions, motion_of, option_of, stands
 from api.pages.rendering import CutAsked, Page, render
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
@@ -57,6 +58,8 @@ def hearing_page(
         act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
         for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
     }
+    motion = motion_of(answer, figure)
+    after = answer.consequences
     return render(
         request,
         "desk/hearing.html",
@@ -68,6 +71,11 @@ def hearing_page(
         answer=answer,
         names=names_in_season(ledger, season, **cut._asdict()),
         opinions=names_of(Opinion),
+        stands=stands(answer),
+        motion=motion,
+        option=option_of(answer, motion),
+        alike=after.same_award and len({o.rank for o in after.options if not o.refused}) == 1,
+        cautions=list(cautions(answer, motion, cut.valid_on or ledger.today())),
         tried=tried,
         fault=fault,
         steps=_steps(ledger, caller.person, answer) if now else (),

@@ -14,6 +14,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
 from api.desk.cited_again import with_details
+from api.desk.council_sessions import next_matter
 from api.desk.fields import Filled
 from api.desk.hats import Hat, Worn
 from api.desk.made_codes import with_code
@@ -24,6 +25,7 @@ from api.desk.sent import Sent, SentForm
 from api.desk.sheets import OPEN, SHEETS, new_form
 from api.desk.slips import action_of, slip
 from api.desk.trying import MovedFigure, body_from, go_on, place_for, tried, without
+from api.pages.preparations import preparations
 from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope
@@ -46,6 +48,7 @@ from ledger.questions.foreseen import (
     units_concerned,
 )
 from ledger.questions.foreseen_findings import findings_caused
+from ledger.questions.present_roles import at_work
 from ledger.questions.regulation_change import regulation_change
 from ledger.refusals import LedgerError, Unknown
 from ledger.rulebook.leadership import leaders_called
@@ -251,9 +254,18 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
         events=_described(ledger, events, names),
+        onward=next_matter(ledger, hat, form.act, form.place, names) or _to_prepare(ledger, hat),
         following=[] if adopted else _next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
+
+
+def _to_prepare(ledger: Ledger, hat: Hat) -> list[tuple[str, str]]:
+    """Return the way back to the checklist of a new ledger, while something on it is missing."""
+    person = hat.actor.person
+    lines = preparations(ledger, person, at_work(ledger, person, ledger.today()).roles)
+    left = sum(bool(line.missing) for line in lines)
+    return [(f"Chuẩn bị sổ: còn {left} việc", "/")] if left else []
 
 
 def _place_of(

@@ -11,6 +11,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
+from api.desk.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.charges import charged, with_tariff
 from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
 from api.desk.hats import Hat, Worn
@@ -125,9 +126,10 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         place += [
             part for part in concerned(action, form.place, names, choices) if part[1] == batch
         ]
+    votes = form.act == AWARD_BALLOT
     return render(
         request,
-        "desk/slip.html",
+        "desk/ballot.html" if votes else "desk/slip.html",
         Page(action.says),
         hat=hat,
         names=names,
@@ -137,6 +139,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         place=place,
         besides=besides,
         charged=charged(ledger, form.act, form.place),
+        ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
         verified=cards_to_verify(ledger, form),
         general=elsewhere(fields, filled),
         wrong=list(wrong_fields(fields)),

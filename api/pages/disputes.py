@@ -11,12 +11,15 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
+from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, render
+from ledger.actors import Role
 from ledger.code_names import names_of
 from ledger.questions.directory import names_in_season
 from ledger.questions.dispute import dispute as whole_dispute
 from ledger.questions.dispute import hearing_file
 from ledger.questions.dispute_list import StateAsked, TurnAsked, disputes
+from ledger.questions.present_roles import at_work
 from ledger.values import Code
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
@@ -39,6 +42,8 @@ def disputes_page(
     """Return the disagreements of a season: what waits, for whom and since when."""
     answer = disputes(ledger, season, state=state, turn=turn, cluster=cluster, **cut._asdict())
     every = disputes(ledger, season, **cut._asdict()) if state or turn or cluster else answer
+    roles = at_work(ledger, request.state.caller.person, ledger.today()).roles
+    sitting = next((r for r in roles if r.role in {Role.COUNCIL, Role.STANDING_BODY}), None)
     return render(
         request,
         "disputes.html",
@@ -54,6 +59,8 @@ def disputes_page(
         turns=names_of(TurnAsked),
         clusters=sorted({row.cluster for row in every.disputes if row.cluster}),
         waiting=sum(row.turn is not None for row in every.disputes),
+        at_council=sum(bool(row.turn and row.turn.role == Role.COUNCIL) for row in every.disputes),
+        session=f"{desk(sitting)}/seasons/{season}/session" if sitting else None,
         total=len(every.disputes),
     )
 

@@ -276,14 +276,27 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
                 yield Turn(says=says, units=units, act="award.decide-all")
     elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
         register = award_register(ledger, season)
-        nominated = _undecided(register.awards, rules)
-        awaited = awaited_awards(ledger, season) if nominated else {}
-        nominated = [award for award in nominated if award.beside or award.unit in awaited]
+        nominated = _awaited(ledger, season, register.awards, rules)
         if by.role is Role.STANDING_BODY:
             yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
         if nominated:
             units = tuple(dict.fromkeys(award.unit for award in nominated))
             yield Turn(says="Đề nghị khen thưởng", units=units, act="award.propose-all")
+
+
+def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
+    """Return the ballots that the council has still to hold, one for each award."""
+    rules, awards = rules_at_hand(ledger, season), award_register(ledger, season).awards
+    return tuple(_ballots(_awaited(ledger, season, awards, rules), rules))
+
+
+def _awaited(
+    ledger: Ledger, season: str, awards: Sequence[AwardProgress], rules: Regulation
+) -> list[AwardProgress]:
+    """Return the undecided nominations that can still lead to an award."""
+    nominated = _undecided(awards, rules)
+    awaited = awaited_awards(ledger, season) if nominated else {}
+    return [award for award in nominated if award.beside or award.unit in awaited]
 
 
 def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:
@@ -315,6 +328,10 @@ def _on_the_way(
             units = tuple(dict.fromkeys(award.unit for award in asked_of if not is_done(award)))
             if units:
                 yield Turn(says=says, cluster=cluster, units=units, act=act)
+    yield from _ballots(nominated, rules)
+
+
+def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[Turn]:
     for level in rules.rank:
         voted_on = (a for a in nominated if a.level == level and "BALLOT" in a.steps)
         units = tuple(award.unit for award in voted_on if award.ballot_met is None)
