@@ -27,6 +27,9 @@ from ledger.values import Code
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
+IN_SESSION = frozenset({BALLOT, DECISION, AWARD_BALLOT})
+"""The acts that are recorded while the council watches."""
+
 
 @router.get("/session")
 def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
@@ -70,7 +73,7 @@ def next_matter(
 
     After a ballot on a disagreement that is its decision, and then the next matter on the agenda.
     """
-    if act not in {BALLOT, DECISION, AWARD_BALLOT}:
+    if act not in IN_SESSION:
         return []
     season, steps = place["season"], []
     rows = disputes(ledger, season, turn="COUNCIL").disputes

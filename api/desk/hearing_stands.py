@@ -62,14 +62,22 @@ def motion_of(sheet: HearingSheet, tried: Decimal | None) -> Decimal | None:
 
 def cautions(sheet: HearingSheet, motion: Decimal | None, today: date) -> Iterator[Caution]:
     """Yield what speaks for another look while the council has not decided, the gravest first."""
-    matter, after = sheet.matter, sheet.consequences
+    matter = sheet.matter
     if not sheet.decidable:
         return
     if sheet.ballot and not sheet.ballot.ballot.carried:
-        yield Caution("Chưa được quá nửa đồng ý", "Cần biểu quyết một phương án khác.")
-    option = option_of(sheet, motion)
+        yield Caution("Chưa được quá nửa đồng ý", "Có thể biểu quyết một phương án khác.")
+    yield from _of_figures(sheet, motion)
+    if sheet.ballot is None:
+        yield from _of_session(sheet)
+    if matter.due and matter.due < today:
+        yield Caution("Đã quá hạn", f"Cần xong trước {matter.due_for} {viet_day(matter.due)}.")
+
+
+def _of_figures(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution]:
+    matter, option = sheet.matter, option_of(sheet, motion)
     if option and not option.refused:
-        if option.award != after.award:
+        if option.award != sheet.consequences.award:
             yield Caution("Đổi kết quả xét khen", "Mức này đổi mức khen đơn vị được xét.")
         if motion not in {matter.figure, matter.claimed}:
             yield Caution("Khác ý kiến cả hai bên", "Quyết định cần nói rõ vì sao.")
@@ -77,12 +85,13 @@ def cautions(sheet: HearingSheet, motion: Decimal | None, today: date) -> Iterat
         layers = (sheet.line.council, sheet.line.agreed, sheet.line.review, sheet.line.own)
         if (now := next((p for p in layers if p is not None), matter.figure)) != matter.figure:
             yield Caution("Điểm đã đổi từ khi nêu ý kiến", f"Nay là {viet(now)} điểm.")
+
+
+def _of_session(sheet: HearingSheet) -> Iterator[Caution]:
     if sheet.session is None:
         yield Caution("Chưa ghi phiên họp", "Sổ chưa biết ai biểu quyết.")
-    elif sheet.ballot is None:
-        if {matter.raised_by, matter.unit} & {*sheet.session.members}:
-            yield Caution("Có thành viên trong cuộc", "Phiếu đó được nêu là xung đột lợi ích.")
-        if absent := len(sheet.session.absent_in_writing):
-            yield Caution(f"{absent} thành viên vắng", "Ghi phiếu theo văn bản họ đã gửi.")
-    if matter.due and matter.due < today:
-        yield Caution("Đã quá hạn", f"Cần xong trước {matter.due_for} {viet_day(matter.due)}.")
+        return
+    if {sheet.matter.raised_by, sheet.matter.unit} & {*sheet.session.members}:
+        yield Caution("Có thành viên trong cuộc", "Phiếu đó được nêu là xung đột lợi ích.")
+    if absent := len(sheet.session.absent_in_writing):
+        yield Caution(f"{absent} thành viên vắng", "Ghi phiếu theo văn bản họ đã gửi.")

@@ -66,7 +66,7 @@ def hearing_page(
         Page(
             f"Ý kiến {dispute}, năm {season}",
             *cut,
-            trail=(("Ý kiến khác nhau", path), (dispute, f"{path}/{dispute}/hearing")),
+            trail=(("Ý kiến khác nhau", path),),
         ),
         answer=answer,
         names=names_in_season(ledger, season, **cut._asdict()),

@@ -14,7 +14,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
 from api.desk.cited_again import with_details
-from api.desk.council_sessions import next_matter
+from api.desk.council_sessions import IN_SESSION, next_matter
 from api.desk.fields import Filled
 from api.desk.hats import Hat, Worn
 from api.desk.made_codes import with_code
@@ -30,6 +30,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked
+from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.season import RegulationAdopted
 from ledger.desk import forms, shared, uploads
 from ledger.desk.choices import Choices
@@ -172,9 +173,11 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         hat=hat,
         names=names,
         form=form,
+        in_session=form.act in IN_SESSION,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
         found=found,
+        notices=[*(found.rehearsal.notices if found.rehearsal else ()), *_flaws(events)],
         files=files,
         details_read=details_read(found.typed),
         events=_described(ledger, events, names),
@@ -251,6 +254,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         hat=hat,
         names=names,
         form=form,
+        in_session=form.act in IN_SESSION,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
         events=_described(ledger, events, names),
@@ -258,6 +262,12 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         following=[] if adopted else _next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
+
+
+def _flaws(events: Sequence[AnyRecorded]) -> list[str]:
+    """Return in Vietnamese the flaws with which a ballot of the council would be recorded."""
+    ballots = (e.facts for e in events if isinstance(e.facts, CouncilBallotRecorded))
+    return [flaw_words(flaw, ballot) for ballot in ballots for flaw in ballot.flaws]
 
 
 def _to_prepare(ledger: Ledger, hat: Hat) -> list[tuple[str, str]]:

@@ -27,7 +27,9 @@ def row(page, unit):
 def check(page):
     page.fill("[id='document.printed']", "Văn bản mẫu số 9/BC-HĐ ngày 28/12/2024")
     page.click(".bar >> text=Kiểm tra và ghi")
-    assert page.inner_text("h1") == "Kiểm tra trước khi ghi vào sổ", page.inner_text(".faults")
+    assert page.inner_text("h1").startswith("Kiểm tra trước khi ghi vào sổ"), page.inner_text(
+        ".faults"
+    )
 
 
 def record(page):
@@ -35,7 +37,7 @@ def record(page):
     if page.locator("[name=_sure]").count():
         page.check("[name=_sure]")
     page.click("button:text-is('Ghi vào sổ')")
-    assert page.inner_text("h1") == "Đã ghi vào sổ"
+    assert page.inner_text("h1").startswith("Đã ghi vào sổ")
 
 
 def awards(ledger, *units):
@@ -74,7 +76,7 @@ def test_the_council_sees_what_would_be_proposed_before_anybody_signs(open_page,
     assert lowered.input_value() == "LOCAL_MERIT"  # to which its nomination was lowered
     before = ledger.journal.head()
     check(page)
-    assert "phường Mẫu E" in page.inner_text(".will")
+    assert "phường Mẫu E" in page.text_content(".entered")
     assert ledger.journal.head() == before
 
 

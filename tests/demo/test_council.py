@@ -53,7 +53,7 @@ def secretary(ledger, app):
 
 
 def rows(page) -> list[str]:
-    return [row.text for row in page.main.one("table").one("tbody").all("tr")]
+    return [row.text for row in page.main.one("ol", class_="agenda").all("li")]
 
 
 # The list
@@ -61,12 +61,12 @@ def rows(page) -> list[str]:
 
 def test_the_list_tells_since_when_a_disagreement_waits_for_whom_and_about_how_much(secretary):
     page = secretary.read(LIST)
-    assert "2 trên 2 ý kiến đang chờ giải quyết" in page.main.text
+    assert page.main.one("h1").text == "2 ý kiến khác nhau đang chờ giải quyết"
     (first, second) = rows(page)
-    for part in ("YK-01: UBND phường Mẫu A", "22/12/2024", "1 ngày", "+5,00", "biểu quyết"):
+    for part in ("phường Mẫu A", "22/12/2024", "1 ngày", "Đã chấm 70 Đề nghị 75", "biểu quyết"):
         assert part in first
     assert "Hội đồng Thi đua - Khen thưởng quận Mẫu" in first
-    assert "YK-02: UBND phường Mẫu B" in second
+    assert "UBND phường Mẫu B, tiêu chí I.3" in second
     assert "30/12/2024" in second  # the preparatory meeting is over: next comes the conference
     assert "UBND phường Mẫu C" in second  # the head of the cluster, who has to settle or report it
 
@@ -83,7 +83,7 @@ def test_the_list_tells_since_when_a_disagreement_waits_for_whom_and_about_how_m
 )
 def test_the_list_is_filtered_by_state_by_whose_turn_it_is_and_by_cluster(secretary, asked, found):
     page = secretary.read(f"{LIST}?{asked}")
-    links = [a.text.partition(":")[0] for a in page.main.all("a") if a.text.startswith("YK-")]
+    links = [link.split("/")[-2] for link in page.links if link.endswith("/hearing")]
     assert links == found
 
 
@@ -100,8 +100,8 @@ def test_programs_get_the_same_list(secretary):
 def test_the_sheet_gives_both_sides_with_the_documents_by_name(secretary):
     text = secretary.read(SHEET).main.text
     for part in (
-        "tiêu chí I.3 của UBND phường Mẫu A được bao nhiêu điểm?",
-        "Quản lý đất đai, trật tự xây dựng, tối đa 75,00 điểm",
+        "UBND phường Mẫu A được bao nhiêu điểm về quản lý đất đai, trật tự xây dựng?",
+        "Tiêu chí I.3, tối đa 75 điểm",
         "Hai trong ba công trình đã xử lý xong trước ngày kiểm tra",
         "Biên bản xử lý mẫu số 21/BB-UBND ngày 28/11/2024",
         "UBND phường Mẫu C, cụm trưởng",
@@ -121,7 +121,8 @@ def test_before_anybody_votes_the_sheet_says_what_each_figure_means_for_the_awar
         ["938,50", "thứ 1", "Bằng khen Thành phố"],
         ["940,50", "thứ 1", "Bằng khen Thành phố"],
     ]
-    assert "Mức nào cũng dẫn tới cùng một kết quả xét khen: Bằng khen Thành phố" in page.main.text
+    assert [then.one("a").text for then in page.main.all(class_="then")] == [r[0] for r in found]
+    assert "Mức nào cũng vậy: đứng thứ 1 , được xét đến Bằng khen Thành phố" in page.main.text
 
 
 @pytest.mark.parametrize(
@@ -134,15 +135,18 @@ def test_a_figure_that_cannot_be_tried_is_answered_on_the_sheet(secretary, typed
 
 
 def test_a_like_case_before_is_named(secretary):
-    assert "Chưa. Trước ý kiến này" in secretary.read(SHEET).main.text
+    assert "chưa có vụ tương tự" in secretary.read(SHEET).main.text
     later = secretary.read(f"{LIST}/YK-02/hearing")
     assert SHEET in later.links
-    assert "đề nghị 75,00 thay cho 70,00" in later.main.text
+    assert "đề nghị 75 thay cho 70" in later.main.text
 
 
 def test_no_vote_and_no_figure_is_chosen_beforehand(secretary):
-    radios = secretary.read(SHEET).main.all("input", type="radio")
-    assert {r.attributes["name"] for r in radios} >= {"votes.0.opinion", "effects.0.points"}
+    page = secretary.read(SHEET).main
+    for figure in ("motion.points", "effects.0.points"):
+        assert page.one("input", name=figure).attributes["value"] == ""
+    radios = page.all("input", type="radio")
+    assert {r.attributes["name"] for r in radios} >= {"votes.0.opinion", "meeting"}
     assert not [r for r in radios if "checked" in r.attributes]
 
 
@@ -192,10 +196,21 @@ def test_the_council_s_pages_fit_a_telephone_and_axe_finds_nothing(at_the_sessio
 
 
 @pytest.mark.browser
+def test_nothing_that_is_spoken_about_is_smaller_than_twenty_pixels(at_the_session):
+    page = at_the_session(width=1280, scripts=True)
+    page.goto(f"{SHEET}?points=73")
+    spoken = page.locator("main > :is(h1, .lead), :is(.options, #ballot) :visible")
+    sizes = spoken.evaluate_all("all => all.map(e => parseFloat(getComputedStyle(e).fontSize))")
+    assert len(sizes) > 50
+    assert min(sizes) >= 20
+
+
+@pytest.mark.browser
 def test_a_decision_without_reason_and_paper_comes_back_with_its_figure(at_the_session):
     page = at_the_session()
     page.goto(SHEET)
-    page.check("input[name='effects.0.points'][value='75,00']")
+    page.click("text=Quyết định, khi đã ký văn bản")
+    page.fill("[name='effects.0.points']", "75,00")
     page.click("text=Kiểm tra quyết định")
     text = page.inner_text("main")
     assert "Chưa ghi gì" in text
@@ -221,29 +236,30 @@ def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decisi
     at_the_session, ledger
 ):
     page = at_the_session()
-    page.click("text=Ý kiến khác nhau")
+    page.click(".places >> text=Phiên họp")
+    page.click("text=Tìm theo tình trạng")
     page.select_option("#turn", "COUNCIL")
     page.click("text=Lọc")
-    page.click("text=YK-01: UBND phường Mẫu A")
+    page.click("text=UBND phường Mẫu A, tiêu chí I.3")
     for n, opinion in enumerate(("FOR", "FOR", "AGAINST", "FOR", "FOR")):
         page.check(f"input[name='votes.{n}.opinion'][value={opinion}]")
-    page.check("section[aria-labelledby=ballot] input[name=meeting][value=HD-2312]")
+    page.check("#ballot input[name=meeting][value=HD-2312]")
     page.fill("[id='motion.points']", "73")
     page.click("text=Kiểm tra biểu quyết")
     assert "4 đồng ý, 1 không đồng ý" in page.inner_text("main")
     before, _ = ledger.journal.head()
     page.click("button:has-text('Ghi vào sổ')")
     assert ledger.journal.head()[0] == before + 1
-    page.goto(SHEET)
+    page.click("text=Ghi quyết định về ý kiến này")
     votes = page.inner_text("section[aria-labelledby=votes]")
     assert "4 đồng ý, 1 không đồng ý, 0 không có ý kiến, trên 5 thành viên" in votes
     assert "Phương án «tính 73,00 điểm» được quá nửa số thành viên đồng ý" in votes
     assert "Văn phòng HĐND và UBND quận Mẫu: không đồng ý" in votes
     assert "Phòng Tài chính - Kế hoạch quận Mẫu: đồng ý, bằng văn bản" in votes
 
-    page.fill("[id='effects.0.points']", "73")
+    assert page.input_value("[id='effects.0.points']") == "73"
     page.fill("[name=reasons]", "Hai công trình đã xử lý xong, một công trình còn lại trừ 2 điểm")
-    decision = page.locator("section[aria-labelledby=decide]")
+    decision = page.locator("#decide")
     decision.locator("[name='document.printed']").fill("Quyết định số 30/QĐ-HĐTĐKT ngày 23/12/2024")
     page.click("text=Kiểm tra quyết định")
     assert "I.3 từ 70,00 thành 73,00" in page.inner_text("main")
@@ -252,7 +268,7 @@ def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decisi
     page.click("button:has-text('Ghi vào sổ')")
     page.goto(SHEET)
     text = page.inner_text("main")
-    assert "Hội đồng đã quyết định: 73,00 điểm" in text
+    assert "UBND phường Mẫu A được 73 điểm" in page.inner_text("h1")
     assert "thông báo quyết định cho các thành viên" in text
     assert not page.is_visible("text=Kiểm tra quyết định")
 
@@ -264,14 +280,14 @@ def test_a_disagreement_about_something_else_than_points_is_decided_by_its_outco
     seeder.day(SESSION)
     for code, question, fields in (
         ("YK-03", "UBND phường Mẫu D có đủ điều kiện", {"kind": "ELIGIBILITY", "unit": "PD"}),
-        ("YK-04", "hiểu tiêu chí I.3 thế nào?", {"kind": "CRITERION", "criterion": "I.3"}),
-        ("YK-05", "xếp hạng thế nào?", {"kind": "RANKING"}),
+        ("YK-04", "Hiểu tiêu chí I.3 thế nào?", {"kind": "CRITERION", "criterion": "I.3"}),
+        ("YK-05", "Xếp hạng thế nào?", {"kind": "RANKING"}),
     ):
         of = {"code": code, "reason": "Nêu lại", **fields}
         seeder.put("dispute.raise", "2024/CUM-06", member("PD"), **of)
         seeder.put("dispute.escalate", f"2024/{code}", lead("PC"), reason="Chưa thống nhất được")
         page = secretary.read(f"{LIST}/{code}/hearing")
         assert question in page.main.one("h1").text
-        names = {r.attributes["name"] for r in page.main.all("input", type="radio")}
+        names = {r.attributes.get("name") for r in page.main.all("input")}
         assert "outcome" in names
         assert "effects.0.points" not in names

@@ -90,8 +90,9 @@ def test_the_council_finds_what_it_has_to_hear_on_one_page(open_page, ledger):
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
     assert violations(page) == []
     told = page.inner_text("main")
-    assert "Đơn vị đề nghị 75,00, cụm, khối chấm 70,00" in told
+    assert "Đơn vị đề nghị 75, đang có 70" in told
     assert "Chưa biểu quyết" in told
-    page.click("text=Ghi biểu quyết")
-    assert page.url.endswith("/seasons/2024/disputes/YK-01/hearing#ballot")
+    page.click("text=Xét và biểu quyết")
+    assert page.url.endswith("/seasons/2024/disputes/YK-01/hearing")
+    assert page.is_visible("#ballot")
     assert open_page(person="p-pa").goto("/desk/PA:MEMBER/seasons/2024/session").status == 403

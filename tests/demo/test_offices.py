@@ -16,7 +16,7 @@ DAY = date(2024, 12, 12)
 def record(page):
     page.click(".bar >> text=Kiểm tra")
     page.click("button:text-is('Ghi vào sổ')")
-    assert page.inner_text("h1") == "Đã ghi vào sổ"
+    assert page.inner_text("h1").startswith("Đã ghi vào sổ")
 
 
 def test_the_office_says_in_six_clicks_that_a_month_had_no_reprimands(open_page, ledger):

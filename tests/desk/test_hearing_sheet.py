@@ -147,7 +147,68 @@ def test_the_check_page_warns_of_a_decision_that_differs_from_what_was_carried(h
 def test_the_figure_that_was_voted_on_is_offered_for_the_decision(heard, at_desk):
     heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED, motion={"points": "73"})
     offered = at_desk(COUNCIL.person).read(SHEET).main.all("input", name="effects.0.points")
-    assert [one.attributes.get("value") for one in offered] == [None, "70,00", "73,00", "75,00"]
+    assert [one.attributes.get("value") for one in offered] == ["73"]
+
+
+def test_a_motion_that_failed_is_not_offered_for_the_decision_and_the_council_votes_again(
+    heard, at_desk
+):
+    sit(heard, "HD-23", 23)
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=FAILED, motion={"points": "73"})
+    page = at_desk(COUNCIL.person).read(SHEET).main
+    assert page.one("input", name="effects.0.points").attributes["value"] == ""
+    assert page.one("section", id="ballot").one("input", name="motion.points")
+    assert "Chưa được quá nửa đồng ý" in page.one("section", class_="warnings").text
+
+
+@pytest.mark.parametrize(("tried", "warned"), [("70", False), ("73", True), ("75", False)])
+def test_the_council_is_warned_of_a_figure_that_neither_side_has(heard, at_desk, tried, warned):
+    page = at_desk(COUNCIL.person).read(f"{SHEET}?points={tried}").main
+    assert [one.all("b")[0].text for one in page.all(class_="option")] == ["75", tried, "70"]
+    assert ("Khác ý kiến cả hai bên" in page.one("section", class_="warnings").text) is warned
+
+
+def test_a_receipt_leads_to_the_decision_and_then_to_the_next_matter(heard, at_desk):
+    heard.agreed(B)
+    disagree(heard, B, "YK-02")
+    report(heard, "YK-02")
+    council, typed = at_desk(COUNCIL.person), {"ballot.members": "4", "ballot.votes_for": "3"}
+    check = council.send(f"{AT_COUNCIL}/dispute.record-ballot", **PLACE, **typed)
+    assert "Không gắn với phiên họp" in check.main.one("section", class_="warnings").text
+    following = SHEET.replace("01", "02")
+
+    def onward(receipt) -> list[str]:
+        return [a.attributes["href"] for a in receipt.main.all("a", class_="button")]
+
+    assert onward(confirm(council, check))[:2] == [f"{SHEET}#decide", following]
+    typed = {"outcome": "STANDS", "reasons": "Đã xem", "document.printed": "QĐ 30"}
+    check = council.send(f"{AT_COUNCIL}/dispute.decide", **PLACE, **typed)
+    assert onward(confirm(council, check, _sure="1"))[0] == following
+
+
+def test_the_agenda_leads_to_the_ballot_on_an_award_which_says_how_many_votes_it_needs(
+    office, at_desk
+):
+    office.verified(A)
+    office.put(
+        "meeting.hold", HEAD, date(2024, 12, 24), season="2024", meeting="TK", kind="YEAREND",
+        cluster="C1", chair=HEAD_UNIT, present=list(UNITS),
+    )  # fmt: skip
+    nominated = {"level": "CITY_FLAG", "meeting": "TK", **office.of(A)}
+    office.put("award.nominate", HEAD, date(2024, 12, 24), **nominated)
+    sit(office, "HD-24", 24)
+    council, session = at_desk(COUNCIL.person), "/desk/HD:COUNCIL/seasons/2024/session"
+    assert session in council.read("/seasons/2024/disputes").links
+    ballot = council.read(council.read(session).main.one(id="ballots").one("a").attributes["href"])
+    assert "Cần ít nhất 4 phiếu đồng ý trên 4 thành viên" in ballot.main.text
+    assert ballot.main.one("input", name="results.0.in_favour").attributes["value"] == ""
+    typed = {"o.season": "2024", "level": "CITY_FLAG", "members": "4", "present": "4"}
+    typed |= {"results.0.unit": A, "document.printed": "Biên bản 1"}
+    form = f"{AT_COUNCIL}/award.record-ballot"
+    wrong = council.send(form, **typed, **{"results.0.in_favour": "bốn"})
+    assert "#results.0.in_favour" in wrong.links
+    confirm(council, council.send(form, **typed, **{"results.0.in_favour": "4"}))
+    assert council.read(session).main.one("h1").text == "Không có việc nào chờ Hội đồng"
 
 
 def test_a_warning_is_no_task_on_the_receipt(heard, at_desk):

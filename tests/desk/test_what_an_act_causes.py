@@ -15,7 +15,7 @@ B, C, D = UNITS[3:6]
 
 def caused(page) -> list[str]:
     """What a check page warns of."""
-    assert page.main.one("h1").text == "Kiểm tra trước khi ghi vào sổ", page.main.text
+    assert page.main.one("h1").text.startswith("Kiểm tra trước khi ghi vào sổ"), page.main.text
     boxes = page.main.all("section", **{"aria-labelledby": "caused"})
     return [item.text for box in boxes for item in box.all("li", **{"class": "caused"})]
 

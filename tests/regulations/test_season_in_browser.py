@@ -36,12 +36,14 @@ def board(open_page, by, **looking):
 
 def check(page):
     page.click("button[value=check]:not(.unseen) >> nth=-1")
-    assert page.inner_text("h1") == "Kiểm tra trước khi ghi vào sổ", page.inner_text("main")
+    assert page.inner_text("h1").startswith("Kiểm tra trước khi ghi vào sổ"), page.inner_text(
+        "main"
+    )
 
 
 def record(page):
     page.click("button:text-is('Ghi vào sổ')")
-    assert page.inner_text("h1") == "Đã ghi vào sổ"
+    assert page.inner_text("h1").startswith("Đã ghi vào sổ")
 
 
 def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):

@@ -183,7 +183,9 @@ class Official:
 
     def record(self):
         """Read the check and record what it shows."""
-        if self.page.inner_text("h1") != CHECK:  # some buttons lead to the check at once
+        if not self.page.inner_text("h1").startswith(
+            CHECK
+        ):  # some buttons lead to the check at once
             self.click(".bar button[value=check]")
         self.confirm()
 
@@ -192,7 +194,7 @@ class Official:
         if sure.count():
             self.set("_sure", "1")
         self.click("button:text-is('Ghi vào sổ')")
-        assert self.page.inner_text("h1") == "Đã ghi vào sổ"
+        assert self.page.inner_text("h1").startswith("Đã ghi vào sổ")
 
     def put(self, act, /, fields, **place):
         """Record an act from its form."""
