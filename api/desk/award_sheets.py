@@ -46,8 +46,6 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 
 ABOUT = "about"
 """Ends the name of a row's hidden field: which award the row was about when it was first shown."""
-_MANY_ROWS = 20
-"""More units without any award than this stand in a fold."""
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 
 
@@ -137,17 +135,6 @@ class AwardRow:
     fields: Mapping[str, FormField]
     faults: tuple[str, ...]
 
-    @property
-    def is_touched(self) -> bool:
-        """Tell whether an award is chosen in the row, or something is wrong in it."""
-        wrong = self.faults or any(field.faults for field in self.fields.values())
-        return bool(wrong or self.fields["level"].value)
-
-    @property
-    def is_routine(self) -> bool:
-        """Tell whether the unit has no award under way, and none by its place."""
-        return not (self.about or self.candidate.awards or self.candidate.by_place)
-
 
 def page(
     step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, place: dict[str, str]
@@ -173,11 +160,8 @@ def draw(
         action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}
     )
     by_cluster: dict[str, list[AwardRow]] = {}
-    others: dict[str, list[AwardRow]] = {}
-    folds = _MANY_ROWS < sum(row.is_routine for row in rows) < len(rows)
     for row in rows:
-        part = others if folds and row.is_routine else by_cluster
-        part.setdefault(row.candidate.cluster, []).append(row)
+        by_cluster.setdefault(row.candidate.cluster, []).append(row)
     return render(
         request,
         "desk/awards.html",
@@ -196,7 +180,6 @@ def draw(
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
-        others=others,
         ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices)}),
         breaching=len({a.unit for r in rows for a in r.candidate.awards if a.contradictions}),
         fields=fields,

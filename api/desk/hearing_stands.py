@@ -80,7 +80,7 @@ def _of_figures(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution
         if option.award != sheet.consequences.award:
             yield Caution("Đổi kết quả xét khen", "Mức này đổi mức khen đơn vị được xét.")
         if motion not in {matter.figure, matter.claimed}:
-            yield Caution("Khác ý kiến cả hai bên", "Quyết định cần nói rõ vì sao.")
+            yield Caution("Khác ý kiến cả hai bên", "Cần nói rõ vì sao.")
     if sheet.line and matter.figure is not None:
         layers = (sheet.line.council, sheet.line.agreed, sheet.line.review, sheet.line.own)
         if (now := next((p for p in layers if p is not None), matter.figure)) != matter.figure:

@@ -45,7 +45,8 @@ def test_no_page_suggests_an_award_for_a_unit_that_is_excluded_or_holds_a_higher
     assert chosen(council.read(single + A), "level") == []
     assert chosen(council.read(single + B), "level") == ["CITY_MERIT"]
     ballot = council.read(f"{desk}/acts/award.record-ballot?season=2024&level=CITY_MERIT")
-    assert chosen(ballot, ".unit") == [B]
+    units = [i for i in ballot.main.all("input") if i.attributes["name"].endswith(".unit")]
+    assert [one.attributes["value"] for one in units] == [B]
     urged = [t.units for t in turns(office.stand.ledger, "2024", STANDING) if "award" in t.act]
     assert {*urged} == {(B,)}
 
