@@ -113,7 +113,7 @@ def dot_chart(
 ) -> DotChart | None:
     """Return the chart of the ranked units of some clusters; None if there is no such unit.
 
-    `named`: every dot has its name beside it, not only those that fell below a threshold.
+    `named`: every dot has a line of its own and its name, not only those that fell.
     """
     ranked = {code: [row for row in rows if row.rank] for code, rows in clusters.items()}
     scales = {row.out_of or SCALE for rows in ranked.values() for row in rows}
@@ -164,7 +164,7 @@ def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:
     """Return a regulation's thresholds on a scale, the lowest first; for None in per cent.
 
     Several awards with one threshold are called by the words with which they all begin, else by the
-    lowest of them. A threshold in points holds in proportion on any other scale.
+    lowest of them, and without who grants them. Points hold in proportion on any other scale.
     """
     whole = scale or Decimal(100)
     total = rules.scale.total if isinstance(rules.scale.total, Decimal) else scale
@@ -182,7 +182,8 @@ def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:
         while words and not all(name.split()[: len(words)] == words for name in names):
             words.pop()
         found.append(Threshold(value, " ".join(words) if len(words) > 1 else names[-1]))
-    return found
+    short = [limit._replace(name=limit.name.partition(" của")[0]) for limit in found]
+    return short if len({limit.name for limit in short}) == len(short) else found
 
 
 def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | None:
@@ -216,8 +217,8 @@ def _lines(axis: BarScale, limits: Sequence[Threshold]) -> tuple[AxisLine, ...]:
     lines, taken = [], []
     places = [axis.place(limit.value) for limit in limits]
     for limit, x, end in zip(limits, places, [*places[1:], Decimal(100)], strict=False):
-        says = brief(limit.value)
-        needs, has = len(f"{says} {limit.name}") * 6.2 + 8, float(end - x) / 100
+        says, has = brief(limit.value), float(end - x) / 100
+        needs = len(f"{says} {limit.name}") * 6.2 + 8
         named = "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
         lines.append(AxisLine(x, says, limit.name, named))
         taken.append((float(x) - 7, float(x) + (8 if named == "NEVER" else needs * 100 / _WIDE)))
@@ -254,7 +255,8 @@ def _in_lanes(
         has = (first if before else 100 - last) / 100
         label = short[dot.row.unit] if needs < has * _WIDE else ""
         takes = needs * 100 / _NARROW
-        lane = _lane(named, *((first - takes, last + 3) if before else (first - 5, last + takes)))
+        stretch = (first - takes, last + 3) if before else (first - 5, last + takes)
+        lane = _lane(named, *((0, 100) if all_named else stretch))
         roomy = needs > has * _NARROW
         above.append(dot._replace(y=edge + 17 * lane, label=label, before=before, roomy=roomy))
     lanes = min(len(plain), _MOST_LANES)

@@ -1,5 +1,6 @@
 """What a season's page says in words: its heading, and the things that need attention."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from ledger.questions.calendar import FindingView
 from ledger.questions.directory import NamesView
 from ledger.questions.dispute_list import DisputeRow
 from ledger.questions.plain_words import for_officials
+from ledger.questions.season_duties import DutyOfMany
 from ledger.questions.season_overview import ClusterOverview, progress
 from ledger.questions.standings import Standing
 from ledger.rulebook.regulation import Regulation
@@ -18,6 +20,7 @@ from ledger.rulebook.steps import layers_under
 from ledger.values import viet_day
 
 MOST_URGENT = 3
+_MOST_NAMED = 4
 _NUMBERS = ("không", "một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười")
 
 
@@ -74,7 +77,7 @@ def heading(
         who = _counted(done) if len(done) > 1 else f"{of} đơn vị"
         return f"Cả {who} đã có kết quả"
     if closed:
-        return f"Năm thi đua đã kết thúc; {verified} trong {of} đơn vị được thẩm định"
+        return f"Năm thi đua đã kết thúc; {of - verified} đơn vị chưa được thẩm định"
     if done:
         rest = step.awaited if step is steps[-1] else "đang chấm điểm"
         return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
@@ -133,8 +136,10 @@ def breaches(
             says = f"{faulty.level_name} của {name} chưa đúng quy định"
             yield Urgent(says, why, "Xem hồ sơ", "/awards", (("against", "1"),))
         else:
-            says = f"{kind.name}: {name}" if name else kind.name
-            why = for_officials(finding.says, names, about=[about] if about else [])
+            if not finding.unit and about:
+                name = short_names([about], names)[about]
+            says = f"{name}: {kind.name.lower()}" if name else kind.name
+            why = for_officials(finding.says, names, about=[about] if about else []) + "."
             yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
 
 
@@ -149,21 +154,41 @@ def waiting(
     disputes: Sequence[DisputeRow],
     names: Mapping[str, str],
 ) -> Iterator[Urgent]:
-    """Yield the open disagreements, then the units that wait at each step, the earliest first."""
+    """Yield the open disagreements, then, once scoring has begun, the units at each step."""
     if open_ := [row for row in disputes if row.turn]:
         since = min(row.waiting_since or row.raised_on for row in open_)
         says = f"{len(open_)} ý kiến khác nhau chưa giải quyết"
         yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
-    for step in steps:
+    begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
+    for step in steps if begun else ():
         there = [cluster for cluster in clusters if step_reached(cluster.rows, steps) is step]
         if not there:
             continue
-        done, of = progress([row for cluster in there for row in cluster.rows], step.layer)
-        few = len(there) <= MOST_URGENT
-        where = "; ".join(short[cluster.cluster] for cluster in there) if few else _counted(there)
+        counts = {cluster.cluster: progress(cluster.rows, step.layer) for cluster in there}
+        left = Counter({code: of - done for code, (done, of) in counts.items()})
+        where = "; ".join(
+            f"{short[code]} còn\u00a0{n}" for code, n in left.most_common(_MOST_NAMED)
+        )
+        if len(there) > _MOST_NAMED:
+            where += f"; và {len(there) - _MOST_NAMED} cụm, khối khác"
+        elif len(there) == 1:
+            where = names.get(there[0].cluster, "")
         path = f"/clusters/{there[0].cluster}/standings" if len(there) == 1 else "/units"
-        yield Urgent(f"{of - done} đơn vị {step.awaited}", f"Thuộc {where}.", "Xem đơn vị", path)
+        yield Urgent(f"{left.total()} đơn vị {step.awaited}", f"{where}.", "Xem đơn vị", path)
+
+
+def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
+    """Yield the duties that are overdue, then the next deadline."""
+    if missing := [duty for duty in duties if duty.lateness == "MISSING"]:
+        first = min(missing, key=lambda duty: duty.due)
+        why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
+        yield Urgent(f"{len(missing)} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
+    if coming := [duty for duty in duties if duty.lateness == "COMING"]:
+        first = min(coming, key=lambda duty: duty.due)
+        day = viet_day(first.due)
+        asked = (("before", first.due.isoformat()),)
+        yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", asked)
 
 
 def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:

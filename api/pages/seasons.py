@@ -27,6 +27,7 @@ from ledger.questions.dispute_list import disputes
 from ledger.questions.eligibility import eligibilities_at
 from ledger.questions.event_list import KINDS, Wanted, event_list
 from ledger.questions.present_roles import at_work
+from ledger.questions.season_duties import season_duties
 from ledger.questions.season_overview import (
     SeasonOverview,
     is_left_out,
@@ -77,6 +78,7 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         Page(glance.answer.name, *cut),
         **glance._asdict(),
         onward=[link for role in roles if (link := next_season_link(ledger, role, season))],
+        today=cut.valid_on or ledger.today(),
         many=len(glance.answer.clusters) > MANY,
         progress=progress,
         step_reached=summary.step_reached,
@@ -96,13 +98,18 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     changed = event_list(ledger, season, Wanted(after_notice=True), size=1, as_of=at, valid_on=on)
     breaches = islice(summary.breaches(findings, register.awards, names), summary.MOST_URGENT)
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
+    urgent = summary.most_urgent([*breaches], [*waiting])
+    if len(urgent) < summary.MOST_URGENT and answer.clusters and not answer.closed:
+        last = max(answer.ends_on, on or ledger.today())
+        duties = season_duties(ledger, season, last, as_of=at, valid_on=on).duties
+        urgent = [*urgent, *summary.due(duties)][: summary.MOST_URGENT]
     return _Glance(
         answer,
         names,
         steps,
         summary.heading(answer.clusters, steps, closed=answer.closed),
         dot_chart({cluster.cluster: cluster.rows for cluster in answer.clusters}, rules, names),
-        summary.most_urgent([*breaches], [*waiting]),
+        urgent,
         register.awards,
         pipeline_of(register, rules),
         changed.total,

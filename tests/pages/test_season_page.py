@@ -94,3 +94,11 @@ def test_the_season_and_its_units_are_shown_as_they_were(visit):
     assert "/seasons/2024/units/PA/scorecard?as_of=26" in units.links
     assert "947,50" in units.main.text
     visit.read("/seasons/2031/units", 404)
+
+
+def test_before_any_unit_has_scored_itself_the_next_deadline_is_shown_instead(visit):
+    urgent = visit.read("/seasons/2024?valid_on=2024-02-01").main.one(class_="urgent")
+    assert "Hạn gần nhất" in urgent.text
+    assert "chưa gửi điểm tự chấm" not in urgent.text
+    for link in urgent.all("a"):
+        visit.read(link.attributes["href"])

@@ -90,6 +90,8 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
         page = text_of(client, f"/seasons/{SEASON}/{path}")
         assert re.search(r"Đứng thứ 4, được xét Giấy khen \(có 1 suất\); .*bị loại nên", page), path
         assert not re.search(r"R-\d\d|B\.III|tổ chức đảng|theo-hang", page), path
+    rows = text_of(client, f"/seasons/{SEASON}").partition("Ghi chú")[2].split("tạm tính")
+    assert ["được xét theo thứ hạng" in row for row in rows[:5]] == [False, True, True, True, False]
     said = {unit: [v.says for v in eligibility(ledger, SEASON, unit).verdicts] for unit in (C, D)}
     inside, outside = "Đủ điều kiện xét theo thứ hạng", "Ngoài số được xét theo thứ hạng"
     assert said == {C: [inside, inside], D: [outside, inside]}
