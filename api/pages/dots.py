@@ -31,6 +31,11 @@ class BarScale(NamedTuple):
     low: Decimal
     high: Decimal
 
+    @property
+    def cropped(self) -> bool:
+        """Return whether the axis begins above zero."""
+        return self.low > 0
+
     def place(self, points: Decimal) -> Decimal:
         """Return where a figure lies, in per cent of the axis."""
         share = (points - self.low) * 100 / (self.high - self.low)
@@ -239,16 +244,17 @@ def _in_lanes(
     dots: Sequence[Dot], short: Mapping[str, str], *, close: bool, all_named: bool
 ) -> tuple[int, tuple[Dot, ...]]:
     """Return a row's height, and its dots so that none hides another; named ones are on top."""
-    edge, pitch = (7, 9) if close else (15, 12)
+    edge, pitch = (6, 7) if close else (15, 17 if any(dot.placed for dot in dots) else 12)
+    most = _MOST_LANES // 2 if close else _MOST_LANES
     named: list[list[tuple[float, float]]] = []
     plain: list[list[tuple[float, float]]] = []
     above, below = [], []
     for dot in dots:
         first, last = sorted((float(dot.x), float(dot.x if dot.tail is None else dot.tail)))
+        if close:  # tails may cross
+            first = last = float(dot.x)
         if close or not (dot.fell or all_named):
-            below.append(
-                (dot, _lane(plain, first - (2 if dot.fell else 1), last + 1) % _MOST_LANES)
-            )
+            below.append((dot, _lane(plain, first - (2 if dot.fell else 1), last + 1) % most))
             continue
         needs = (len(short[dot.row.unit]) + (len(dot.says) + 2 if dot.fell else 0)) * _LETTER + 16
         before = first * _NARROW / 100 > needs or first > 100 - last
@@ -259,7 +265,7 @@ def _in_lanes(
         lane = _lane(named, *((0, 100) if all_named else stretch))
         roomy = needs > has * _NARROW
         above.append(dot._replace(y=edge + 17 * lane, label=label, before=before, roomy=roomy))
-    lanes = min(len(plain), _MOST_LANES)
+    lanes = min(len(plain), most)
     used = 17 * len(named) + pitch * (lanes - 1) if lanes else 17 * (len(named) - 1)
     height = max(used + 2 * edge, 26 if close else 52)
     top = (height - used) // 2

@@ -139,6 +139,8 @@ def breaches(
             if not finding.unit and about:
                 name = short_names([about], names)[about]
             says = f"{name}: {kind.name.lower()}" if name else kind.name
+            if finding.finding == "OVER_QUOTA" and not finding.unit:
+                says = f"{name} vượt số lượng khen thưởng"
             why = for_officials(finding.says, names, about=[about] if about else []) + "."
             yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
 

@@ -71,6 +71,13 @@ def test_equal_totals_do_not_hide_each_other_and_all_lie_within_the_row():
     assert all(0 < d.x < 100 and (d.tail or 1) < 100 and 5 < d.y < row.height - 5 for d in row.dots)
 
 
+def test_the_rows_of_fifty_clusters_are_close_whatever_their_totals():
+    rows = [unit(f"U{n}", "899", "905") for n in range(12)]
+    chart = dot_chart({f"C{n}": rows for n in range(50)}, RULES, {})
+    assert len(chart.dots) == 600
+    assert {row.height for row in chart.rows} == {26}
+
+
 def test_cards_of_different_scales_are_drawn_in_per_cent():
     chart = dot_chart({"C1": [unit("A", "450", out_of="500")], "C2": [unit("B", "900")]}, RULES, {})
     assert {(dot.x, dot.says) for dot in chart.dots} == {(chart.top.x, "90 %")}
