@@ -1,7 +1,4 @@
-"""The page of a unit's own card (phiếu của đơn vị): what changed since its self-score, and why.
-
-From here a unit explains, disagrees and keeps an opinion on record; what is known is filled in.
-"""
+"""The address of a unit's own card (phiếu của đơn vị): its scorecard, or the way to send one."""
 
 from fastapi import APIRouter, Depends
 from starlette.requests import Request
@@ -9,7 +6,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
 from api.desk.hats import Worn
-from api.pages.rendering import Page, render
+from api.pages.rendering import Page, address, render
 from ledger.actors import Role
 from ledger.questions.directory import names_in_season
 from ledger.questions.own_card import own_card
@@ -27,14 +24,17 @@ def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable s
 
 @router.get("/seasons/{season}/own-card")
 def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
-    """Return the card of the unit for which somebody works."""
+    """Lead to the scorecard of the unit for which somebody works, if it has one."""
     if hat.actor.role is not Role.MEMBER:
         raise NotAllowed("trang này là của đơn vị thành viên; hãy chọn vai trò đơn vị thành viên")
+    card = own_card(ledger, season, hat.actor.body)
+    if card.sent:
+        return RedirectResponse(address(f"/seasons/{season}/units/{card.unit}/scorecard"), 303)
     return render(
         request,
         "desk/own_card.html",
         Page("Phiếu của đơn vị"),
         hat=hat,
         names=names_in_season(ledger, season, None, None),
-        answer=own_card(ledger, season, hat.actor.body),
+        answer=card,
     )

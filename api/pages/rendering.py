@@ -85,6 +85,14 @@ class Page(NamedTuple):
         """
         return self._replace(valid_on=None).link(path)
 
+    def on(self, day: date, path: str) -> str:
+        """Return an address as of the end of another day.
+
+        >>> Page("").on(date(2024, 12, 20), "/seasons/2024")
+        '/seasons/2024?valid_on=2024-12-20'
+        """
+        return self._replace(valid_on=day).link(path)
+
     def before(self, position: int, path: str, fragment: str = "") -> str:
         """Return an address as its page was known just before an event.
 
@@ -549,6 +557,7 @@ def _environment() -> Environment:
         local_day=lambda at: at.astimezone(VIETNAM).date(),
         instant=instant,
         signed=signed,
+        uncapped=lambda text: text[:1].lower() + text[1:],
         said=said,
         award=award_said,
         layer=layer_said,

@@ -7,6 +7,7 @@ from collections.abc import Container, Mapping
 from decimal import Decimal
 from functools import lru_cache
 from typing import NamedTuple
+from urllib.parse import urlencode
 
 from fastapi import APIRouter, Depends
 from markupsafe import Markup, escape
@@ -14,17 +15,22 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, Sees, reader
-from api.pages.moves import moves_of
-from api.pages.rendering import CutAsked, Page, PageCut, render
-from api.pages.waterfall import way_of
+from api.pages.menu import desk
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
+from api.pages.unit_course import course_of, course_without_card, highest, kept_for
+from ledger.actors import Role
 from ledger.events import EnteredInError
-from ledger.questions.card_page import card_page, verdicts_on_card
+from ledger.ledger import Ledger
+from ledger.questions.card_page import card_page
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import names_in_season
 from ledger.questions.eligibility import Eligibility, eligibility
 from ledger.questions.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.history import History, history
+from ledger.questions.own_card import OwnCard, OwnLine, own_card
+from ledger.questions.present_roles import at_work
 from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints
+from ledger.refusals import Unknown
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
 from ledger.values import Code, viet
@@ -48,11 +54,32 @@ class LineShown(NamedTuple):
     comment: str
 
 
+class OwnDesk(NamedTuple):
+    """The desk of somebody who works for the unit shown, and the card as the unit answers it."""
+
+    desk: str
+    card: OwnCard
+    lines: Mapping[str, OwnLine]
+
+    def form(self, act: str, **given: object) -> str:
+        """Return the address of an act's form, with what is known filled in."""
+        known = {name: value for name, value in given.items() if value}
+        return f"{address(self.desk)}/acts/{act}?{urlencode({'season': self.card.season, **known})}"
+
+    def disagree(self, line: OwnLine | None = None) -> str:
+        """Return the form of a disagreement; on a changed line it claims the unit's own points."""
+        claims = line and line.own is not None and line.own != line.now
+        return self.form(
+            "dispute.raise", cluster=self.card.cluster, unit=self.card.unit, kind="SCORE",
+            criterion=line and line.criterion, claimed=viet(line.own) if line and claims else "",
+        )  # fmt: skip
+
+
 @router.get("/seasons/{season}/units/{unit}/scorecard")
 def scorecard_page(
     request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
 ) -> Response:
-    """Return a unit's card with the way of its total, of each line, its verdicts and history."""
+    """Return a unit's card with the course of its total, the way of each line, and its verdicts."""
     whole = card_page(ledger, season, unit, **cut._asdict())
     explained, names = whole.explained, whole.names
     totals = _by_layer(explained.totals)
@@ -78,9 +105,8 @@ def scorecard_page(
         line_begun=line_begun,
         changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
         common=named_for_most(explained.lines),
-        moves=moves_of(explained),
-        chart=way_of(explained, layer_names(scoring)["SELF"]),
-        verdicts=verdicts_on_card(ledger, explained, **cut._asdict()),
+        course=course_of(ledger, whole, cut),
+        own=_own_desk(request, ledger, explained) if cut == (None, None) else None,
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
         charged=whole.charged,
@@ -97,7 +123,9 @@ def eligibility_page(
     answer = eligibility(ledger, season, unit, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
-    return render(request, "eligibility.html", page, answer=answer, names=names)
+    return render(
+        request, "eligibility.html", page, answer=answer, names=names, top=highest(ledger, answer)
+    )
 
 
 @router.get("/seasons/{season}/units/{unit}/history")
@@ -108,8 +136,28 @@ def history_page(
     answer = history(ledger, season, unit, **cut._asdict(), to=to)
     names = names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Lịch sử", answer, names, cut, "history")
-    voids = void_reasons(answer)
-    return render(request, "history.html", page, answer=answer, names=names, voids=voids)
+    at = PageCut(answer.as_of.position, cut.valid_on)
+    try:
+        whole = card_page(ledger, season, unit, **at._asdict())
+    except Unknown:
+        whole = None
+    events = answer.entries
+    course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
+    return render(
+        request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
+        whole=whole, course=course,
+    )  # fmt: skip
+
+
+def _own_desk(request: Request, ledger: Ledger, card: Explanation) -> OwnDesk | None:
+    """Return what the reader can do for the unit; None unless they work for it."""
+    caller = getattr(request.state, "caller", None)
+    roles = at_work(ledger, caller.person, ledger.today(), card.season).roles if caller else ()
+    role = next((r for r in roles if r.role is Role.MEMBER and r.body == card.unit), None)
+    if role is None:
+        return None
+    own = kept_for(ledger, card, "own card", lambda: own_card(ledger, card.season, card.unit))
+    return OwnDesk(desk(role), own, {line.criterion: line for line in (*own.changed, *own.same)})
 
 
 def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:

@@ -1,5 +1,7 @@
 """Waterfall (biểu đồ thác nước): how a total came about, as bars on a cropped axis.
 
+Programs import this geometry; pages draw `step_chart` instead, and use only `signed` from here.
+
 On an axis from zero, 4.5 of a thousand points would be one pixel wide. So the axis begins near the
 lowest figure, and the bars of whole totals carry a mark that the axis is broken. Positions on the
 axis are per cent of its length, so that a page scales the bars but not the text. A decrease is

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from api.pages.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.aggregates.scorecard import SCORERS
 from ledger.aggregates.scorecard.stages import CardStage, Layer
@@ -29,8 +30,10 @@ __all__ = [
     "effects_under",
     "first_points",
     "fits_lowered",
+    "gist",
     "layer_names",
     "layers_under",
+    "paper_number",
     "verdict_tone",
     "verdict_words",
 ]
@@ -38,6 +41,13 @@ __all__ = [
 LAYERS: Final = {code: name.capitalize() for code, name in names_of(Layer).items()}
 STAGES: Final = names_of(CardStage)
 PAPER_STATES: Final = STATES
+OUTLOOKS: Final = {
+    "EXCLUDED": "không được xem xét khen thưởng",
+    "NOT_ELIGIBLE": "không đủ điều kiện khen thưởng",
+    "DEFERRED": "chưa được xét khen thưởng",
+    "PENDING": "chưa đủ thông tin để xét khen thưởng",
+}
+"""What is said of a unit whose verdict names no award."""
 CONFLICTS: Final = names_of(Conflict)
 
 

@@ -111,14 +111,11 @@ def _about(row: DisputeRow) -> str:
 
 def _became(row: DisputeRow) -> str:
     if row.decided_on:
-        figure = f": {viet(row.decided)} điểm" if row.decided is not None else ""
-        outcome = f" ({row.outcome_name})" if row.outcome_name else ""
-        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}{figure}{outcome}"
+        outcome = row.outcome_name if row.decided is None else f"{viet(row.decided)} điểm"
+        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}"
     if row.stage == DisputeStage.ESCALATED:
         return "Đang chờ Hội đồng quyết định"
-    return (
-        f"Đang chờ {row.head} xem xét" if row.turn else "Đã thống nhất, không phải trình Hội đồng"
-    )
+    return f"Đang chờ {row.head} xem xét" if row.turn else "Các bên đã thống nhất"
 
 
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:

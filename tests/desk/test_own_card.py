@@ -75,17 +75,16 @@ def test_a_unit_explains_disagrees_and_reserves_from_its_own_card(unit, office):
         **office.of(A),
     )  # fmt: skip
     page = unit.read(CARD)
-    assert "Thiếu bảng kê" in page.main.text
+    assert "Thiếu bảng kê" in page.main.one(class_="request").text
     assert "Sai số liệu" in page.main.text
     confirm_twice(unit, fill(unit, way(page, "Giải trình II.1"), explanation="Bảng kê gửi kèm"))
     page = unit.read(CARD)
-    assert "Thiếu bảng kê" not in page.main.one("section", **{"aria-labelledby": "changed"}).text
-    assert not page.main.all("section", **{"aria-labelledby": "asked"})
+    assert not page.main.all(class_="request")
 
     check = fill(unit, way(page, "Nêu ý kiến khác"), claimed="380", reason="Số liệu đã đối chiếu")
     confirm_twice(unit, check)
     page = unit.read(CARD)
-    assert "đề nghị 380,00, khi đó là 370,00" in page.main.text
+    assert "đề nghị 380,00 điểm thay cho 370,00 . Đang chờ Cụm trưởng" in page.main.text
     before = unit.recorded
     confirm_twice(unit, fill(unit, way(page, "Bảo lưu ý kiến"), reason="Chờ Hội đồng"))
     (reserved,) = office.stand.journal.since(before)

@@ -108,7 +108,7 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     assert page.url.endswith(STANDINGS)
     page.click("table.standings >> text=Phường An Bình")
     assert page.url.endswith(CARD)
-    page.click("svg.waterfall a:has-text('Điều chỉnh I.3')")
+    page.click(".entry .delta >> text=−10,75")
     assert page.url.endswith("/events/49")
     assert "84,25" in page.inner_text("main")
     page.click("text=Việc tiếp theo")
@@ -226,18 +226,15 @@ def test_an_inspector_finds_a_unit_and_its_document_with_the_keyboard_alone(open
     assert "Các việc nêu văn bản này" in page.inner_text("main")
 
 
-def test_labels_stand_beside_the_bars_where_there_is_room_and_above_them_where_there_is_not(
-    open_page,
-):
+def test_the_days_stand_under_their_totals_at_any_width(open_page):
     page = open_page(scripts=True)
     page.goto(CARD)
-    for width, beside in ((1100, True), (320, False)):
+    for width in (1100, 320):
         page.set_viewport_size({"width": width, "height": 900})
-        bar = page.locator("svg.waterfall .bar").first.bounding_box()
-        label = page.locator("svg.waterfall .label").first.bounding_box()
-        total = page.locator("svg.waterfall .sum").first.bounding_box()
-        assert (label["x"] + label["width"] <= bar["x"]) == beside
-        assert (label["y"] + label["height"] / 2 < bar["y"]) != beside
+        dot = page.locator(".course .dot").last.bounding_box()
+        day = page.locator(".days [aria-current]").bounding_box()
+        total = page.locator(".course .sum").last.bounding_box()
+        assert abs(dot["x"] + dot["width"] / 2 - day["x"] - day["width"] / 2) < 1
         assert total["x"] + total["width"] <= width
 
 
@@ -282,6 +279,6 @@ def test_a_scorecard_is_short_to_read_and_prints_whole_on_three_pages(open_page)
     assert page.locator(stops).filter(visible=True).count() < 100
     page.emulate_media(media="print")
     assert page.is_visible("table.lines")
-    assert page.is_visible("svg.waterfall .bar")
+    assert page.is_visible(".course .plot")
     printed = page.pdf(prefer_css_page_size=True)
     assert len(re.findall(rb"/Type\s*/Page\b", printed)) <= 3

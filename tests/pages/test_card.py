@@ -9,12 +9,13 @@ WHAT_IF = "/seasons/2024/disputes/BD1/what-if"
 
 def test_a_card_begins_with_the_total_and_what_changed_it(visit):
     main = visit.read(CARD).main
-    answer = main.all("section")[0]
-    assert answer.one("h2").text == "926,75 điểm"
-    assert "tự chấm 947,50 điểm; 5 lần thay đổi, cộng lại −20,75 điểm" in answer.text
-    rows = answer.one("table").one("tbody").all("tr")
-    told = next(row.text for row in rows if "84,25 thành 88,75" in row.text)
-    for part in ("+4,50", "I.3", "Hội đồng TĐKT quận", "23/12/2024", "Văn bản số 210/UBND-TĐKT"):
+    assert main.one("h1").text.startswith("Phường An Bình giảm 20,75 điểm")
+    assert main.one(class_="unit-total").one("b").text == "926,75"
+    rows = main.all("li", class_="change")
+    assert len(rows) == 1 + 5
+    assert "Đơn vị tự chấm 947,50" in rows[-1].text
+    told = next(row.text for row in rows if "84,25 lên 88,75" in row.text)
+    for part in ("+4,50", "I.3", "Hội đồng TĐKT", "23/12", "Văn bản số 210/UBND-TĐKT"):
         assert part in told
 
 
@@ -23,7 +24,7 @@ def test_a_criterion_that_was_only_confirmed_is_folded_away(visit):
     assert [n.text for n in page.all("h3") if n.text.startswith("I.2")] == []
     folded = page.one("table", class_="lines")
     assert "I.2. Giải ngân đầu tư công" in folded.text
-    assert all(bar.text != "0,00" for bar in page.all("text", class_="sum"))
+    assert all(bar.text != "0,00" for bar in page.all(class_="delta"))
 
 
 def test_what_the_unit_noted_stands_beside_its_criterion(visit):
@@ -36,7 +37,7 @@ def test_one_click_leads_to_the_card_as_it_was_before_a_change(visit):
     decided = next(a.attributes["href"] for a in before if "as_of=57" in a.attributes["href"])
     card = visit.read(decided)
     assert "Đây là mốc đã chọn" in card.main.text
-    assert "922,25 điểm" in card.main.all("section")[0].one("h2").text
+    assert "922,25 điểm" in card.main.one(class_="unit-total").text
 
 
 def test_one_click_says_what_follows_if_a_disagreement_is_upheld(visit):

@@ -172,29 +172,28 @@ def test_every_figure_on_a_scorecard_is_a_link_to_its_event(visit):
             if row.has({"class_": "heading"}):
                 continue
             cells = [c for c in row.all("td", class_="figure") if FIGURE.match(c.text.lstrip("▸"))]
-            linked = (
-                cells if table.has({"class_": "way"}) else cells[1:]
-            )  # the first is the maximum
+            linked = cells if table.has({"class_": "by-day"}) else cells[1:]  # but the maximum
             assert linked
             assert all(c.one("a").attributes["href"].startswith("/events/") for c in linked)
-    steps = page.main.one("svg", class_="waterfall").all("a")
-    assert [s.one("text", class_="sum").text for s in steps] == [
-        "947,50", "−6,50", "−10,75", "+12,00", "−20,00", "+4,50", "926,75"
-    ]  # fmt: skip
-    for href in {s.attributes["href"] for s in steps}:
+    changes, totals = page.main.all(class_="delta"), page.main.all(class_="after")
+    assert [one.text for one in changes] == ["+4,50", "−20,00", "+12,00", "−10,75", "−6,50"]
+    assert [totals[0].text, totals[-1].text] == ["926,75", "947,50"]
+    for href in {one.one("a").attributes["href"] for one in changes + totals}:
+        assert href.startswith("/events/")
         visit.read(href)
 
 
-def test_the_chart_has_a_title_a_description_and_its_figures_in_a_table(visit):
-    main = visit.read(CARD).main
-    chart = main.one("svg", class_="waterfall")
-    named = chart.attributes["aria-labelledby"].split()
-    assert [n.attributes["id"] for n in (chart.one("title"), chart.one("desc"))] == named
-    bars = chart.all("rect", class_="bar")
-    hatched = [b.has({"class_": "fall"}) for b in bars]
-    assert hatched == [False, True, True, False, True, False, False]
-    assert all(b.attributes["fill"].startswith("url(#") for b in bars if b.has({"class_": "fall"}))
-    assert len(main.one("table", class_="way").one("tbody").all("tr")) == len(bars) - 1
+def test_each_day_of_the_chart_is_in_its_table_and_leads_to_the_card_of_that_day(visit):
+    course = visit.read(CARD).main.one("section", class_="course")
+    assert course.one("svg", class_="plot").attributes["aria-hidden"] == "true"
+    rows, days = course.one("tbody").all("tr"), course.all("a", class_="day")
+    assert len(days) > 3
+    for row, day in zip(rows, days, strict=True):
+        then = visit.read(day.attributes["href"]).main
+        assert then.one(class_="unit-total").one("b").text == row.all("td")[-1].text
+        chosen = then.one("a", **{"aria-current": "date"})
+        assert chosen.attributes["href"] == day.attributes["href"]
+        assert len(then.all("a", class_="day")) > 3  # later days can still be chosen
 
 
 def explained(page, criterion):
@@ -255,15 +254,14 @@ def test_a_void_event_is_struck_through_with_its_reason_and_moves_nothing(visit)
     page = visit.read(CARD)
     struck = page.main.all("li", class_="void")
     assert len(struck) == 1
-    history = visit.read(f"{OF_A}/history").main.one("ol", class_="history")
+    history = visit.read(f"{OF_A}/history").main
     assert [one.one("s").text for one in history.all("li", class_="void")] == [
         "Điều chỉnh tiêu chí II.1: từ 244,00 thành 24,40 điểm "
         "(cụm trưởng hoặc cụm phó điều chỉnh chính đơn vị mình)"
     ]
     assert "24,40" in struck[0].one("s").text
     assert "Ghi nhầm số điểm" in struck[0].text
-    chart = page.main.one("svg", class_="waterfall")
-    assert "chỉnh II.1" not in chart.text
+    assert "24,4" not in page.main.one("section", class_="story").text
 
 
 def test_a_part_that_is_gone_without_an_order_is_said_to_be_gone(visit, told):
@@ -286,7 +284,7 @@ def test_what_was_known_earlier_is_answered_and_said(visit):
     page = visit.read(f"{CARD}?as_of=50&valid_on=")
     assert "Đây là mốc đã chọn" in page.main.text
     assert page.response.headers["Ledger-Position"] == "50"
-    assert "−20,00" not in page.main.one("svg", class_="waterfall").text
+    assert [one.text for one in page.main.all(class_="delta")] == ["−10,75", "−6,50"]
     assert f"{STANDINGS}?as_of=50" in page.links
     early = visit.read(f"{STANDINGS}?as_of=26")
     assert "947,50" in early.main.text

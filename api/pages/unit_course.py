@@ -1,0 +1,139 @@
+"""A unit's course (diễn biến của đơn vị): the head, the chart and the months of its pages.
+
+Each answer is cached until something that it rests on is recorded.
+"""
+
+from collections.abc import Callable
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple, TypeVar
+
+from api.pages.rendering import PageCut
+from api.pages.step_chart import Claim, StepChart, step_chart, thresholds_on
+from api.pages.timeline import TimelineDay, TimelineMonth, TimelineRow, days_of, months_of, rows_of
+from ledger.aggregates import KINDS
+from ledger.ledger import Ledger
+from ledger.questions.card_page import CardPage, verdicts_on_card
+from ledger.questions.clauses import rules_at_hand
+from ledger.questions.eligibility import Eligibility, VerdictView
+from ledger.questions.explanation import Explanation
+from ledger.questions.history import HistoryEntry, history
+from ledger.questions.own_card import OwnDisagreement, own_disagreements
+from ledger.questions.standings import standings
+from ledger.rulebook.steps import layer_names
+from ledger.values import SCALE
+
+T = TypeVar("T")
+
+_BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
+_AGAINST = frozenset({"EXCLUDES", "UNMET", "DEFERS", "LOWERS"})
+
+
+class Rank(NamedTuple):
+    """A unit's rank among the ranked units of its cluster."""
+
+    rank: int
+    of: int
+    shared: bool
+
+
+class Course(NamedTuple):
+    """A unit's season. `top` is the verdict on the highest award, and `ground` what limits it."""
+
+    months: list[TimelineMonth]
+    days: list[TimelineDay]
+    chart: StepChart | None = None
+    rank: Rank | None = None
+    verdicts: Eligibility | None = None
+    top: VerdictView | None = None
+    ground: TimelineRow | None = None
+    disagreements: tuple[OwnDisagreement, ...] = ()
+
+
+def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
+    """Return an answer about a unit that no other unit's card changes."""
+    rests_on = (*_BUT_CARDS, f"scorecard/{card.season}/{card.unit}")
+    asked = (key, card.season, card.unit, card.valid_on, ledger.today())
+    return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
+
+
+def course_without_card(events: tuple[HistoryEntry, ...]) -> Course:
+    """Return the course of a unit that has no scorecard."""
+    return Course(months_of(rows_of(None, events, (), ""), events), [])
+
+
+def course_of(
+    ledger: Ledger, whole: CardPage, cut: PageCut, events: tuple[HistoryEntry, ...] | None = None
+) -> Course:
+    """Return the course of a unit with a card; `events` are its history, where that is at hand."""
+    card, valid_on = whole.explained, cut.valid_on
+    season, unit, at = card.season, card.unit, card.as_of.position
+
+    def until(day: date | None) -> tuple[HistoryEntry, ...]:
+        return kept_for(
+            ledger, card, ("history", day),
+            lambda: history(ledger, season, unit, as_of=at, valid_on=day).entries,
+        )  # fmt: skip
+
+    events = until(valid_on) if events is None else events
+    later = [event for event in until(None) if event.on > valid_on] if valid_on else []
+    rules = rules_at_hand(ledger, season, valid_on)
+    verdicts = verdicts_on_card(ledger, card, **cut._asdict())
+    top = highest(ledger, verdicts)
+    found = (*(top.findings if top else ()), *(verdicts.grade_findings if verdicts else ()))
+    grounds = {
+        p for f in found if f.effect in _AGAINST and f.ground != "SCORE" for p in f.positions
+    }
+    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"])
+    against = [row for row in rows if row.total is None and row.event.position in grounds]
+    ground = against[-1] if against else None
+    disagreements: tuple[OwnDisagreement, ...] = ()
+    if any(event.stream.startswith("dispute/") for event in events):
+        disagreements = kept_for(
+            ledger, card, "disagreements",
+            lambda: own_disagreements(ledger, season, unit, as_of=at, valid_on=valid_on),
+        )  # fmt: skip
+    day_of = {event.position: event.on for event in events}
+    claims = [
+        Claim(
+            row.raised_on,
+            row.decided_on or (None if row.turn else day_of.get(row.position)),
+            row.in_dispute,
+        )
+        for row in (one.row for one in disagreements)
+        if row.in_dispute and row.unit == unit
+    ]
+    keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
+    days = days_of(rows, later, keep)
+    out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
+    chart = step_chart(days, thresholds_on(rules, out_of), out_of, claims) if days else None
+    months = months_of(rows, events, grounds)
+    return Course(
+        months, days, chart, _rank(ledger, card, cut), verdicts, top, ground, disagreements
+    )
+
+
+def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictView | None:
+    """Return the verdict on the highest award that can be requested; None where there is none."""
+    if verdicts is None:
+        return None
+    rules = ledger.regulations.by_id(verdicts.regulation)
+    on = {verdict.requested: verdict for verdict in verdicts.verdicts}
+    return next((on[code] for code in rules.in_order(on) if code not in rules.titles), None)
+
+
+def _rank(ledger: Ledger, card: Explanation, cut: PageCut) -> Rank | None:
+    if (cluster := card.cluster) is None:
+        return None
+    ranks = ledger.kept.answer(
+        KINDS.keys(),
+        ("ranks", card.season, cluster, cut.valid_on),
+        lambda: {
+            row.unit: row.rank
+            for row in standings(ledger, card.season, cluster, **cut._asdict()).rows
+            if row.rank
+        },
+        at=card.as_of.position,
+    )
+    own = ranks.get(card.unit)
+    return Rank(own, len(ranks), [*ranks.values()].count(own) > 1) if own else None
