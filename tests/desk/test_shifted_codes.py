@@ -190,7 +190,8 @@ def test_what_does_not_apply_to_a_unit_stays_with_its_criterion(office, criteria
 
 def test_a_unit_without_a_card_is_told_so_once(at_desk):
     page = at_desk(member(A).person).read(f"/desk/{A}:MEMBER/seasons/2024/own-card")
-    assert "năm 2024. Đơn vị chưa gửi điểm tự chấm" in page.main.text
+    assert page.main.one("h1").text == "Phường PX01 chưa gửi điểm tự chấm"
+    assert page.main.text.count("chưa gửi") == 1
 
 
 def test_a_page_that_names_an_impossible_position_is_saved_all_the_same(at_desk):

@@ -301,11 +301,11 @@ ANSWERED = re.compile(r"/(events|seasons)/")
 )
 def test_every_link_of_a_page_leads_on_at_its_cut(visit, path, cut):
     page = visit.read(f"{path}?{urlencode(cut)}")
-    earlier = page.root.all("a", class_="earlier")  # these and `today` lead to another time
+    earlier = page.root.all("a", class_="earlier")  # these, days and `today` lead to another time
     assert all("as_of=" in a.attributes["href"] for a in earlier)
     today = page.root.one("a", class_="today")
     assert today.attributes["href"] == path
-    files, others = {"download", "type"}, [*earlier, today]
+    files, others = {"download", "type"}, [*earlier, today, *page.root.all("a", class_="day")]
     pages = [a for a in page.root.all("a") if not files & {*a.attributes} and a not in others]
     links = [urlsplit(a.attributes["href"]) for a in pages]
     links = [link for link in links if ANSWERED.match(link.path)]
