@@ -284,7 +284,7 @@ def test_what_was_known_earlier_is_answered_and_said(visit):
     page = visit.read(f"{CARD}?as_of=50&valid_on=")
     assert "Đây là mốc đã chọn" in page.main.text
     assert page.response.headers["Ledger-Position"] == "50"
-    assert [one.text for one in page.main.all(class_="delta")] == ["−10,75", "−6,50"]
+    assert [one.text for one in page.main.all(class_="delta")] == ["+12,00", "−10,75", "−6,50"]
     assert f"{STANDINGS}?as_of=50" in page.links
     early = visit.read(f"{STANDINGS}?as_of=26")
     assert "947,50" in early.main.text
