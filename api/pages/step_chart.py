@@ -10,7 +10,6 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from api.pages.timeline import TimelineDay
-from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
 
 TOP, FLOOR, HEIGHT = 44, 214, 256
 """The pixels of the highest and the lowest figure on the axis, and of the whole chart."""
@@ -32,7 +31,7 @@ class Tread(NamedTuple):
     was: int
 
 
-class Threshold(NamedTuple):
+class ThresholdLine(NamedTuple):
     """A threshold's line; `beyond`: below a break of the axis; `crowded`: its label goes left."""
 
     points: Decimal
@@ -64,27 +63,10 @@ class StepChart(NamedTuple):
     """The whole chart; `columns` has the `x` of each day."""
 
     treads: tuple[Tread, ...]
-    thresholds: tuple[Threshold, ...]
+    thresholds: tuple[ThresholdLine, ...]
     claims: tuple[ClaimBand, ...]
     columns: Mapping[date, float]
     height: int = HEIGHT
-
-
-def thresholds_on(rules: Regulation, out_of: Decimal) -> dict[Decimal, str]:
-    """Return the points that awards and grades ask of a card with `out_of` points in all."""
-    whole = rules.scale.total if isinstance(rules.scale.total, Decimal) else out_of
-    named: list[tuple[AwardRule | GradeRule, str]] = [
-        *((award, rules.award_label(award.code)) for award in rules.awards),
-        *((grade, grade.name) for grade in rules.grades),
-    ]
-    found: dict[Decimal, str] = {}
-    for rule, name in named:
-        least = max(
-            (rule.threshold or 0) * out_of / whole, (rule.threshold_percent or 0) * out_of / 100
-        )
-        if least:
-            found.setdefault(least.quantize(Decimal("0.01"), "ROUND_CEILING"), name)
-    return found
 
 
 def step_chart(
@@ -116,12 +98,12 @@ def step_chart(
     def y(points: Decimal) -> int:
         return round(TOP + (high - points) * (FLOOR - TOP) / (high - low))
 
-    lines: list[Threshold] = []
+    lines: list[ThresholdLine] = []
     for points in sorted(on_axis, reverse=True):
         crowded = bool(lines) and not lines[-1].crowded and y(points) - lines[-1].y < _LINE
-        lines.append(Threshold(points, thresholds[points], y(points), crowded=crowded))
+        lines.append(ThresholdLine(points, thresholds[points], y(points), crowded=crowded))
     if below := max((points for points in thresholds if points < low), default=None):
-        lines.append(Threshold(below, thresholds[below], _BEYOND, beyond=True))
+        lines.append(ThresholdLine(below, thresholds[below], _BEYOND, beyond=True))
     treads = [
         Tread(
             day, columns[day.on], round(column, 2) if day.on < last else 0,

@@ -8,8 +8,9 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
 
+from api.pages.dots import thresholds
 from api.pages.rendering import PageCut
-from api.pages.step_chart import Claim, StepChart, step_chart, thresholds_on
+from api.pages.step_chart import Claim, StepChart, step_chart
 from api.pages.timeline import TimelineDay, TimelineMonth, TimelineRow, days_of, months_of, rows_of
 from ledger.aggregates import KINDS
 from ledger.ledger import Ledger
@@ -106,7 +107,7 @@ def course_of(
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
     days = days_of(rows, later, keep)
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
-    chart = step_chart(days, thresholds_on(rules, out_of), out_of, claims) if days else None
+    chart = step_chart(days, dict(thresholds(rules, out_of)), out_of, claims) if days else None
     months = months_of(rows, events, grounds)
     return Course(
         months, days, chart, _rank(ledger, card, cut), verdicts, top, ground, disagreements

@@ -168,7 +168,7 @@ def test_axe_finds_nothing_serious(open_page, path):
         assert grave == []
 
 
-def test_the_keyboard_reaches_the_content_and_every_bar_and_shows_where_it_is(open_page):
+def test_the_keyboard_reaches_the_content_and_every_day_and_shows_where_it_is(open_page):
     page = open_page(scripts=True)
     page.goto(CARD)
     page.keyboard.press("Tab")
@@ -176,19 +176,18 @@ def test_the_keyboard_reaches_the_content_and_every_bar_and_shows_where_it_is(op
     page.keyboard.press("Enter")
     assert page.evaluate("location.hash") == "#main"
     seen: list[str] = []
-    for _ in range(40):
+    for _ in range(30):
         page.keyboard.press("Tab")
         here = page.evaluate(
-            "() => { const e = document.activeElement, bar = e.querySelector('.reach');"
-            " const ringed = getComputedStyle(e).outlineStyle !== 'none';"
-            " const framed = bar !== null && getComputedStyle(bar).stroke !== 'none';"
-            " return {svg: !!e.closest('svg'), text: e.textContent.trim().slice(0, 9),"
-            " shown: ringed || framed} }"
+            "() => { const e = document.activeElement;"
+            " return {day: e.matches('.day'), text: e.textContent.trim(),"
+            " shown: getComputedStyle(e).outlineStyle !== 'none'} }"
         )
         assert here["shown"], here
-        if here["svg"]:
+        if here["day"]:
             seen.append(here["text"])
-    assert [text.split()[0] for text in seen] == ["Tự", "Chấm", "Điều", "Điều", "Phê", "Hội", "Kết"]
+    assert seen == [text.strip() for text in page.locator(".day").all_text_contents()]
+    assert seen[0].endswith("Tự chấm")
 
 
 def test_the_bar_has_two_rows_on_a_telephone_and_search_opens_in_it(open_page):

@@ -4,7 +4,7 @@ from datetime import date, timedelta
 from decimal import Decimal
 from types import SimpleNamespace
 
-from api.pages.step_chart import FLOOR, TOP, Claim, step_chart, thresholds_on
+from api.pages.step_chart import FLOOR, TOP, Claim, step_chart
 from api.pages.timeline import (
     MOST_CHANGES,
     MOST_DAYS,
@@ -13,7 +13,6 @@ from api.pages.timeline import (
     days_of,
     months_of,
 )
-from ledger.rulebook.regulation import regulation
 
 FIRST = date(2024, 12, 1)
 SCALE = Decimal(1000)
@@ -52,10 +51,6 @@ def test_a_far_threshold_stands_below_a_break_and_a_claim_on_the_axis():
 def test_one_total_without_thresholds_has_a_chart():
     chart = step_chart(days_of(rows("0")), {}, Decimal(100))
     assert [(tread.x, tread.width) for tread in chart.treads] == [(50, 0)]
-
-
-def test_thresholds_are_in_proportion_on_another_scale():
-    assert set(thresholds_on(regulation(), Decimal(100))) == {90, 85}
 
 
 def test_quiet_days_go_and_the_changes_still_add_up():
