@@ -310,7 +310,7 @@ class _Drawing:
         if self._choices is None:
             return None
         if topics := next(marks_of(field, Topics), None):
-            return (ChoiceGroup("", self._choices.events(*topics.begin)),)
+            return self._choices.grouped(self._choices.events(*topics.begin))
         code = names_something(field)
         if code is None:
             return None

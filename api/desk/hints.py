@@ -22,7 +22,8 @@ def beyond_label(hint: str, label: str) -> str:
     first, *rest = _CLAUSE_ENDS.split(hint, maxsplit=1)
     said, named = _words(first), _words(label)
     added = {*said} - {*named} - _EMPTY
-    few = 3 if said[: len(named)] == named else 1
+    begins = re.match(rf"(mã của |tên )?{' '.join(named)}\b", " ".join(said))
+    few = 3 if begins else 1
     if not {*named} - _EMPTY <= {*said} or len(added) > few or added & _CHOICE:
         return hint
     left = "".join(rest)

@@ -25,6 +25,7 @@ from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.year.terms import VIET_DUTY
@@ -32,6 +33,7 @@ from ledger.code_names import names_of
 from ledger.desk.adoptions import proposed_adoption, regulations_named
 from ledger.desk.known_documents import known_documents
 from ledger.desk.known_place import STREAMS, KnownPlace, Names
+from ledger.desk.long_lists import under_headings
 from ledger.desk.meetings import kinds_for
 from ledger.desk.open_matters import takes
 from ledger.events import AnyRecorded, standing
@@ -242,6 +244,39 @@ class Choices(KnownPlace):
             for r in sorted(latest, key=lambda r: -r.position)
         }
 
+    def grouped(self, events: Names) -> tuple[ChoiceGroup, ...]:
+        """Return a long list of events by unit, that of the place first; others by their kind."""
+        units = {code: unit.name for code, unit in self._members[1].items()}
+
+        def headings() -> Names:
+            found = {}
+            for recorded in self._ledger.journal.chosen([int(position) for position in events]):
+                kind, *codes = recorded.stream.split("/")
+                unit = units.get(codes[1]) if kind in _OF_UNITS else None
+                called = unit or recorded.facts.viet_name
+                found[str(recorded.position)] = called[:1].upper() + called[1:]
+            return found
+
+        own = units.get(self._place.get("unit", ""))
+        groups = (ChoiceGroup(*part) for part in under_headings(events, headings))
+        return tuple(sorted(groups, key=lambda group: group.heading != own))
+
+    def _party_organisations(self) -> list[ChoiceGroup]:
+        parts = under_headings(self._organisations(), self._clusters_of_organisations)
+        return [ChoiceGroup(*part) for part in parts]
+
+    def _clusters_of_organisations(self) -> Names:
+        """Return for each party organisation the cluster of a unit that it covers or covered."""
+        clusters, units = self._members
+        return {
+            stream.partition("/")[2]: clusters[cluster][0]
+            for stream, history in self._ledger.journal.below("party-organisation/").items()
+            for covered in PartyOrganisation.folded(stream, history).coverages
+            if covered.what in units
+            for cluster in units[covered.what].clusters
+            if cluster in clusters
+        }
+
     def _about(self, recorded: AnyRecorded, units: Names) -> str:
         kind, *codes = recorded.stream.split("/")
         return f"{units[codes[1]]}: " if kind in _OF_UNITS and codes[1] in units else ""
@@ -290,12 +325,14 @@ class Choices(KnownPlace):
                 yield from (f"{one}/{season}/" for one in _OF_UNITS)
 
     def _of(self, kind: str) -> Sequence[ChoiceGroup]:
-        if kind == "unit":
-            return self._units()
-        if kind == "reprimand":
-            return self._reprimands()
-        if kind == "member":
-            return self._council_members()
+        grouped = {
+            "unit": self._units,
+            "reprimand": self._reprimands,
+            "member": self._council_members,
+            "organisation": self._party_organisations,
+        }
+        if kind in grouped:
+            return grouped[kind]()
         if kind in WITHIN_UNIT:
             return [ChoiceGroup("", self._within(kind))]
         if kind in STREAMS:
@@ -306,7 +343,6 @@ class Choices(KnownPlace):
             "council": lambda: self._councils_named,
             "body": lambda: self._registers["body"],
             "behalf": self._others,
-            "organisation": self._organisations,
             "person": self._named if self._action.name == "person.erase" else self._persons,
             "criterion": self._criteria,
             "group": self._criteria_groups,

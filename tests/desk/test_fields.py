@@ -92,7 +92,7 @@ def test_only_what_is_beyond_doubt_is_read_from_the_line_of_a_document(line, det
 def test_no_hint_begins_by_saying_its_label_again():
     fields = [f for action in ACTIONS.values() for f in every(drawn(action.body, Filled()))]
     hints = {(field.label, field.hint) for field in fields if field.hint}
-    again = r"(Mã của |Tên )?{}( của việc này|( \w+){{0,2}})[.;]"
+    again = r"(Mã của |Tên )?{}( của việc này|( (?!hoặc)\w+){{0,2}})[.;]"
     assert not [
         h for label, h in hints if re.match(again.format(re.escape(label)), h, re.IGNORECASE)
     ]

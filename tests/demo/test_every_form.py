@@ -1,0 +1,59 @@
+"""Every form of every role of the demo opens, and has no list that is too long to be read."""
+
+import pytest
+from starlette.testclient import TestClient
+
+from ledger.demo.persons import ADMIN, OF_OFFICES, OF_UNITS
+from tests.demo.whole import demo_application, whole_demo
+from tests.pages.conftest import Visit
+from tests.pages.reading import Read
+
+pytestmark = pytest.mark.slow
+
+LONGEST = 40
+
+
+def test_no_list_of_choices_is_long_without_headings(postgres, template):
+    with whole_demo(postgres, template) as ledger:
+        client = TestClient(demo_application(ledger))
+        visit, seen, too_long = Visit(ledger, client.app, client), set(), {}
+        for person in (*OF_OFFICES, ADMIN, OF_UNITS["PC"], OF_UNITS["PA"]):
+            visit.sign_in(person.id)
+            for link in [a for hat in person.acting_as for a in visit.read(f"/desk/{hat}").links]:
+                act = link.partition("/acts/")[2]
+                if act and act not in seen:
+                    seen.add(act)
+                    too_long |= {
+                        f"{act} {name}": count
+                        for main in steps(visit, link)
+                        for name, count in lists_in(main)
+                        if count > LONGEST
+                    }
+    assert {"event.declare-error", "dispute.raise", "party-rating.record", "erasure.order"} <= seen
+    assert not too_long
+
+
+def steps(visit, path):
+    """Yield the pages that ask what an act concerns, taking the first choices, and its form."""
+    given = {}
+    for _ in range(5):
+        response = visit.client.get(path, params=given, follow_redirects=True)
+        assert response.status_code == 200, (path, given)
+        yield (main := Read(response).main)
+        asking = main.all("form", method="get", class_="slip")
+        if not asking or not asking[0].all("button"):
+            return
+        given |= {i.attributes["name"]: i.attributes["value"] for i in asking[0].all("input")}
+        for select in asking[0].all("select"):
+            codes = [option.attributes["value"] for option in select.all("option")]
+            given[select.attributes["name"]] = next(filter(None, codes))
+
+
+def lists_in(main):
+    """Yield the length of each run of choices that stands under one heading, or under none."""
+    for select in main.all("select"):
+        groups = [len(group.all("option")) for group in select.all("optgroup")]
+        yield select.attributes["name"], max([len(select.all("option")) - sum(groups) - 1, *groups])
+    for boxes in main.all("div", class_="boxes"):
+        if inputs := boxes.all("input"):
+            yield inputs[0].attributes["name"], len(inputs)
