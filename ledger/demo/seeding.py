@@ -69,8 +69,7 @@ def seed_state(ledger: Ledger) -> SeedState:
     last = journal.history(story_end.AWARD_OF_B)
     if not any((r.command or "").startswith(LAST) for r in last):
         return "BEGUN"
-    closing = journal.of_command(CLERK.id, f"{PREFIX}.{CLOSED.isoformat()}.001")
-    goes_on = closing or _at_story_times(ledger)  # that of an earlier release ends here
+    goes_on = _is_closed(ledger) or _at_story_times(ledger)  # that of an earlier release ends here
     return "BEGUN" if goes_on and not running_end.is_told(ledger) else "TOLD"
 
 
@@ -110,20 +109,21 @@ def seed(
         body_name="Phòng Nội vụ quận Mẫu",
         from_day=FOUNDED,
     )
-    seeder.loaded_on = _loaded_on(ledger) or ledger.today()
+    seeder.loaded_on = _loaded_on(ledger) or ledger.latest_day()
     for day, steps in sorted(_days(seeder.loaded_on).items()):
+        if day == CLOSED and not _is_closed(ledger):
+            type_letterheads(ledger)  # as the leaders of the season that ends
         report(day)
         seeder.day(day)
         seeder.season = RUNNING if day > CLOSED else SEASON
         for step in steps:
             step(seeder)
-    type_letterheads(ledger)
     return summary(ledger)
 
 
 def share_loaded(ledger: Ledger, day: date) -> float:
     """Return which share of the demo's days lies before one."""
-    days = _days(_loaded_on(ledger) or ledger.today())
+    days = _days(_loaded_on(ledger) or ledger.latest_day())
     return sum(one < day for one in days) / len(days)
 
 
@@ -141,6 +141,11 @@ def _close(t: DemoSeeder) -> None:
         reason="Đã tổng kết và trao thưởng",
         document=paper("Thông báo mẫu số 09/TB-HĐTĐKT ngày 31/03/2025"),
     )
+
+
+def _is_closed(ledger: Ledger) -> bool:
+    """Tell whether the demo itself has closed the finished season."""
+    return bool(ledger.journal.of_command(CLERK.id, f"{PREFIX}.{CLOSED.isoformat()}.001"))
 
 
 def _loaded_on(ledger: Ledger) -> date | None:

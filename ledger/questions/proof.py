@@ -172,6 +172,8 @@ def _view(ledger: Ledger, state: ProofState) -> ProofView:
             f" Sự kiện ghi từ trước khi có mục ký: được chứng thực từ {viet_moment(since)}, không "
             "sớm hơn."
         )
+    elif signed := _signed_much_later(ledger, state):
+        says += f" Giờ ghi do sổ tự khai: chỉ được chứng thực từ {viet_moment(signed)}."
     return ProofView(
         position=state.position,
         state=state.state,
@@ -182,6 +184,17 @@ def _view(ledger: Ledger, state: ProofState) -> ProofView:
         alone=state.alone if state.witnesses else None,
         stopped=state.alarm,
     )
+
+
+def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
+    """Return when the log's first checkpoint was cosigned, if that was days after the event.
+
+    Nothing bounds the times of the events under it from below; those of the demo are a story's.
+    """
+    if not state.witnesses or ledger.log is None or ledger.log.sizes()[:1] != [state.size]:
+        return None
+    signed = min(witness.at for witness in state.witnesses)
+    return signed if (signed - ledger.cut(state.position)[1].recorded_at).days > 0 else None
 
 
 def _since(ledger: Ledger, position: int) -> datetime | None:

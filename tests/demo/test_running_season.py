@@ -20,13 +20,15 @@ from ledger.questions.board import board
 from ledger.questions.eligibility import eligibility
 from ledger.questions.like_cases import like_cases
 from ledger.questions.present_roles import at_work
+from ledger.questions.proof import proof_view
 from ledger.questions.turns import turns
 from ledger.rulebook.deadlines import due_in_season
 from ledger.rulebook.regulation import from_text
 from ledger.signing.signatures import verify
-from ledger.values import VIETNAM
+from ledger.values import VIETNAM, viet_moment
 from tests import server
 from tests.demo.whole import whole_demo
+from tests.log.made import Made
 from tests.opening import check_ledger, open_ledger
 
 LEAP_DAY = date(2028, 2, 29)
@@ -118,6 +120,18 @@ def test_where_the_log_may_have_signed_the_events_get_the_clocks_time(empty, tmp
     assert all(r.recorded_at > began for r in service.journal.all())
 
 
+def test_the_proof_of_an_event_of_the_story_says_since_when_it_holds(empty, tmp_path):
+    service, owner, _ = empty
+    with pytest.raises(StopError):
+        demo.seed(service, owner, stop_at(seeding.FOUNDED))
+    made = Made(tmp_path)
+    made.integrate(3)
+    made.publish()
+    service.log = LogView(tmp_path, verify)
+    proof = proof_view(service, 1)
+    assert f"chỉ được chứng thực từ {viet_moment(proof.witnesses[0].at)}" in proof.says
+
+
 @pytest.mark.slow
 def test_what_was_known_on_a_day_and_what_was_recorded_late_have_true_answers(whole):
     evening = datetime(2024, 12, 12, 23, tzinfo=VIETNAM)
@@ -150,7 +164,7 @@ def test_an_interrupted_load_goes_on_another_day_and_is_the_demo_until_a_third_s
     with pytest.raises(StopError):
         demo.seed(service, owner, stop_at(LEAP_DAY - timedelta(10)))
     assert demo.seed_state(service) == "BEGUN"
-    service.today = owner.today = lambda: LEAP_DAY + timedelta(3)
+    service.today = owner.today = lambda: LEAP_DAY + timedelta(30)
     assert demo.seed(service, owner).days[-1][0] == LEAP_DAY - timedelta(1)
     assert (demo.seed_state(service), demo.demo_only(service)) == ("TOLD", True)
     assert check_ledger(address) == []
