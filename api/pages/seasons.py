@@ -122,7 +122,7 @@ def _overview(ledger: Ledger, season: str, cut: PageCut) -> SeasonOverview:
 
 def _kept(ledger: Ledger, ask: Callable[[Ledger, str, PageCut], T], season: str, cut: PageCut) -> T:
     """Return an answer about a whole season; that of the present is kept until the next event."""
-    if cut != (None, None):
+    if cut.as_of is not None or cut.valid_on:
         return ask(ledger, season, cut)
     key = (ask, season, ledger.today())
     return ledger.kept.answer({*KINDS, "regulation"}, key, lambda: ask(ledger, season, cut))
