@@ -21,7 +21,16 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.aggregates.scorecard import SCORERS
 from ledger.code_names import names_of
 from ledger.events import TOPICS, Event, viet_stream
-from ledger.fields import EVENT, FOR_PROGRAMS, STREAM, Codes, fields_with, label_of, marks_of
+from ledger.fields import (
+    EVENT,
+    FOR_PROGRAMS,
+    STREAM,
+    CodeOf,
+    Codes,
+    fields_with,
+    label_of,
+    marks_of,
+)
 from ledger.questions.award_words import RATINGS
 from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
@@ -124,6 +133,8 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
         return DrawnValue("text", codes.named(text))
     if STREAM in marks_of(field, type(STREAM)):
         return DrawnValue("sentence", viet_stream(text))
+    if any(of.kinds == ("season",) for of in marks_of(field, CodeOf)):
+        return DrawnValue("sentence", f"năm {text}")
     names = names_of(field.annotation) or open_names
     if text in SHIPPED:
         return DrawnValue("text", regulation(text).known_as)

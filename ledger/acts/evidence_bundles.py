@@ -37,7 +37,7 @@ def make(
     """
     about = desk.scope.unit
     if about is None or (unit is None) == (dispute is None):
-        raise Refused("phải nêu hoặc đơn vị, hoặc ý kiến khác nhau", field="unit")
+        raise Refused("phải chọn một trong hai: đơn vị hoặc ý kiến khác nhau", field="unit")
     ledger = desk.ledger
     cut = Cut(ledger.journal.head()[0])
     shown = ends(ledger, streams_shown(ledger, season, about, dispute, cut))

@@ -10,8 +10,8 @@ from ledger.rulebook.eligibility import PARTY_CONDITION
 from ledger.rulebook.regulation import Regulation, regulation
 
 ACCEPTED = (
-    "được chấp nhận: kết quả xếp loại của tổ chức đảng riêng của đơn vị; hoặc văn bản của cấp ủy "
-    "có thẩm quyền xác nhận tổ chức đảng khác bao gồm đơn vị, hay xếp loại của nó áp dụng cho "
+    "cần có kết quả xếp loại tổ chức đảng của đơn vị; hoặc văn bản của cấp ủy có thẩm quyền "
+    "xác nhận tổ chức đảng khác bao gồm đơn vị, hay xếp loại của tổ chức đó áp dụng cho "
     "đơn vị; hoặc quyết định của Hội đồng thay điều kiện này"
 )
 
@@ -36,7 +36,7 @@ class PartyBases:
             accepted += f" ({clause if rules.is_shipped else rules.cited(clause)})"
         first, last = year.starts_on, year.ends_on
         covering = [
-            f"tổ chức đảng {organisation.name} ({organisation.code(1)}) bao gồm đơn vị {b.days()}"
+            f"{organisation.name} bao gồm đơn vị {b.days()}"
             for organisation in organisations
             for b in organisation.coverages
             if b.what == unit and (first is None or b.overlaps(first, last))

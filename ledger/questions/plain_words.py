@@ -6,14 +6,17 @@ Answers and papers keep the codes of regulations, the digests and the titles tha
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from datetime import date
 from itertools import chain
 from operator import attrgetter, itemgetter
 
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import batch_named
 from ledger.events import viet_stream
 from ledger.ledger import Ledger
-from ledger.questions.directory import NamesView
+from ledger.questions.directory import NamesView, season_in_words
+from ledger.refusals import Unknown
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
 
@@ -36,6 +39,10 @@ _UNIT_OR_NAMED = re.compile(
 )
 _ITEMS = re.compile(r"(?<=gồm: )[\w-]+(?:, [\w-]+)*|(?<=thiếu: )[\w-]+(?:[,;] [\w-]+)*")
 """What a file for an award has or lacks, which its events name by the codes of the guidance."""
+_AFTER_ITS_KIND = re.compile(
+    r"([Nn]ăm(?: thi đua)?|[Qq]uy định|tổ chức đảng) ([A-Za-z0-9]+(?:[-_.][A-Za-z0-9]+)+)(?![\w/])"
+)
+"""A season, an issued regulation or a party organisation, by a code that is no word."""
 _WORD = re.compile(r"[\w.-]*\w")
 
 
@@ -47,7 +54,7 @@ def plainly(text: str) -> str:
     >>> plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
     'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
     """
-    return _REWORDED.sub(_reworded, text)
+    return _REWORDED.sub(_reworded, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 
 def _reworded(found: re.Match[str]) -> str:
@@ -84,6 +91,7 @@ def for_officials(
         ledger = names.meetings.ledger
         text = with_titles(ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), about), on)
         text = _ITEMS.sub(lambda found: _items_named(ledger, found[0], on), text)
+        text = _AFTER_ITS_KIND.sub(lambda found: _with_its_kind(ledger, *found.groups()), text)
     return _SAID_TWICE.sub("", names.within(text, on, keep))
 
 
@@ -94,6 +102,17 @@ def _code_alone(found: re.Match[str], names: NamesView) -> str:
     return (
         found["code"] if found["code"] and names.get(found["code"]) == found["name"] else found[0]
     )
+
+
+def _with_its_kind(ledger: Ledger, kind: str, code: str) -> str:
+    if kind == "tổ chức đảng":
+        history = ledger.journal.history(stream := f"party-organisation/{code}")
+        return f"{kind} {PartyOrganisation.folded(stream, history).name or code}"
+    if kind.lower() == "quy định":
+        with suppress(Unknown):
+            code = f"«{ledger.regulations.title(code)}»"
+        return f"{kind} {code}"
+    return season_in_words(ledger, code, kind)
 
 
 def _items_named(ledger: Ledger, codes: str, on: date | None) -> str:

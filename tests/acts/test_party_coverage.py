@@ -69,9 +69,7 @@ def test_a_unit_whose_organisation_was_not_rated_is_told_which_it_is(office):
     office.submitted(A)
     told = known(office)
     assert headlines(office) == {"PENDING"}
-    assert f"tổ chức đảng Đảng bộ {A} (DB-{A}) bao gồm đơn vị từ ngày 01/01/2024" in str(
-        told.party_basis
-    )
+    assert f"Đảng bộ {A} bao gồm đơn vị từ ngày 01/01/2024" in str(told.party_basis)
     rated(office, f"DB-{A}")
     assert headlines(office) == set()
     assert known(office).party_basis is None
