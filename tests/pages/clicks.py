@@ -23,7 +23,9 @@ def from_menu(page, name):
 def board_of(page, role):
     """Return the selectors that lead to a role's board; the menu names one of several roles."""
     among = f".who .desks >> text={role}"
-    return [".who > summary", among] if page.locator(among).count() else [BOARD]
+    if page.locator(among).count():
+        return [".who > summary", among]
+    return [BOARD] if page.is_visible(BOARD) else [".who > summary", ".who .on-phone a"]
 
 
 def to_board(page, role):
