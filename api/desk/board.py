@@ -1,7 +1,5 @@
 """The board (việc cần làm): the first page of a role, with what it owes and whom it may remind."""
 
-from collections.abc import Iterable
-from dataclasses import replace
 from datetime import date
 from itertools import groupby
 from operator import attrgetter
@@ -15,6 +13,7 @@ from api.desk.hats import Hat, Worn
 from api.desk.places import about
 from api.pages.places import address_of
 from api.pages.rendering import CutAsked, Page, render
+from api.pages.tasks import agenda, of_duties, of_turns
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
@@ -47,6 +46,9 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     begun = shared.begun(ledger, hat.actor)
     presented = shared.presented(ledger, begun)
     ready = [f for f in begun if f.id in presented and presented[f.id].person != hat.actor.person]
+    waiting = turns(ledger, season, hat.actor) if cut == (None, None) else ()
+    tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
+    tasks += of_duties(hat, season, answer.own)
     return render(
         request,
         "desk/board.html",
@@ -54,7 +56,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         hat=hat,
         names=names,
         answer=answer,
-        own=_by_form(hat, season, answer.own),
+        agenda=agenda(tasks, answer.on, len(ready)),
         others=[list(rows) for _, rows in groupby(answer.others, key=attrgetter("due", "name"))],
         presented=presented,
         ready=ready,
@@ -64,10 +66,6 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
             for letter in (
                 letters.unsent(ledger, waiting=True) if hat.actor.role in _SEES_LETTERS else ()
             )
-        ],
-        turns=[
-            (turn, address_of(turn, season, f"/desk/{hat.written}"))
-            for turn in (turns(ledger, season, hat.actor) if cut == (None, None) else ())
         ],
         table=ACTIONS,
         about_form=lambda form: about(ledger, hat.actor, form, names, season),
@@ -88,29 +86,6 @@ def _with_late_units(answer: Board) -> list[str]:
     """Return the clusters whose members or heads are late, by code."""
     owing = {Role.MEMBER.viet, Role.HEAD.viet}
     return sorted({w.cluster for w in answer.others if w.cluster and w.owed_by in owing})
-
-
-def _by_form(hat: Hat, season: str, own: Iterable[WorkView]) -> list[tuple[WorkView, str | None]]:
-    """Return what a role owes, each with the address of its form; what one form meets is one."""
-    found: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
-    for work in own:
-        form = _form(hat, season, work)
-        key = (form, work.name, work.due) if form else (work,)
-        first, _ = found.get(key, (work, form))
-        units = tuple(dict.fromkeys((*first.units, *work.units)))
-        cluster = first.cluster if first.cluster == work.cluster else None
-        found[key] = replace(first, cluster=cluster, units=units), form
-    return [*found.values()]
-
-
-def _form(hat: Hat, season: str, work: WorkView) -> str | None:
-    """Return the address of the form that meets a duty; None if the role has no such act."""
-    if work.act is None or not hat.may(work.act):
-        return None
-    given = {"season": season, "cluster": work.cluster, "batch": work.batch}
-    action = ACTIONS[work.act]
-    asked = {*action.parameters, *action.body.model_fields}
-    return hat.form_of(work.act, **{name: given[name] for name in given if name in asked})
 
 
 def _reminder(hat: Hat, season: str, work: WorkView, on: date) -> str | None:

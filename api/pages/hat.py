@@ -105,6 +105,11 @@ class Hat(NamedTuple):
         return self.link(f"/seasons/{season}{path}" if season else "")
 
     @property
+    def acts(self) -> str:
+        """Return the address of the list of the role's acts, without leaving the season."""
+        return self.link() + (f"?{urlencode({'season': self.season})}" if self.season else "")
+
+    @property
     def rooms(self) -> tuple[tuple[str, str], ...]:
         """Return the pages on which this role does most of its work: name and address."""
         rooms = ROOMS.get(self.actor.role, ())

@@ -7,24 +7,25 @@ from urllib.parse import urlencode
 
 from api.pages.guide import TITLE as GUIDE
 from api.pages.guide import guide_for
+from api.pages.hat import Hat
 from api.pages.menu import NEXT_SEASON, READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
+from api.pages.tasks import FIRST, Task, of_duties, of_turns
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
-from ledger.questions.board import act_for
+from ledger.questions.board import SOON, act_for, board
 from ledger.questions.calendar import DutyView, duties_of_cluster
-from ledger.questions.clauses import rules_at_hand
 from ledger.questions.coming_season import awaits_next
-from ledger.questions.present_roles import AtWork, PresentRole, at_work
+from ledger.questions.present_roles import AtWork, PresentRole, at_work, seasons_of
 from ledger.questions.turns import Turn, turns
 
-SHOWN = 5
-"""How many duties, and how many turns, a role shows on the start page."""
+SHOWN = FIRST
+"""How many tasks the start page shows before the rest is folded."""
 
 _OPEN_NEXT = "season.open-next"
 _ON_DISAGREEMENTS = frozenset({Role.COUNCIL, Role.STANDING_BODY, Role.INSPECTOR})
@@ -40,7 +41,7 @@ class DutyOfUnits(NamedTuple):
 
 
 class RoleOverview(NamedTuple):
-    """A role of somebody, the first duties that wait for it, how many more do, and its pages."""
+    """A role of somebody, its duties that are near, how many more it has, and its pages."""
 
     role: PresentRole
     turns: Sequence[tuple[Turn, str]]
@@ -54,6 +55,10 @@ class RoleOverview(NamedTuple):
     """The addresses of the forms that meet the duties, by duty."""
     season: str | None = None
     """The season that all of this is about."""
+    rooms: Sequence[tuple[str, str]] = ()
+    """The pages on which the role does most of its work: name and address."""
+    tasks: Sequence[Task] = ()
+    """All that waits for the role."""
 
 
 def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
@@ -74,15 +79,38 @@ def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
         mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
         calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
         links = _links(ledger, role, season, board_of(role, at.roles, season))
-        more = len(mine[SHOWN:])
+        near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
         by = Actor(person=person, body=role.body, role=role.role)
-        scopes = scopes_of(ledger, by, [season]) if mine and season else ()
-        forms = {d.duty: form for d, _ in mine[:SHOWN] if (form := _form(role, scopes, d))}
+        scopes = scopes_of(ledger, by, [season] if season else ())
+        forms = {d.duty: form for d, _ in near if (form := _form(role, scopes, d))}
         waiting = _turns(ledger, season, person, role)
-        found.append(
-            RoleOverview(role, waiting, mine[:SHOWN], more, links, calendar, forms, season)
+        place = RoleOverview(
+            role, waiting, near, len(mine) - len(near), links, calendar, forms, season
         )
+        if role.role not in READERS:
+            seasons_worked = seasons_of(at.roles, role.body, role.role)
+            hat = Hat(by, role.title, seasons_worked, scopes=scopes).about(season)
+            rooms = (*hat.rooms, ("Việc khác", hat.acts))
+            place = place._replace(rooms=rooms, tasks=_tasks(ledger, place, hat))
+        found.append(place)
     return tuple(found)
+
+
+def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
+    """Return what waits for a role; for a unit only its own cluster's calendar was read."""
+    season, cluster = place.season, place.role.cluster
+    if season is None:
+        return []
+    tasks = of_turns(place.turns, season)
+    if not cluster and place.role.role is not Role.ADMIN:
+        tasks += of_duties(hat, season, board(ledger, season, hat.actor).own)
+    return tasks + [
+        Task(
+            duty.name, place.forms.get(duty.duty), season, cluster, units, act_for(duty.duty),
+            duty.due, duty.days if duty.state == "MISSING" else 0, clause=duty.clause,
+        )
+        for duty, units in place.duties
+    ]  # fmt: skip
 
 
 def address_of(turn: Turn, season: str, at: str) -> str:
@@ -120,6 +148,8 @@ def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:
 def waits_for(duty: DutyView, role: PresentRole) -> bool:
     """Return whether it is a role's turn to carry out a duty."""
     owed = duty.owed_by
+    if role.role is Role.DEPUTY and owed.role == Role.HEAD:  # who shares what the head owes
+        return duty.state in WAITING
     return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
 
 
@@ -140,9 +170,9 @@ def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink
     return MenuLink(ACTIONS[_OPEN_NEXT].says, path) if awaits_next(ledger, season) else None
 
 
-def _links(ledger: Ledger, role: PresentRole, season: str | None, board: str) -> list[MenuLink]:
+def _links(ledger: Ledger, role: PresentRole, season: str | None, work: str) -> list[MenuLink]:
     """Return the pages of a role: its desk, then what it reads most."""
-    pages = [] if role.role in READERS else [("Việc cần làm", board)]
+    pages = [] if role.role in READERS else [("Việc cần làm", work)]
     if season:
         pages += _of_unit(ledger, season, role) if role.role is Role.MEMBER else ()
         pages += _pages(role, f"/seasons/{season}")
@@ -160,20 +190,10 @@ def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[s
     has_card = card in ledger.journal.streams(card)
     if has_card:
         yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
-    elif _awaits_self_score(ledger, season, role):
-        yield "Tự chấm điểm", f"{desk(role)}/seasons/{season}/units/{unit}/self-score"
     with ledger.glancing() as connection:
         is_known = has_card or unit in known_now(connection, season, [unit]).known
     if is_known:
         yield "Điều kiện xét khen thưởng", f"/seasons/{season}/units/{unit}/eligibility"
-
-
-def _awaits_self_score(ledger: Ledger, season: str, role: PresentRole) -> bool:
-    """Tell whether a unit can score itself; an office's regulation may have no duty to say so."""
-    rules = rules_at_hand(ledger, season)
-    if rules.is_shipped or not rules.scoring.self:
-        return False
-    return bool(ledger.journal.streams(f"criteria/{season}/{role.cluster}/"))
 
 
 def _pages(role: PresentRole, season: str) -> Iterable[tuple[str, str]]:

@@ -29,6 +29,7 @@ from api.pages.facts import rows
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
 from api.pages.short_names import short_names
+from api.pages.tours import strip
 from api.pages.waterfall import signed
 from api.sign_in.guard import SAFE
 from api.sign_in.identity import Caller
@@ -177,6 +178,7 @@ def render(
         page = _with_season_named(page, request.app.state.ledger, season)
     named = {**place, **request.path_params}
     about = tuple(named[name] for name in ("unit", "cluster") if name in named)
+    invented = not failed and _is_invented(request)
     _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
@@ -185,7 +187,8 @@ def render(
         menu=menu,
         proof=proof,
         offers=to_do,
-        invented=not failed and _is_invented(request),
+        invented=invented,
+        tour=strip(request, template, given.get("form")) if invented and caller else None,
         **given,
     )
     response = HTMLResponse(body, status)

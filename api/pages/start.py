@@ -10,13 +10,16 @@ from typing import Annotated, NamedTuple
 
 from fastapi import APIRouter, Depends, Form
 from starlette.requests import Request
-from starlette.responses import Response
+from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
-from api.pages.places import SHOWN, places
+from api.pages.places import places
 from api.pages.preparations import preparations
 from api.pages.rendering import Page, address, render
+from api.pages.showcase import showcase
+from api.pages.tasks import agenda
+from api.pages.tours import COOKIE, TOURS
 from api.problems import NotServed
 from api.sign_in import entrance
 from api.sign_in.identity import Caller, Identity
@@ -38,6 +41,7 @@ from ledger.questions.directory import (
     names_now,
     people,
 )
+from ledger.questions.own_card import own_disagreements
 from ledger.questions.present_roles import NOWHERE, PresentRole, at_work
 from ledger.rulebook.regulation import Regulation
 
@@ -82,6 +86,16 @@ def start(request: Request, ledger: Asked) -> Response:
     known = directory(ledger) if at.roles or demo else None
     listed = people(ledger) if demo else ()
     names = names_now(ledger) if known else {}
+    fictional = demo and identity.choosing.demo_only(ledger)
+    seats = groups(listed, known, names) if demo and known else ()
+    if fictional and not caller and (shown := showcase(ledger)):
+        page = Page("Trang đầu")
+        return render(
+            request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
+        )
+    own = places(ledger, at, caller.person) if caller else ()
+    waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
+    presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
         "start.html",
@@ -89,17 +103,23 @@ def start(request: Request, ledger: Asked) -> Response:
         answer=known,
         names=names,
         demo=demo,
-        fictional=demo and identity.choosing.demo_only(ledger),
+        fictional=fictional,
         closed="" if identity.demo is None or ever_linked(ledger) else closed,
         reads=bool(at.roles),
         unknown=getattr(request.state, "unknown", ""),
-        groups=groups(listed, known, names) if demo and known else (),
+        groups=seats,
         backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
         preparations=preparations(ledger, caller.person, at.roles) if caller else (),
         unfounded=caller is None and is_awaited(ledger, identity.data),
-        shown=SHOWN,
-        places=places(ledger, at, caller.person) if caller else (),
-        waiting=_waiting(ledger, caller.person, at.roles) if caller else (),
+        places=own,
+        agenda=agenda([task for place in own for task in place.tasks], ledger.today(), presented),
+        waiting=waiting,
+        disagreements=[
+            (place.season, place.role.body, one)
+            for place in own
+            if place.season and place.role.role is Role.MEMBER
+            for one in own_disagreements(ledger, place.season, place.role.body)
+        ],
     )
 
 
@@ -118,10 +138,27 @@ def enter(
     person: Annotated[str, Form(max_length=64)] = "",
     leave: Annotated[str, Form(max_length=1)] = "",
     to: Annotated[str, Form(max_length=8000)] = "/",
+    tour: Annotated[str, Form(max_length=16)] = "",
 ) -> Response:
-    """Begin a session as a demo person, or end the present one; the guard checks the origin."""
+    """Begin a session as a demo person, or end the present one; the guard checks the origin.
+
+    A tour begins with the session, and ends with it or when it is named without a person.
+    """
     if leave:
-        return entrance.leave(request)
+        answer = entrance.leave(request)
+    elif tour and not person:
+        answer = RedirectResponse(entrance.own_path(to), 303)
+    else:
+        answer = _chosen(request, ledger, person, to)
+    if person and not leave and tour in TOURS:
+        answer.set_cookie(COOKIE, tour, httponly=True, samesite="lax")
+    elif COOKIE in request.cookies:
+        answer.delete_cookie(COOKIE, httponly=True, samesite="lax")
+    return answer
+
+
+def _chosen(request: Request, ledger: Ledger, person: str, to: str) -> Response:
+    """Begin the session of a person who was chosen without credentials."""
     if closed := _identity(request).no_choice(request, ledger):
         raise NotServed(403, closed)
     if person not in {p.person for p in people(ledger)}:

@@ -1,6 +1,7 @@
 """Query: what waits for a role (đến lượt), though the guidance names no day by which it is due.
 
-These are a cluster's first criteria, explanations that a unit was asked for, its points that others
+These are a cluster's first criteria, the self-score and the meetings where a regulation sets no day
+for them, explanations that a unit was asked for, its points that others
 changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
 has to agree to, disagreements whose next step is its, the guidance, and awards to decide; for the
 council also granted awards whose basis has changed.
@@ -35,7 +36,7 @@ from ledger.questions.dispute_list import disputes
 from ledger.questions.grades import decided_grades
 from ledger.questions.present_roles import at_work
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import first_points
+from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
 from ledger.values import viet
 
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
@@ -72,20 +73,70 @@ class Turn:
 def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
     parts = (
-        _criteria, _explanations, _changed_points, _disputes, _meetings, _reviews, _changes, _cards,
-        _guidance, _grades, _awards, _doubtful,
+        _criteria, _self_score, _explanations, _changed_points, _disputes, _meetings, _reviews,
+        _changes, _cards, _closing, _guidance, _grades, _awards, _doubtful,
     )  # fmt: skip
     return tuple(turn for part in parts for turn in part(ledger, season, by))
 
 
 def _criteria(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield a head's clusters without criteria, on a ledger that may have begun after their day."""
-    if by.role is not Role.HEAD or not started_by_page(ledger):
+    """Yield a head's clusters without criteria."""
+    if by.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
         return
     for cluster in _of_role(ledger, season, by):
-        if not any(map(standing, ledger.journal.below(f"criteria/{season}/{cluster}/").values())):
+        if not _has_criteria(ledger, season, cluster):
             says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
             yield Turn(says=says, cluster=cluster, act="criteria.issue")
+
+
+def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
+    return any(map(standing, ledger.journal.below(f"criteria/{season}/{cluster}/").values()))
+
+
+def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
+    """Tell whether the calendar shows a duty; an office's ledger may have begun after its day."""
+    rules = rules_at_hand(ledger, season)
+    dated = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
+    return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
+
+
+def _self_score(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield a unit's self-score, from the day that there are criteria until it is sent."""
+    if by.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
+        return
+    stream = f"scorecard/{season}/{by.body}"
+    stage = Scorecard.folded(stream, ledger.journal.history(stream)).stage
+    if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
+        for cluster in _of_role(ledger, season, by):
+            if _has_criteria(ledger, season, cluster):
+                yield Turn(
+                    says="Gửi điểm tự chấm", cluster=cluster, units=(by.body,),
+                    act="scorecard.submit", asked={"unit": by.body},
+                )  # fmt: skip
+
+
+_UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
+_CLOSING: tuple[tuple[ClusterMeeting, str, str], ...] = (
+    ("PREPARATORY", "Họp trừ bị, thống nhất điểm", "cluster.hold-preparatory"),
+    ("YEAREND", "Họp hội nghị tổng kết", "cluster.hold-conference"),
+)
+
+
+def _closing(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
+    if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
+        return
+    rules, below = rules_at_hand(ledger, season), ledger.journal.below(f"meeting/{season}/")
+    meetings = [Meeting.folded(stream, history) for stream, history in below.items()]
+    for cluster in _of_role(ledger, season, by):
+        stages = {card.stage for card in cards_in(ledger, season, cluster)}
+        if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
+            continue
+        held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
+        ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
+        for kind, says, act in ahead[:1] if "YEAREND" not in held else ():
+            if not _has_day(ledger, season, kind):
+                yield Turn(says=says, cluster=cluster, act=act)
 
 
 def _explanations(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
@@ -212,8 +263,8 @@ def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
 
 
 def _of_role(ledger: Ledger, season: str, by: Actor) -> Sequence[str]:
-    """Return the clusters in which a role works: those that it leads, or all of the season."""
-    if by.role not in {Role.HEAD, Role.DEPUTY}:
+    """Return the clusters in which a role works: a unit's own, or all of the season."""
+    if by.role not in {Role.HEAD, Role.DEPUTY, Role.MEMBER}:
         return clusters_of(ledger, season)
     held = at_work(ledger, by.person, ledger.today(), season).roles
     return [r.cluster for r in held if (r.body, r.role) == (by.body, by.role) and r.cluster]
@@ -234,7 +285,8 @@ def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     rules = rules_at_hand(ledger, season)
     if by.role not in _SCORERS and (rules.is_shipped or by.role not in _ALSO_SCORERS):
         return
-    for cluster in _of_role(ledger, season, by):
+    anywhere = by.role is Role.MEMBER  # a unit may be given lines of any cluster
+    for cluster in clusters_of(ledger, season) if anywhere else _of_role(ledger, season, by):
         cards = cards_in(ledger, season, cluster)
         agreed = tuple(card.code(2) for card in cards if card.waits_for_council(rules))
         if agreed and by.role is Role.STANDING_BODY:

@@ -8,7 +8,7 @@ from ledger.actors import Actor, Role
 from ledger.aggregates.award import Award
 from ledger.questions.turns import turns
 from tests.pages.axe import violations
-from tests.pages.clicks import BOARD
+from tests.pages.clicks import BOARD, follow
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -48,7 +48,7 @@ def awards(ledger, *units):
 def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.click("main >> text=Việc cần làm")
-    page.click("li:has-text('Cụm thi đua số 6') >> text=Nhận hồ sơ khen thưởng")
+    follow(page, "li:has-text('Cụm thi đua số 6') >> text=Nhận hồ sơ khen thưởng")
     assert page.url.endswith(FILES)
     row(page, "Mẫu C").locator("text=Báo cáo thành tích").uncheck()
     record(page)
@@ -93,7 +93,7 @@ def test_one_paper_proposes_and_one_decides_and_twice_is_once(open_page, ledger)
     assert ledger.journal.head() == at
     district = open_page(person="p-quan")
     district.click("main >> text=Việc cần làm")
-    district.click("text=Quyết định Giấy khen")
+    follow(district, "text=Quyết định Giấy khen")
     assert district.url.endswith(DECISIONS)
     assert "Số lượng" in district.inner_text("main")
     assert district.locator("table.asked tbody tr").count() == 1  # the others are for the City

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from tests.pages.axe import violations
-from tests.pages.clicks import to_board
+from tests.pages.clicks import follow, to_board, unfold
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -22,13 +22,13 @@ def record(page):
 def test_the_office_says_in_six_clicks_that_a_month_had_no_reprimands(open_page, ledger):
     page = open_page(person="p-van-phong")
     page.click("main >> text=Việc cần làm")
-    page.click("text=tháng 09/2024")
+    follow(page, "text=tháng 09/2024")
     page.check("text=Không có văn bản nào")
     record(page)
     assert "Đợt văn bản: tháng 09/2024" in page.inner_text("main")
     assert ledger.journal.histories(["reprimand/2024/2024-09"])["reprimand/2024/2024-09"]
     page.click(".onward >> text=Việc cần làm")
-    assert "tháng 09/2024" not in page.inner_text("main")
+    assert "tháng 09/2024" not in page.text_content("main")
 
 
 def test_documents_that_come_later_in_a_month_are_a_second_batch(open_page):
@@ -46,7 +46,7 @@ def test_documents_that_come_later_in_a_month_are_a_second_batch(open_page):
 def test_a_role_to_which_nothing_is_due_is_led_to_what_it_does_most(open_page):
     page = open_page(person="p-kiem-tra")
     page.click("main >> text=Việc cần làm")
-    assert "Không có việc nào đến hạn" in page.inner_text("main")
+    assert page.inner_text("h1") == "Không có việc nào đang chờ anh/chị"
     page.click("main >> text=Xếp loại tổ chức đảng")
     assert page.locator(".known-row select").count()
 
@@ -54,7 +54,7 @@ def test_a_role_to_which_nothing_is_due_is_led_to_what_it_does_most(open_page):
 def test_a_paper_on_ratings_has_a_row_for_each_party_organisation_without_one(open_page, ledger):
     page = open_page(person="p-ban-to-chuc")
     page.click("main >> text=Việc cần làm")
-    assert page.locator("[aria-labelledby=own] .work > li").count() == 1
+    assert page.locator(".tasks li").count() == 1
     page.click("text=Cung cấp xếp loại")
     levels = page.locator(".known-row select")
     assert levels.count() == 6
@@ -83,8 +83,8 @@ def test_the_standing_body_finds_the_criteria_given_to_it_filled_in(open_page, l
 def test_the_standing_body_scores_a_cluster_in_one_act_from_what_waits_for_it(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.click("main >> text=Việc cần làm")
-    waiting = page.locator("main li", has_text="Cụm thi đua số 6").first
-    assert "Chấm tiêu chí được giao (30 mục)" in waiting.inner_text()
+    waiting = unfold(page.locator(".tasks li", has_text="Chấm tiêu chí được giao (30 mục)"))
+    assert "Cụm thi đua số 6" in waiting.inner_text()
     page.goto(waiting.locator("a").first.get_attribute("href"))
     count = page.locator(".known-row").count()
     page.fill("[id='documents.0.printed']", "Báo cáo mẫu số 5/BC-NV ngày 12/12/2024")
@@ -93,7 +93,7 @@ def test_the_standing_body_scores_a_cluster_in_one_act_from_what_waits_for_it(op
     assert {r.topic for r in ledger.journal.since(before)} == {"scorecard.criterion-scored.v1"}
     assert len(ledger.journal.since(before)) == count
     page.click("nav >> text=Việc cần làm")
-    assert "Chấm tiêu chí được giao (30 mục)" not in page.inner_text("[aria-labelledby=turns]")
+    assert "Chấm tiêu chí được giao (30 mục)" not in page.text_content("main")
 
 
 def test_an_inspection_is_opened_and_ended_without_typing_who_inspects_or_any_code(open_page):
@@ -155,7 +155,7 @@ def test_one_letter_for_a_cluster_names_only_who_is_late_and_is_recorded_once(op
     assert ledger.journal.since(before) == sent
     page.goto(BOARD)
     late = page.locator("[aria-labelledby=others] .plain li", has_text="UBND phường Mẫu G")
-    assert "đã nhắc ngày 12/12/2024" in late.last.inner_text()
+    assert "đã nhắc ngày 12/12/2024" in unfold(late.last).inner_text()
     page.click("[aria-labelledby=others] p >> text=Cụm thi đua số 6")
     assert "đã được nhắc ngày 12/12/2024" in page.inner_text("main")
 

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from tests.pages.axe import violations
-from tests.pages.clicks import from_menu, to_board
+from tests.pages.clicks import follow, from_menu, to_board
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -76,13 +76,12 @@ def test_head_and_deputy_change_points_together_and_record_them_as_one_act(open_
 
 def test_the_start_page_tells_a_unit_of_changed_points_and_the_deputy_what_to_confirm(open_page):
     unit = open_page(person="p-pa")
-    unit.click("main >> text=Xem điểm khác điểm tự chấm")
+    follow(unit, "main >> text=Xem điểm khác điểm tự chấm")
     assert "Mẫu A giảm" in unit.inner_text("h1")
     assert "I.3" in unit.inner_text(".story")
     assert "Nêu ý kiến khác" in unit.inner_text(".story")
     deputy = open_page(person="p-pb")
-    assert "I.3 từ 75,00 thành 70,00" in deputy.inner_text("main")
-    deputy.click("main >> text=I.3 từ 75,00 thành 70,00")
+    follow(deputy, "main >> text=I.3 từ 75,00 thành 70,00")
     assert "Xác nhận đã cùng" in deputy.inner_text("h1")
 
 

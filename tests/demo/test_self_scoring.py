@@ -8,6 +8,7 @@ from ledger.demo.persons import ADMIN
 from ledger.demo.steps import DemoSeeder
 from tests.demo.stopping import season_until
 from tests.pages.axe import violations
+from tests.pages.clicks import follow
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser]
 
@@ -56,7 +57,7 @@ def test_two_people_fill_in_one_draft_and_lose_nothing(open_page, ledger):
 
 def test_the_start_page_leads_to_what_is_due_and_to_what_a_colleague_began(open_page):
     clerk = open_page(person="p-pf-2")
-    clerk.click("main >> text=Gửi điểm tự chấm")
+    follow(clerk, "main >> text=Gửi điểm tự chấm")
     assert SHEET in clerk.url
     points_of(clerk, "I.1").fill("66")
     clerk.click(".bar button[value=save]")
@@ -168,7 +169,7 @@ def test_a_clerk_presents_the_sheet_and_the_leader_sends_it_and_is_recorded(open
 
 def test_a_head_sees_one_line_for_all_units_and_nobody_as_missing_on_the_last_day(open_page):
     head = open_page(person="p-pc")
-    begins = head.inner_text("main")
+    begins = head.text_content(".tasks")
     assert begins.count("Thông báo kết quả rà soát tới đơn vị thành viên") == 1
     assert "7 đơn vị" in begins
     head.goto("/desk/PC:HEAD/seasons/2024/clusters/CUM-06/review")

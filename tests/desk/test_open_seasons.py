@@ -49,7 +49,7 @@ def test_the_head_keeps_this_years_desk_when_next_years_season_opens(two_seasons
     head = at_desk(HEAD.person)
     for sheet in ("review", "preparatory-meeting", "year-end-conference"):
         assert "năm 2024" in head.read(f"{OF_HEAD}/seasons/2024/clusters/C1/{sheet}").main.text
-    assert "Năm 2024." in head.read(f"{OF_HEAD}/work").main.text
+    assert "Năm 2024" in head.read(f"{OF_HEAD}/work").context.text
     assert head.read(f"{OF_HEAD}/acts/cluster.adjust").response.url.path.endswith("/C1/review")
     assert f"{OF_HEAD}/work" in head.read("/").links
 
@@ -67,16 +67,19 @@ def test_each_head_has_the_drafts_of_their_own_season_only(two_seasons, at_desk)
 
 def test_a_page_says_its_season_and_its_links_stay_in_it(two_seasons, at_desk):
     clerk, desk = at_desk(member(A).person), f"/desk/{A}:MEMBER"
-    assert "Năm 2024." in clerk.read(f"{desk}/work").main.text  # the other has not begun
+    assert "Năm 2024" in clerk.read(f"{desk}/work").context.text  # the other has not begun
     board = clerk.read(f"{desk}/seasons/2025/work")
-    assert "Năm 2025." in board.main.text
+    assert "Năm 2025" in board.context.text
     assert set(board.links) >= {
         f"{desk}/seasons/2024/work",
         f"{desk}/seasons/2025/own-card",
         f"{desk}/acts/scorecard.submit?season=2025",
     }
+    assert f"{desk}?season=2025" in board.links
+    assert f"{desk}/acts/dispute.raise?season=2025" in clerk.read(f"{desk}?season=2025").links
     start = clerk.read("/")
-    assert [h.text[-8:] for h in start.main.all("h2")][:2] == ["năm 2024", "năm 2025"]
+    roles = [h.text for h in start.main.all("h2") if h.attributes.get("id", "").startswith("place")]
+    assert [role[-8:] for role in roles][:2] == ["năm 2024", "năm 2025"]
     assert set(start.links) >= {f"{desk}/seasons/{year}/work" for year in (2024, 2025)}
 
 

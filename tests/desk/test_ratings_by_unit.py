@@ -116,7 +116,8 @@ def test_a_list_may_name_the_party_organisation_of_several_units(office, at_desk
 
 
 def test_the_duty_on_the_board_opens_the_table_of_units(at_desk):
-    links = at_desk(PARTY.person).read(f"/desk/{HAT}/seasons/2024/work").main.all("a")
+    board = at_desk(PARTY.person).read(f"/desk/{HAT}/seasons/2024/work").main
+    links = board.one("section", class_="tasks").all("a")
     opened = {a.attributes["href"] for a in links if "/acts/party-" in a.attributes["href"]}
     assert opened == {f"/desk/{HAT}/acts/{ACT}?season=2024"}
 

@@ -96,8 +96,10 @@ class Official:
     def attach(self, name: str, content: bytes) -> None:
         """Open the file chooser and pick a file: two clicks."""
         self.clicks += 2
+        field = self.page.locator("input[type=file]:visible")
+        assert field.count(), f"no file is asked for in: {self.sees}"
         with self.page.expect_file_chooser() as opened:
-            self.page.locator("input[type=file]:visible").first.click()
+            field.first.click()
         opened.value.set_files({"name": name, "mimeType": "", "buffer": content})
 
     def type(self, label: str, *values: str) -> None:

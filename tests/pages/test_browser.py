@@ -104,7 +104,7 @@ def open_page(browser, address):
 
 def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     page = open_page()
-    page.click("text=Cụm thi đua số 1")
+    page.click("a[title='Cụm thi đua số 1']")
     assert page.url.endswith(STANDINGS)
     page.click("table.standings >> text=Phường An Bình")
     assert page.url.endswith(CARD)
@@ -124,11 +124,15 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     assert "Anh/chị chưa đăng nhập" in page.inner_text("main")
 
 
-def test_the_door_s_form_asks_for_a_cut(open_page):
+def test_the_day_s_link_asks_for_a_cut_and_leads_back_to_today(open_page):
     page = open_page()
-    page.fill("#as_of-2024", "50")
-    page.click("text=Xem kết quả tại mốc này")
-    assert page.url.endswith(f"{STANDINGS}?as_of=50")
+    page.goto(STANDINGS)
+    page.click(".cut > summary")
+    page.fill("#as_of", "50")
+    page.click("text=Xem theo mốc")
+    assert f"{STANDINGS}?as_of=50" in page.url
+    page.click("text=Về hôm nay")
+    assert page.url.endswith(STANDINGS)
 
 
 def test_an_inspector_asks_narrows_sorts_and_takes_a_list_home_without_scripts(open_page):

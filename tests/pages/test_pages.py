@@ -33,7 +33,7 @@ def test_the_start_page_is_open_and_says_who_may_come_in(stranger):
         "p-011",
     }
     assert STANDINGS in page.links
-    assert "cụm trưởng Cụm thi đua số 1" in page.main.text
+    assert "Phường An Bình Cụm trưởng Cụm thi đua số 1" in page.main.text
 
 
 def test_a_block_is_led_by_a_block_s_head_and_a_cluster_by_a_cluster_s():

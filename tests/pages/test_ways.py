@@ -43,8 +43,10 @@ def test_the_menu_names_the_desks_of_whoever_holds_roles_and_none_for_readers(st
 def test_the_start_page_begins_with_what_waits_for_each_role(stranger):
     page = stranger.sign_in("p-011")
     headings = [h.text for h in page.main.all("h2")]
-    assert headings[:2] == ["Cụm trưởng, Phường An Bình", "Đơn vị thành viên, Phường An Bình"]
-    assert "Đến lượt anh/chị" in page.main.text
+    assert headings[0] == page.main.one("h2", id="tasks").text
+    assert {"Cụm trưởng, Phường An Bình", "Đơn vị thành viên, Phường An Bình"} <= set(headings)
+    assert page.main.one("h1").text.endswith("việc đang chờ anh/chị")
+    assert 0 < len(page.main.one("ol", class_="urgent").all("li")) <= 3
     assert f"{SEASON}/units/PA/scorecard" in page.links
 
 

@@ -6,6 +6,7 @@ from ledger.questions.grades import cluster_grades
 from tests.acts.conftest import COUNCIL, HEAD, STANDING, A, member, with_office
 from tests.conftest import standing
 from tests.pages.axe import violations
+from tests.pages.clicks import follow
 from tests.pages.conftest import application
 from tests.pages.test_browser import address, browser, open_page
 from tests.regulations.ward import PROVINCE, SEASON, under
@@ -74,13 +75,13 @@ def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
         record(head)
 
     clerk = board(open_page, STANDING)
-    clerk.click("main >> text=Thẩm định điểm")
+    follow(clerk, "main >> text=Thẩm định điểm")
     assert "Thống nhất" not in clerk.inner_text("main")
     check(clerk)
     record(clerk)
 
     council = board(open_page, COUNCIL, scripts=True)
-    council.click("main >> text=Quyết định xếp loại")
+    follow(council, "main >> text=Quyết định xếp loại")
     grade = council.locator("tbody tr", has_text=f"Phường {A}").locator("select")
     assert grade.input_value() == "TOT"
     assert violations(council) == []

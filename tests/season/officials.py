@@ -165,7 +165,9 @@ class Official:
     def turn_to(self, duty):
         """Open the form that meets a duty from the role's board."""
         self.to_board()
-        self.click(f"main ul.work > li > a:text-matches('^{duty}')")
+        link = f".tasks a:text-matches('^{duty}')"
+        self._unfold(self.page.locator(link).first)
+        self.click(link)
 
     def meet(self, duty, fields):
         """Record what a duty on the board asks for."""

@@ -1,0 +1,105 @@
+"""The demo's first page and its three tours, in a browser without scripts."""
+
+import re
+
+import pytest
+
+from ledger.demo.places import RUNNING
+from ledger.questions.explanation import explanation
+from ledger.values import viet
+from tests.demo.whole import demo_application, whole_demo
+from tests.pages.axe import violations
+from tests.pages.clicks import follow
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+@pytest.fixture(scope="module")
+def ledger(postgres, template):
+    with whole_demo(postgres, template) as known:
+        yield known
+
+
+@pytest.fixture(scope="module")
+def app(ledger):
+    return demo_application(ledger)
+
+
+def begin(open_page, tour, **looking):
+    page = open_page(signed_in=False, **looking)
+    page.set_default_timeout(10_000)
+    page.click(f".door button[value={tour}]")
+    assert step(page) == 1
+    return page
+
+
+def step(page) -> int:
+    return page.locator(".tour .reached").count()
+
+
+def record(page, ledger):
+    """Record what the check shows, and return the events."""
+    assert step(page) == 3, page.inner_text("main")
+    before = ledger.journal.head()[0]
+    for sure in page.locator("[name=_sure]").all():
+        sure.check()
+    page.click("main button:text-is('Ghi vào sổ')")
+    assert step(page) == 4, page.inner_text("main")
+    return ledger.journal.since(before)
+
+
+@pytest.mark.parametrize("width", [320, 1280])
+def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page, ledger, width):
+    page = open_page(signed_in=False, width=width, scripts=True)
+    assert page.locator("main button:visible").count() == 3
+    assert viet(explanation(ledger, "2024", "PA").figure) in page.text_content(".example tfoot")
+    assert page.evaluate("document.documentElement.scrollWidth") <= width
+    assert violations(page) == []
+    follow(page, "button[name=person][value='p-pa']")
+    assert page.locator(".tour").count() == 0
+    assert "Đang chờ Hội đồng quyết định" in page.inner_text("main")
+
+
+def test_the_inspector_finds_who_lowered_the_points_of_a_unit_with_an_award(open_page):
+    page = begin(open_page, "inspector")
+    for at, sees in ((2, "Mẫu 02"), (3, "899,00"), (4, "Hội đồng")):
+        page.click(".tour >> text=Bước tiếp")
+        assert step(page) == at
+        assert sees in page.inner_text("main")
+    assert "/events/" in page.url
+    page.click(".tour >> text=Thử vai khác")
+    assert page.locator(".door").count() == 3
+
+
+def test_the_council_records_a_vote(open_page, ledger):
+    page = begin(open_page, "council")
+    page.click(".tour >> text=Bước tiếp")
+    assert step(page) == 2
+    for opinion in page.locator("[name$='.opinion'][value=FOR]").all():
+        opinion.check()
+    page.locator("[name=meeting]").first.check()
+    page.click("text=Kiểm tra biểu quyết")
+    assert {event.stream for event in record(page, ledger)} == {f"dispute/{RUNNING}/YK-01"}
+
+
+def test_a_unit_disagrees_and_its_start_page_says_what_became_of_it(open_page, ledger):
+    page = begin(open_page, "unit")
+    page.click(".tour >> text=Bước tiếp")
+    assert step(page) == 2
+    page.locator("main textarea:visible").first.fill("Số liệu đã được xác nhận")
+    page.click(".bar button[value=check]")
+    (raised,) = record(page, ledger)
+    assert raised.stream.startswith(f"dispute/{RUNNING}/")
+    page.click(".brand")
+    assert re.search(r"Tiêu chí I.6: đề nghị .*\s+Đang chờ", page.inner_text("main"))
+
+
+def test_a_tour_leads_back_to_its_way_and_can_be_left(open_page):
+    page = begin(open_page, "inspector", scripts=True, width=320)
+    assert violations(page) == []
+    page.click(".places >> text=Phiên họp")
+    assert step(page) == 0
+    page.click(".tour >> text=Về lộ trình")
+    here = page.url
+    page.click(".tour >> text=Thôi, tự xem")
+    assert (page.url, page.locator(".tour").count()) == (here, 0)
