@@ -11,7 +11,7 @@ import pytest
 import uvicorn
 
 from tests.pages.axe import violations
-from tests.pages.clicks import clicks_wait_for_the_whole_page, from_menu
+from tests.pages.clicks import clicks_wait_for_the_whole_page, follow, from_menu
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -92,7 +92,7 @@ def open_page(browser, address):
         )
         page.goto("/")
         if signed_in:
-            page.click(f"button[name=person][value='{person}']")
+            follow(page, f"button[name=person][value='{person}']")
         return page
 
     yield opened
