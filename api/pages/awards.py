@@ -6,7 +6,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, reader
 from api.pages.harm import TITLES
-from api.pages.narrowing import NarrowedTo, page_of
+from api.pages.narrowing import WHOLE, NarrowedTo, page_of
 from api.pages.pipeline import STEPS, pipeline_of
 from api.pages.rendering import CutAsked, Page, called, render
 from ledger.questions.award_register import AwardProgress, award_register
@@ -23,7 +23,7 @@ def awards_page(
     ledger: Asked,
     season: Code,
     cut: CutAsked,
-    asked: NarrowedTo,
+    asked: NarrowedTo = WHOLE,
     against: str = "",
     step: str = "",
 ) -> Response:

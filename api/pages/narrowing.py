@@ -60,6 +60,7 @@ async def _narrowed(
 
 
 _DIGITS = 8
+WHOLE = Narrowed(late=False, month=False, turn="", first=1)
 NarrowedTo = Annotated[Narrowed, Depends(_narrowed)]
 
 
