@@ -38,7 +38,8 @@ from ledger.values import DocumentRef, Value, viet, viet_day
 
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
-_DIGEST = re.compile(r"[0-9a-f]{64}")
+_TECHNICAL = re.compile(r"[0-9a-f]{64}|R-\d\d")
+"""A digest, or the number of a reading."""
 
 _OPEN_NAMES = {
     **AWARDS,
@@ -140,7 +141,7 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
         return DrawnValue("text", regulation(text).known_as)
     if text in names:
         return DrawnValue("text", names[text])
-    return DrawnValue("code" if _DIGEST.fullmatch(text) else "text", batch_named(text))
+    return DrawnValue("code" if _TECHNICAL.fullmatch(text) else "text", batch_named(text))
 
 
 def _said(facts: Value) -> Iterator[tuple[str, Any]]:

@@ -179,6 +179,8 @@ def render(
     named = {**place, **request.path_params}
     about = tuple(named[name] for name in ("unit", "cluster") if name in named)
     invented = not failed and _is_invented(request)
+    if isinstance(event := getattr(answer, "event", None), EventView):
+        about = _concerned(event)
     _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
     body = ENVIRONMENT.get_template(template).render(
         page=page,
@@ -384,8 +386,11 @@ def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     if not isinstance(names, NamesView):
         return event.says
     papers = [paper.printed for paper in event.documents]
-    about = [*event.stream.split("/")[1:], event.by.body]
-    return for_officials(event.says, names, event.on, about=about, keep=papers)
+    return for_officials(event.says, names, event.on, about=_concerned(event), keep=papers)
+
+
+def _concerned(event: EventView) -> tuple[str, ...]:
+    return (*event.stream.split("/")[1:], event.by.body)
 
 
 def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> str:
@@ -472,7 +477,7 @@ class _Drawing:
     given: Mapping[str, object] | None = None
     """What the template was given; imported macros do not see its variables."""
     about: tuple[str, ...] = ()
-    """The unit or the cluster that its address names."""
+    """The unit or the cluster that its address or its event names."""
 
     @cached_property
     def rules(self) -> Regulation:

@@ -335,7 +335,7 @@ def _to_name(ledger: Ledger, behalf: Behalf) -> str:
     if not behalf.kinds:
         return ""
     if known := bodies_of_kinds(ledger, behalf.kinds):
-        return f"; ghi {' hoặc '.join(f'{code} ({name})' for code, name in known.items())}"
+        return f"; chọn một: {'; '.join(f'{code} ({name})' for code, name in known.items())}"
     return "; sổ chưa có cơ quan nào như vậy, hãy làm việc «Đăng ký cơ quan» trước"
 
 

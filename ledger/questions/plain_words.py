@@ -26,7 +26,7 @@ _REWORDED = re.compile(
     r"|(?<=chép từ )(?P<copied>criteria(?:/[\w.-]+){3})"
     r"|(?<=nhắc nhở )(?P<batch>20\d\d-\d\d(?:-\d+)?)(?:, năm \w+)?"
     r"|(?<=ách hiểu )(?P<reading>R-\d\d)"
-    r"| \(R-\d\d\)| \(mã kiểm SHA-256 \w+…\)|; mã kiểm SHA-256 \w+…"
+    r"| \(R-\d\d\)| \(mã kiểm SHA-256 \w+…\)|; mã kiểm SHA-256 \w+…|(?<=Mã kiểm) SHA-256"
 )
 _SAID_TWICE = re.compile(
     r"(?:tổ chức đảng|cụm, khối) (?=Tổ chức đảng|Cụm thi đua|Khối thi đua)"
