@@ -24,6 +24,7 @@ from ledger.aggregates.meeting.terms import (
 )
 from ledger.fields import NEW_CODE
 from ledger.journal.journal import Receipt
+from ledger.questions.directory import roles_of
 from ledger.refusals import NotAllowed
 from ledger.rulebook.quorum import share_needed
 from ledger.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
@@ -138,7 +139,13 @@ def hold(  # noqa: PLR0913 — each is a field of the body
         if of := desk.scope.cluster_state:
             members, relies_on = of.roster(day), {of.stream: of.version}
     strangers = [None if code in members else code for code in present]
-    registered(desk, strangers, "present", under=clause_about("cluster.quorum"))
+    quorum = clause_about("cluster.quorum")
+    for n, code in enumerate(strangers):
+        if code and roles_of(desk.ledger, code).bindings:
+            says = "người có mặt phải có trong danh sách thành viên"
+            desk.faults.check(code in members, says, under=quorum, path=("present", n))
+            strangers[n] = None
+    registered(desk, strangers, "present", under=quorum)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(members, present, chair, absent_in_writing, standing_body_present)
     return desk.decide(
