@@ -69,7 +69,7 @@ def test_the_check_and_the_receipt_name_the_person_who_gets_a_role(at_desk):
     assert "Người: p-moi" in check.main.text
     receipt = confirm(admin, check)
     assert "Người: Thường trực Hội đồng TĐKT, " in receipt.main.text
-    assert receipt.main.one("a", href="/desk/PNV:ADMIN/accounts")
+    assert receipt.main.one("div", class_="onward").one("a", href="/desk/PNV:ADMIN/accounts")
 
 
 def test_a_new_season_is_proposed_under_the_next_free_year_and_empty_fields_are_called_empty(clerk):

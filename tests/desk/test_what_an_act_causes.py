@@ -99,7 +99,7 @@ def test_a_change_that_the_head_makes_alone_is_shown_as_the_finding_it_becomes(o
         "documents.0.printed": "Biên bản 08",
     }  # fmt: skip
     (alone,) = caused(head.send(act, **typed))
-    assert "không ghi có cụm, khối phó cùng rà soát" in alone
+    assert "không ghi có cụm phó cùng rà soát" in alone
     assert caused(head.send(act, with_deputy="1", **typed)) == []
 
 

@@ -315,9 +315,7 @@ def council(of):
         secretary.fill_in("main p:has([id='effects.0.points'])", "255")
         secretary.fill({"reasons": "Hai hồ sơ đã xử lý xong"})
         decision = f"Quyết định số 30/QĐ-HĐTĐKT ngày {of.today():%d/%m/%Y}"
-        secretary.fill_in(
-            "section[aria-labelledby=decide] p:has([id='document.printed'])", decision
-        )
+        secretary.fill_in("#decide p:has([id='document.printed'])", decision)
         secretary.click("text=Kiểm tra quyết định")
         secretary.confirm()
     head = of("C1-1", "HEAD")
