@@ -112,8 +112,9 @@ def topic_name(code: str) -> str | None:
 
 
 def first_to_see(findings: Iterable[FindingView]) -> dict[str, list[FindingView]]:
-    """Return by topic what is serious; if nothing is, whatever else is not mended."""
-    still = [f for f in findings if f.cured_on is None]
+    """Return by topic what is serious; failing that what is not mended; failing that the rest."""
+    known = list(findings)
+    still = [f for f in known if f.cured_on is None] or known
     topics: dict[str, list[FindingView]] = {}
     for finding in serious(still) or by_harm(still):
         topics.setdefault(topic_of(finding), []).append(finding)

@@ -79,7 +79,9 @@ def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[st
     if award.review_flagged:
         faults.add("CONDITIONS")
     rule = rules.award(award.level)
-    ahead = {*(rule.before if rule else ()), "CONDITIONS", "GRANTED", *(["FILE"] if files else [])}
+    ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
+    if files:
+        ahead.add("FILE")
     if award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
         ahead = set()
     elif proposed:
@@ -119,7 +121,7 @@ def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[C
     else:
         groups = [[pair] for pair in ordered]
     weights = [max(len(group), len(marked) / _COLUMNS) for group in groups]
-    whole = max(sum(weights), _COLUMNS / 4)
+    whole = max(sum(weights), 4)
     gap = min(weights, default=0) * 22 / whole
     columns, x = [], 0.0
     for group, weight in zip(groups, weights, strict=True):

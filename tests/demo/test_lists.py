@@ -47,7 +47,7 @@ def test_who_changed_a_criterion_when_and_on_which_document(inspector, every):  
     assert len(changed) > 1
     for (recorded, move), row in zip(changed, page.main.all(class_="entry"), strict=True):
         assert f"{viet(move.before)} → {viet(move.after)}" in row.text
-        assert recorded.by.role.viet.split(", ")[0] in row.text
+        assert {"HEAD": "Cụm trưởng", "COUNCIL": "Hội đồng"}[recorded.by.role.value] in row.text
         assert row.one("time").attributes["datetime"] == recorded.on.isoformat()
         assert all(paper.printed in row.text for paper in documents_of(recorded.facts))
 

@@ -39,6 +39,7 @@ def test_an_award_against_the_rules_comes_first_and_what_is_mended_last():
     assert by_harm([mended, late, absent, against]) == [against, absent, late, mended]
     assert serious([mended, late, absent, against]) == [against]
     assert first_to_see([mended, late, absent]) == {"ABSENT": [absent], "DEADLINES": [late]}
+    assert first_to_see([mended]) == {"MOVED_AFTER_AWARD": [mended]}
 
 
 def test_a_step_is_still_to_come_until_the_award_passes_it_by():
