@@ -141,7 +141,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     strangers = [None if code in members else code for code in present]
     quorum = clause_about("cluster.quorum")
     for n, code in enumerate(strangers):
-        if code and roles_of(desk.ledger, code).bindings:
+        if code and any(roles_of(desk.ledger, code).bindings):
             says = "người có mặt phải có trong danh sách thành viên"
             desk.faults.check(code in members, says, under=quorum, path=("present", n))
             strangers[n] = None
