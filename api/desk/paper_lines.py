@@ -25,7 +25,8 @@ def details_in(line: str) -> dict[str, str]:
     >>> details_in("Quyết định số 30/QĐ-HĐTĐKT ngày 23/12/2024")
     {'number': '30', 'symbol': 'QĐ-HĐTĐKT', 'date': '23/12/2024'}
     """
-    line, found = " ".join(normalize("NFC", line).split()), {}
+    line = " ".join(normalize("NFC", line).split())
+    found: dict[str, str] = {}
     subject = _SUBJECT.search(line)
     numbers = list(_NUMBER.finditer(line[: subject.start()] if subject else line))
     if len(numbers) == 1:
