@@ -24,6 +24,7 @@ Cell = str | int | Decimal | date | datetime | None
 LONGEST_TEXT = 32_767
 """No cell of a workbook holds more characters."""
 LONGEST_NAME = 31
+_LONGEST_FOOTER = 255
 _NOT_IN_NAMES = str.maketrans(dict.fromkeys("[]:*?/\\", " "))
 _EVERYWHERE = "A1:XFD1048576"
 FONT, SIZE = "Times New Roman", 11
@@ -107,7 +108,12 @@ class Book:
         page.set_paper(_A4)
         page.set_margins(left=_MARGIN, right=_MARGIN, top=_MARGIN, bottom=_FOOT)
         style = f'&"{FONT},Regular"&8'
-        page.set_footer(f"&L{style}{self._foot}&R{style}Trang &P/&N")
+        left, right, foot = f"&L{style}", f"&R{style}Trang &P/&N", self._foot
+        room = _LONGEST_FOOTER - len(left + right)
+        if len(foot) > room:  # both ends stay: a regulation's title in between may be long
+            half = (room - 1) // 2
+            foot = f"{foot[:half].rstrip('&')}…{foot[-half:].lstrip('&')}"
+        page.set_footer(left + foot + right)
         return page
 
     def title(self, page: Worksheet, title: str, about: str, within: Sequence[float] = ()) -> float:

@@ -6,6 +6,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
+from ledger.workbooks.book import Book
 from tests.spreadsheet import Computed
 
 STANDINGS = "/seasons/2024/clusters/C1/standings"
@@ -96,3 +97,11 @@ def test_programs_get_the_same_workbooks_and_a_clear_answer_where_there_is_none(
         assert visit.client.get(f"/v1{asked}").content == visit.client.get(asked).content
     for path in ("2023/results.xlsx", "2024/clusters/C9/results.xlsx"):
         assert visit.client.get(f"/v1/seasons/{path}").status_code == 404
+
+
+def test_a_foot_that_is_too_long_for_excel_loses_its_middle():
+    book = Book(foot=f"Theo {'quy chế ' * 40}đến hết ngày 07/12/2026")
+    book.sheet("Xếp hạng")
+    foot = openpyxl.load_workbook(BytesIO(book.close())).active.oddFooter.left.text
+    assert foot.startswith("Theo quy chế")
+    assert foot.endswith("đến hết ngày 07/12/2026")
