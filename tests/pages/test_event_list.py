@@ -248,7 +248,7 @@ def test_two_units_stand_side_by_side_with_what_changed_each_figure(visit, every
     assert changed
     rows = {row.one("th").text.split()[0]: row for row in page.main.all("tr") if row.all("td")}
     for criterion in changed:
-        assert "→" in rows[criterion].all("td")[0].text
+        assert " thành " in rows[criterion].all("td")[0].text
 
 
 def test_a_month_alone_is_that_month_and_not_all_that_came_after(visit):
