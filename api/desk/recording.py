@@ -39,7 +39,7 @@ from ledger.desk.papers import outdated_among
 from ledger.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view
-from ledger.questions.directory import names_now, names_over_time
+from ledger.questions.directory import names_now, names_over_time, season_in_words
 from ledger.questions.foreseen import (
     awards_moved,
     declared_errors,
@@ -285,7 +285,14 @@ def _place_of(
     action, place = action_of(form.act), dict(form.place)
     if "batch" in place and events:
         place["batch"] = events[0].stream.rpartition("/")[2]
-    return concerned(action, place, names, Choices(ledger, hat.actor, action, place))
+    said = dict(names)
+    if season := place.get("season"):
+        said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
+    if (meeting := place.get("meeting")) and (
+        meetings := names_over_time(ledger, None, None).meetings
+    ):
+        said[meeting] = meetings.on(meeting, None) or meeting
+    return concerned(action, place, said, Choices(ledger, hat.actor, action, place))
 
 
 def _described(

@@ -42,7 +42,7 @@ def head(at_desk) -> Browser:
 def typed(page: Read) -> dict[str, list[str]]:
     """What a browser would send from the sheet's form: each name with its values."""
     found: dict[str, list[str]] = {}
-    form = page.main.one("form", **{"class": "meeting"})
+    form = page.main.one("form", class_="meeting")
     for field in form.all("input"):
         its = field.attributes
         if its.get("type") in {"checkbox", "radio"} and "checked" not in its:
@@ -56,7 +56,7 @@ def typed(page: Read) -> dict[str, list[str]]:
 
 
 def send(browser: Browser, page: Read, do: str = "check", **changed: list[str]) -> Read:
-    action = page.main.one("form", **{"class": "meeting"}).attributes["action"]
+    action = page.main.one("form", class_="meeting").attributes["action"]
     sent = {**typed(page), **changed, "_do": [do]}
     return browser.send(action, **{name: values for name, values in sent.items() if values})
 
