@@ -38,6 +38,8 @@ def register_units(clerk: Clerk, ledger) -> None:
         clerk.record({"name": "Trường Hoa Sen"})
     clerk.open(OWN, "Đăng ký đơn vị")
     clerk.record({"name": "Trường Mai", "code": "TM"})
+    onward = clerk.page.main.all("a", class_="button")[0]
+    assert (onward.text.partition(":")[0], onward.attributes["href"]) == ("Chuẩn bị sổ", "/")
     units = ("unit/TM", "unit/TRUONG-HOA-SEN", "unit/TRUONG-HOA-SEN-2")
     assert ledger.journal.streams("unit/") == units
     paper = {"document.printed": "Quyết định số 16/QĐ-UBND"}
