@@ -8,7 +8,7 @@ from ledger.questions.calendar import DutyView
 from ledger.questions.season_duties import LATENESS, DutyOfMany, lateness_of
 
 
-class Cell(NamedTuple):
+class DutyCell(NamedTuple):
     """The worst lateness of some duties, and how many have it; None if all were in time."""
 
     lateness: str | None
@@ -21,7 +21,7 @@ class DutyGrid(NamedTuple):
     `totals` counts by lateness. A duty counts once for each unit that it concerns.
     """
 
-    rows: dict[str, dict[str | None, Cell]]
+    rows: dict[str, dict[str | None, DutyCell]]
     totals: dict[str, int]
 
 
@@ -43,7 +43,7 @@ def by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
     return DutyGrid(rows, totals)
 
 
-def by_month(duties: Iterable[DutyView]) -> dict[date, Cell]:
+def by_month(duties: Iterable[DutyView]) -> dict[date, DutyCell]:
     """Return a cell for each month in which something is due, by its first day."""
     found: dict[date, list[str | None]] = {}
     for duty in duties:
@@ -52,6 +52,6 @@ def by_month(duties: Iterable[DutyView]) -> dict[date, Cell]:
     return {month: _worst(found[month]) for month in sorted(found)}
 
 
-def _worst(states: list[str | None]) -> Cell:
+def _worst(states: list[str | None]) -> DutyCell:
     worst = next((one for one in ("MISSING", "COMING", "LATE") if one in states), None)
-    return Cell(worst, states.count(worst))
+    return DutyCell(worst, states.count(worst))

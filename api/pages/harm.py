@@ -6,7 +6,7 @@ from typing import NamedTuple
 from ledger.questions.calendar import FindingView
 
 
-class Kind(NamedTuple):
+class FindingKind(NamedTuple):
     """A kind of findings; `titles` names its findings in a few words, by code, the worst first."""
 
     code: str
@@ -20,7 +20,7 @@ class Kind(NamedTuple):
 
 
 KINDS = (
-    Kind("AWARDS", "Khen thưởng chưa đúng", {
+    FindingKind("AWARDS", "Khen thưởng chưa đúng", {
         "MOVED_AFTER_AWARD": "Đã tặng, cần xem xét lại",
         "AGAINST_RULES": "Trái điều kiện xét",
         "BALLOT_UNMET": "Không đủ phiếu của Hội đồng",
@@ -42,7 +42,7 @@ KINDS = (
         "FILE_INCOMPLETE": "Hồ sơ chưa đủ",
         "FILE_LATE": "Hồ sơ gửi muộn",
     }),
-    Kind("SCORES", "Chấm điểm chưa đúng", {
+    FindingKind("SCORES", "Chấm điểm chưa đúng", {
         "REPRIMAND_TWICE": "Một văn bản trừ điểm hai lần",
         "FLAWED_DECISION": "Hội đồng quyết định sai trình tự",
         "MOVED_AFTER_NOTICE": "Đổi điểm sau thông báo",
@@ -55,8 +55,8 @@ KINDS = (
         "NO_SELF_SCORE": "Không gửi điểm tự chấm",
         "DECISION_NOT_TOLD": "Quyết định chưa được thông báo",
     }),
-    Kind("OWN", "Tự quyết việc của mình", {"OWN_UNIT": "Tự quyết việc của đơn vị mình"}),
-    Kind("MEETINGS", "Hội nghị chưa đúng, chưa đủ", {
+    FindingKind("OWN", "Tự quyết việc của mình", {"OWN_UNIT": "Tự quyết việc của đơn vị mình"}),
+    FindingKind("MEETINGS", "Hội nghị chưa đúng, chưa đủ", {
         "NO_QUORUM": "Họp không đủ số đơn vị",
         "NO_SESSION": "Quyết định không qua cuộc họp",
         "FEW_SESSIONS": "Họp chưa đủ số lần",
@@ -66,7 +66,7 @@ KINDS = (
         "NO_OBSERVER": "Thiếu đại diện dự họp",
         "ABSENT": "Vắng họp",
     }),
-    Kind("CLUSTERS", "Tổ chức cụm, khối", {
+    FindingKind("CLUSTERS", "Tổ chức cụm, khối", {
         "REGULATION_OUT_OF_DATE": "Quy định không còn áp dụng",
         "WITHOUT_CLUSTER": "Đơn vị không thuộc cụm, khối nào",
         "ENDED_MEMBER": "Thành viên đã kết thúc hoạt động",
@@ -74,7 +74,7 @@ KINDS = (
         "DAY_OUTSIDE_SEASON": "Hạn tự chấm ngoài năm thi đua",
         "SAME_LEADER": "Hai nhiệm kỳ liền nhau",
     }),
-    Kind("DEADLINES", "Việc không đúng hạn", {}),
+    FindingKind("DEADLINES", "Việc không đúng hạn", {}),
 )  # fmt: skip
 """The last kind has the findings about duties, whose codes are made of a state and a duty."""
 
@@ -83,7 +83,7 @@ _KIND = {code: kind for kind in KINDS for code in kind.titles}
 _RANK = {code: rank for rank, code in enumerate(_KIND)}
 
 
-def kind_of(finding: FindingView) -> Kind:
+def kind_of(finding: FindingView) -> FindingKind:
     """Return the kind of a finding."""
     return _KIND.get(finding.finding, KINDS[-1])
 

@@ -31,7 +31,7 @@ _COLUMNS = 48
 """Beyond so many awards, those that went the same way share a column."""
 
 
-class Column(NamedTuple):
+class AwardColumn(NamedTuple):
     """Awards with the same marks; `x` and `width` are in per cent."""
 
     x: float
@@ -40,7 +40,7 @@ class Column(NamedTuple):
     marks: dict[str, Mark]
 
 
-class Row(NamedTuple):
+class AwardStep(NamedTuple):
     """A step, and for how many awards it is done, at fault, or still to come."""
 
     step: str
@@ -53,8 +53,8 @@ class Row(NamedTuple):
 class Pipeline(NamedTuple):
     """The chart; `merged` if a column may stand for several awards."""
 
-    columns: tuple[Column, ...]
-    rows: tuple[Row, ...]
+    columns: tuple[AwardColumn, ...]
+    rows: tuple[AwardStep, ...]
     merged: bool
 
     def past(self, step: str) -> list[AwardProgress]:
@@ -102,13 +102,13 @@ def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
     rows = []
     for step, name in STEPS.items():
         marks = [of[step] for _, of in marked]
-        row = Row(step, name, marks.count("done"), marks.count("fault"), marks.count("todo"))
+        row = AwardStep(step, name, marks.count("done"), marks.count("fault"), marks.count("todo"))
         if row.done or row.fault or row.todo:
             rows.append(row)
     return Pipeline(_columns(marked), tuple(rows), len(marked) > _COLUMNS)
 
 
-def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[Column, ...]:
+def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
     """Return the columns; a single award among hundreds keeps the width that a cross needs."""
 
     def way(pair: tuple[AwardProgress, dict[str, Mark]]) -> tuple[int, ...]:
@@ -127,6 +127,6 @@ def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[C
     for group, weight in zip(groups, weights, strict=True):
         width = weight * 100 / whole
         awards = tuple(award for award, _ in group)
-        columns.append(Column(round(x, 2), round(width - gap, 2), awards, group[0][1]))
+        columns.append(AwardColumn(round(x, 2), round(width - gap, 2), awards, group[0][1]))
         x += width
     return tuple(columns)
