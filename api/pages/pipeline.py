@@ -40,7 +40,7 @@ class AwardColumn(NamedTuple):
     marks: dict[str, Mark]
 
 
-class AwardStep(NamedTuple):
+class PipelineRow(NamedTuple):
     """A step, and for how many awards it is done, at fault, or still to come."""
 
     step: str
@@ -54,7 +54,7 @@ class Pipeline(NamedTuple):
     """The chart; `merged` if a column may stand for several awards."""
 
     columns: tuple[AwardColumn, ...]
-    rows: tuple[AwardStep, ...]
+    rows: tuple[PipelineRow, ...]
     merged: bool
 
     def past(self, step: str) -> list[AwardProgress]:
@@ -102,7 +102,9 @@ def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
     rows = []
     for step, name in STEPS.items():
         marks = [of[step] for _, of in marked]
-        row = AwardStep(step, name, marks.count("done"), marks.count("fault"), marks.count("todo"))
+        row = PipelineRow(
+            step, name, marks.count("done"), marks.count("fault"), marks.count("todo")
+        )
         if row.done or row.fault or row.todo:
             rows.append(row)
     return Pipeline(_columns(marked), tuple(rows), len(marked) > _COLUMNS)
