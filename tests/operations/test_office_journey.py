@@ -68,11 +68,12 @@ class Official:
         return self.page.inner_text("main").removeprefix(above).lstrip()
 
     def _shown(self, selector: str, words: str):
-        """Return the first thing that can be seen and begins with the words."""
+        """Return the first thing that can be seen and says the words, or else begins so."""
         begins = re.compile(rf"^\s*{re.escape(words)}")
         found = self.page.locator(f":is({selector}):not(.unseen):visible").filter(has_text=begins)
         assert found.count(), f"no «{words}» in: {self.sees}"
-        return found.first
+        exact = found.filter(has_text=re.compile(rf"{begins.pattern}\s*$"))
+        return (exact if exact.count() else found).first
 
     def click(self, *labels: str) -> str:
         """Click links or buttons that lead to another page; return the last page's text."""
