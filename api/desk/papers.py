@@ -34,6 +34,7 @@ from ledger.questions.award_register import award_register
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import NamesView, names_in_season, season_listed
 from ledger.questions.dispute_list import DisputeRow, disputes
+from ledger.questions.plain_words import for_officials
 from ledger.questions.present_roles import at_work
 from ledger.questions.standings import standings
 from ledger.refusals import LedgerError
@@ -290,7 +291,7 @@ def _form(hat: Hat, paper: IssuedPaper) -> str | None:
 
 def _said(found: Iterable[DisputeRow], names: NamesView) -> dict[str, str]:
     """Return names by code, with what each disagreement is about."""
-    said = {row.dispute: names.within(row.says) for row in found}
+    said = {row.dispute: for_officials(row.says, names) for row in found}
     return {**names, **{code: f"{text[:1].upper()}{text[1:]}" for code, text in said.items()}}
 
 

@@ -12,6 +12,7 @@ from api.pages.rendering import Page, called, clause_said, render
 from ledger.desk.choices import Choices
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import names_in_season
+from ledger.questions.plain_words import with_titles
 from ledger.questions.reminder_letter import Overdue, reminder_letter
 from ledger.values import Code, viet_day
 
@@ -36,7 +37,8 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
 
     owed = [(called(unit, names), [said(one) for one in of]) for unit, of in answer.by_unit]
     if answer.by_head:
-        head = f"{called(answer.head, names)} (cụm, khối trưởng)" if answer.head else answer.name
+        title = with_titles(ledger, "cụm, khối trưởng", [cluster])
+        head = f"{called(answer.head, names)} ({title})" if answer.head else answer.name
         owed.insert(0, (head, [said(one) for one in answer.by_head]))
     return render(
         request,

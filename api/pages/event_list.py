@@ -38,6 +38,7 @@ from ledger.questions.event_list import (
     whole_list,
 )
 from ledger.questions.officials import with_official
+from ledger.questions.plain_words import role_at
 from ledger.refusals import Invalid
 from ledger.values import Code
 from ledger.workbooks.events import sheet_of_events
@@ -259,11 +260,6 @@ def _trail(season: str, asked: ListAsked, names: NamesView) -> tuple[tuple[str, 
     return (*trail, ("Các việc đã ghi", f"{at}/events"))
 
 
-def _at_work(role: str, body: str) -> str:
-    """Return a role with its body, whose name may say it already."""
-    return body if role in body else f"{role}, {body}"
-
-
 def _choices(
     ledger: Ledger, season: SeasonListed, names: Mapping[str, str], reader: str
 ) -> dict[str, dict[str, str]]:
@@ -271,7 +267,7 @@ def _choices(
     clusters = {c.cluster: c.name for c in season.clusters}
     persons = {
         p.person: "; ".join(
-            dict.fromkeys(_at_work(r.role.viet, names.get(r.body, r.body)) for r in p.roles)
+            dict.fromkeys(role_at(r.role.viet, names.get(r.body, r.body)) for r in p.roles)
         )
         for p in people(ledger)
     }

@@ -89,7 +89,7 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
         Code | None, Called("Mã", "Mã của năm sau; bỏ trống thì sổ tự đặt.", "2025"), NEW_CODE
     ] = None,
     name: Annotated[
-        Name | None, Called("Tên năm sau", "Như sẽ ghi trên các trang.", "Năm thi đua 2025")
+        Name | None, Called("Tên năm sau", "Tên này sẽ hiện trên các trang.", "Năm thi đua 2025")
     ] = None,
     starts_on: StartsOn | None = None,
     ends_on: EndsOn | None = None,
