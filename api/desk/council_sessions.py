@@ -88,7 +88,7 @@ def next_matter(
         unit = called(others[0].raised_by, names)
         steps.append((f"Việc tiếp theo: ý kiến của {unit}", sheets[others[0].dispute]))
     elif ballots := _ballots(ledger, hat, season):
-        level = ballots[0].asked["level"]
+        level = str(ballots[0].asked["level"])
         award = rules_at_hand(ledger, season).award_name(level)
         form = hat.form_of(AWARD_BALLOT, season=season, level=level)
         steps.append((f"Việc tiếp theo: bỏ phiếu đề nghị {award}", form))
