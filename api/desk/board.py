@@ -11,16 +11,17 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.desk.hats import Hat, Worn
 from api.desk.places import about
-from api.pages.places import address_of
+from api.pages.places import address_of, places
 from api.pages.rendering import CutAsked, Page, render
-from api.pages.tasks import agenda, of_duties, of_turns
+from api.pages.tasks import Task, agenda, of_duties, of_turns
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
 from ledger.desk import letters, shared
+from ledger.ledger import Ledger
 from ledger.questions.board import Board, WorkView, board
 from ledger.questions.directory import names_in_season
-from ledger.questions.present_roles import at_work
+from ledger.questions.present_roles import at_work, bygone_seasons
 from ledger.questions.reminder_letter import days_of_reminders
 from ledger.questions.turns import turns
 from ledger.values import Code
@@ -49,6 +50,8 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     waiting = turns(ledger, season, hat.actor) if cut == (None, None) else ()
     tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
     tasks += of_duties(hat, season, answer.own)
+    bygone = bygone_seasons(ledger, ledger.today()) - {season}
+    tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
     return render(
         request,
         "desk/board.html",
@@ -56,7 +59,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         hat=hat,
         names=names,
         answer=answer,
-        agenda=agenda(tasks, answer.on, len(ready)),
+        agenda=agenda(tasks, answer.on, len(ready), bygone),
         others=[list(rows) for _, rows in groupby(answer.others, key=attrgetter("due", "name"))],
         presented=presented,
         ready=ready,
@@ -80,6 +83,14 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         ),
         reminder_of=lambda work: _reminder(hat, season, work, answer.on),
     )
+
+
+def _left_in(ledger: Ledger, hat: Hat, seasons: frozenset[str]) -> list[Task]:
+    """Return what still waits for a role in some other seasons."""
+    by = hat.actor
+    found = places(ledger, at_work(ledger, by.person, ledger.today()), by.person, only=seasons)
+    own = (place for place in found if (place.role.body, place.role.role) == (by.body, by.role))
+    return [task for place in own for task in place.tasks]
 
 
 def _with_late_units(answer: Board) -> list[str]:

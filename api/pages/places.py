@@ -1,6 +1,6 @@
 """What somebody needs first on the start page, for each role: what waits for it, and its pages."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -61,12 +61,18 @@ class RoleOverview(NamedTuple):
     """All that waits for the role."""
 
 
-def places(ledger: Ledger, at: AtWork, person: str) -> tuple[RoleOverview, ...]:
-    """Return what each role of a person needs first in each of its seasons, the running first."""
+def places(
+    ledger: Ledger, at: AtWork, person: str, only: Collection[str] | None = None
+) -> tuple[RoleOverview, ...]:
+    """Return what each role of a person needs first in each of its seasons, the running first.
+
+    `only` names the seasons to look at.
+    """
     seasons = dict.fromkeys([at.season, *(s for role in at.roles for s in role.seasons)])
     working = [
         (role, season)
         for season in seasons
+        if only is None or season in only
         for role in at_work(ledger, person, ledger.today(), season).roles
         if season in role.seasons
     ]

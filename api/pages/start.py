@@ -42,7 +42,7 @@ from ledger.questions.directory import (
     people,
 )
 from ledger.questions.own_card import own_disagreements
-from ledger.questions.present_roles import NOWHERE, PresentRole, at_work
+from ledger.questions.present_roles import NOWHERE, PresentRole, at_work, bygone_seasons
 from ledger.rulebook.regulation import Regulation
 
 router = APIRouter(include_in_schema=False, route_class=Route)
@@ -93,7 +93,10 @@ def start(request: Request, ledger: Asked) -> Response:
         return render(
             request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
         )
-    own = places(ledger, at, caller.person) if caller else ()
+    everywhere = places(ledger, at, caller.person) if caller else ()
+    bygone = bygone_seasons(ledger, ledger.today())
+    own = [place for place in everywhere if place.season not in bygone] or everywhere
+    tasks = [task for place in everywhere for task in place.tasks]
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     presented = sum(form.presented is not None for form in waiting)
     return render(
@@ -112,7 +115,7 @@ def start(request: Request, ledger: Asked) -> Response:
         preparations=preparations(ledger, caller.person, at.roles) if caller else (),
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=own,
-        agenda=agenda([task for place in own for task in place.tasks], ledger.today(), presented),
+        agenda=agenda(tasks, ledger.today(), presented, bygone),
         waiting=waiting,
         disagreements=[
             (place.season, place.role.body, one)

@@ -1,6 +1,6 @@
 """What waits for somebody (việc đang chờ), ranked alike on the start page and on the board."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import NamedTuple
@@ -8,14 +8,13 @@ from typing import NamedTuple
 from api.pages.hat import Hat
 from ledger.acts.act import ACTIONS
 from ledger.questions.board import WorkView
+from ledger.questions.present_roles import STALE
 from ledger.questions.turns import Turn
 
 FIRST = 3
 """How many tasks are shown before the rest is folded."""
 PRESSING = timedelta(days=7)
 """What is due within this time comes before what has no day."""
-STALE = timedelta(days=90)
-"""What is overdue by more than this is a finding, and no longer the first thing to do."""
 
 _COUNTS = ("Một", "Hai", "Ba", "Bốn", "Năm", "Sáu", "Bảy", "Tám", "Chín")
 
@@ -43,6 +42,8 @@ class Agenda(NamedTuple):
     later: Sequence[Task]
     stale: Sequence[Task]
     presented: int = 0
+    left: Sequence[tuple[str, Sequence[Task]]] = ()
+    """What each bygone season still lacks."""
 
     @property
     def answer(self) -> str:
@@ -55,13 +56,16 @@ class Agenda(NamedTuple):
             return f"{_COUNTS[count - 1] if count <= len(_COUNTS) else count} việc đang chờ anh/chị"
         if self.stale:
             return f"Không có việc mới; còn {len(self.stale)} việc quá hạn đã lâu"
-        return "Không có việc nào đang chờ anh/chị"
+        return "Không có việc mới" if self.left else "Không có việc nào đang chờ anh/chị"
 
 
-def agenda(tasks: Sequence[Task], on: date, presented: int = 0) -> Agenda:
+def agenda(
+    tasks: Sequence[Task], on: date, presented: int = 0, bygone: Collection[str] = ()
+) -> Agenda:
     """Return tasks ranked: late or due soon, then without a day, then the others.
 
     An act that waits both with a day and without one is listed once: with its day, unless stale.
+    The tasks of bygone seasons are kept apart.
     """
 
     def of(found: Iterable[Task]) -> set[tuple[str, str | None, str]]:
@@ -75,8 +79,12 @@ def agenda(tasks: Sequence[Task], on: date, presented: int = 0) -> Agenda:
     dayless = [task for task in tasks if not task.due and not of([task]) & timely]
     waiting = of(dayless)
     stale = [task for task in tasks if task.late > STALE.days and not of([task]) & waiting]
-    live, shown = sorted([*dated, *dayless], key=rank), max(FIRST - presented, 0)
-    return Agenda(live[:shown], live[shown:], sorted(stale, key=rank), presented)
+    ranked = [*sorted([*dated, *dayless], key=rank), *sorted(stale, key=rank)]
+    now = [task for task in ranked if task.season not in bygone]
+    live, shown = [task for task in now if task.late <= STALE.days], max(FIRST - presented, 0)
+    over = dict.fromkeys(task.season for task in tasks if task.season in bygone)
+    left = [(season, [task for task in ranked if task.season == season]) for season in over]
+    return Agenda(live[:shown], live[shown:], now[len(live) :], presented, left)
 
 
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str) -> list[Task]:

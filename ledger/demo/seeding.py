@@ -22,10 +22,10 @@ from ledger.demo import (
 )
 from ledger.demo.letterheads import type_letterheads
 from ledger.demo.office_hours import office_time
-from ledger.demo.persons import ADMIN, CLERK, STANDING
+from ledger.demo.persons import ADMIN, STANDING
 from ledger.demo.places import COUNCIL, RUNNING, SEASON
-from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION
-from ledger.demo.steps import PREFIX, RUNNING_STEPS, STEPS, DemoSeeder, Step, paper
+from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, span
+from ledger.demo.steps import PREFIX, RUNNING_STEPS, STEPS, DemoSeeder, Step
 from ledger.ledger import Ledger
 from ledger.season_files import init
 from ledger.values import viet_day
@@ -34,8 +34,6 @@ FOUNDED = date(2024, 1, 1)
 COUNCIL_NAME = "Hội đồng Thi đua - Khen thưởng quận Mẫu"
 LAST = f"{PREFIX}.{max(STEPS).isoformat()}."
 """Prefix of the command ids of the last day."""
-CLOSED = date(2025, 3, 31)
-"""When the finished season is closed, to make room for the running one."""
 CHAPTERS = (
     year, reviews, awards, award_procedure, story, story_end, working_year, running, running_end,
 )  # fmt: skip
@@ -69,7 +67,7 @@ def seed_state(ledger: Ledger) -> SeedState:
     last = journal.history(story_end.AWARD_OF_B)
     if not any((r.command or "").startswith(LAST) for r in last):
         return "BEGUN"
-    goes_on = _is_closed(ledger) or _at_story_times(ledger)  # that of an earlier release ends here
+    goes_on = _loaded_on(ledger) or _at_story_times(ledger)  # that of an earlier release ends here
     return "BEGUN" if goes_on and not running_end.is_told(ledger) else "TOLD"
 
 
@@ -91,14 +89,15 @@ def seed(
     """Record the demo, or the rest of it after an interruption; `owner` founds the ledger.
 
     `report` is called at the beginning of each day. If the demo is complete, nothing is recorded.
-    Where the log may have signed something, the events get the clock's time and not their story's.
+    Where the log may have signed something, or anybody else has recorded, the events get the
+    clock's time and not their story's.
     Refused: the ledger has other data.
     """
     state = seed_state(ledger)
     if state == "TOLD":
         return summary(ledger)
     seeder = DemoSeeder(ledger, FOUNDED)
-    if _is_unsigned(ledger) and (state == "EMPTY" or _at_story_times(ledger)):
+    if _is_unsigned(ledger) and (state == "EMPTY" or _has_only_the_story(ledger)):
         seeder.ledger = owner = owner.at_given_times(seeder.time)
     init(
         owner,
@@ -110,12 +109,13 @@ def seed(
         from_day=FOUNDED,
     )
     seeder.loaded_on = _loaded_on(ledger) or ledger.latest_day()
+    opens, _ = span(seeder.loaded_on)
     for day, steps in sorted(_days(seeder.loaded_on).items()):
-        if day == CLOSED and not _is_closed(ledger):
+        if day == opens and not _loaded_on(ledger):
             type_letterheads(ledger)  # as the leaders of the season that ends
         report(day)
         seeder.day(day)
-        seeder.season = RUNNING if day > CLOSED else SEASON
+        seeder.season = RUNNING if day >= opens else SEASON
         for step in steps:
             step(seeder)
     return summary(ledger)
@@ -130,22 +130,7 @@ def share_loaded(ledger: Ledger, day: date) -> float:
 def _days(loaded_on: date) -> dict[date, list[Step]]:
     """Return the steps of both seasons by their days."""
     under_way = {loaded_on - timedelta(ago): steps for ago, steps in RUNNING_STEPS.items()}
-    return {**STEPS, CLOSED: [_close], **under_way}
-
-
-def _close(t: DemoSeeder) -> None:
-    t.put(
-        "season.close",
-        SEASON,
-        CLERK.actor(),
-        reason="Đã tổng kết và trao thưởng",
-        document=paper("Thông báo mẫu số 09/TB-HĐTĐKT ngày 31/03/2025"),
-    )
-
-
-def _is_closed(ledger: Ledger) -> bool:
-    """Tell whether the demo itself has closed the finished season."""
-    return bool(ledger.journal.of_command(CLERK.id, f"{PREFIX}.{CLOSED.isoformat()}.001"))
+    return {**STEPS, **under_way}
 
 
 def _loaded_on(ledger: Ledger) -> date | None:
@@ -164,6 +149,14 @@ def _is_unsigned(ledger: Ledger) -> bool:
 
 def _at_story_times(ledger: Ledger) -> bool:
     return ledger.journal.at(1).recorded_at == office_time(FOUNDED, 0)
+
+
+def _has_only_the_story(ledger: Ledger) -> bool:
+    """Tell whether the loading began at the story's times, and nothing else was recorded since."""
+    return _at_story_times(ledger) and all(
+        r.command == LEDGER_INIT.act or (r.command or "").startswith(f"{PREFIX}.")
+        for r in ledger.journal.all()
+    )
 
 
 def summary(ledger: Ledger) -> DemoSummary:

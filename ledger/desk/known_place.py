@@ -35,7 +35,7 @@ from ledger.questions.award_candidates import awaited_awards, award_by_place
 from ledger.questions.clauses import rules_at_hand
 from ledger.questions.criteria_source import CriteriaSource, criteria_source
 from ledger.questions.directory import standing_bodies
-from ledger.questions.present_roles import at_work, seasons_of
+from ledger.questions.present_roles import at_work, bygone_seasons, seasons_of
 from ledger.questions.season_names import season_names
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
@@ -179,8 +179,10 @@ class KnownPlace:
 
     @property
     def open_season(self) -> str:
-        """Return the role's only open season; empty if it has several or none."""
-        return next(iter(self._open), "") if len(self._open) == 1 else ""
+        """Return the role's only open season, bygone ones aside; empty if not exactly one."""
+        bygone = bygone_seasons(self._ledger, self._ledger.today())
+        seasons = [season for season in self._open if season not in bygone] or self._open
+        return seasons[0] if len(seasons) == 1 else ""
 
     @cached_property
     def _open(self) -> tuple[str, ...]:

@@ -4,7 +4,7 @@ The open seasons of a council are worked on side by side. If it has none, its la
 """
 
 from collections.abc import Collection, Iterator, Sequence
-from datetime import date
+from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.actors import Role
@@ -16,6 +16,9 @@ from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import councils_served, roles_of, standing_bodies
 from ledger.rulebook.leadership import Leads, leaders_called
 from ledger.rulebook.regulation import BODIES
+
+STALE = timedelta(days=90)
+"""What ended or was due longer ago than this is no longer the first thing to do."""
 
 _LEADS: dict[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
 
@@ -29,6 +32,11 @@ _SEASONS = (
     " where starts_on is not null order by closed, starts_on > %s, starts_on desc, season"
 )
 """Open seasons first, and among them those that have begun, the latest first."""
+_BYGONE = (
+    "select season from reading.season s where not closed and ends_on < %s and exists ("
+    " select from reading.season later where later.council = s.council and not later.closed"
+    " and later.starts_on > s.ends_on and later.starts_on <= %s)"
+)
 _COUNCILS = "select cluster, council from reading.cluster where cluster = any(%s)"
 
 
@@ -72,6 +80,16 @@ def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) ->
     """
     key = ("at work", person, on, season)
     return ledger.kept.answer(_RESTS_ON, key, lambda: _at_work(ledger, person, on, season))
+
+
+def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:
+    """Return the seasons that nobody closed, though they are long over and a later one runs."""
+
+    def ask() -> frozenset[str]:
+        with ledger.glancing() as connection:
+            return frozenset(code for (code,) in connection.execute(_BYGONE, (on - STALE, on)))
+
+    return ledger.kept.answer({"season"}, ("bygone", on), ask)
 
 
 def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:

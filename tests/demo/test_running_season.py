@@ -120,6 +120,18 @@ def test_where_the_log_may_have_signed_the_events_get_the_clocks_time(empty, tmp
     assert all(r.recorded_at > began for r in service.journal.all())
 
 
+def test_an_interrupted_load_gives_no_times_once_somebody_else_has_recorded(empty):
+    service, owner, _ = empty
+    with pytest.raises(StopError):
+        demo.seed(service, owner, stop_at(date(2024, 1, 4)))
+    _open(service, "2029")
+    real = service.journal.at(service.journal.head()[0])
+    with pytest.raises(StopError):
+        demo.seed(service, owner, stop_at(min(day for day in STEPS if day.month > 1)))
+    later = service.journal.since(real.position)
+    assert min(r.recorded_at for r in later) > real.recorded_at
+
+
 def test_the_proof_of_an_event_of_the_story_says_since_when_it_holds(empty, tmp_path):
     service, owner, _ = empty
     with pytest.raises(StopError):
@@ -158,6 +170,17 @@ def test_every_role_finds_work_and_none_is_overdue(whole):
 
 
 @pytest.mark.slow
+def test_the_finished_season_still_takes_what_earlier_programs_record(postgres, template):
+    body = ACTIONS["year.register-model"].body(
+        kind="MODEL", title="Một cửa không giấy", sent_to=["COUNCIL"], on="2024-01-22"
+    )
+    with whole_demo(postgres, template) as ledger:
+        place = {"season": "2024", "cluster": "CUM-06"}
+        put(ledger, "year.register-model", place, body, by=member("PA"), command="model-2024-01")
+        assert len(ledger.journal.history("year/2024/CUM-06")) == 25
+
+
+@pytest.mark.slow
 def test_an_interrupted_load_goes_on_another_day_and_is_the_demo_until_a_third_season(empty):
     service, owner, address = empty
     service.today = owner.today = lambda: LEAP_DAY
@@ -177,7 +200,7 @@ def test_a_demo_of_an_earlier_release_is_whole_with_its_one_season(empty, tmp_pa
     service, owner, _ = empty
     service.log = LogView(tmp_path, verify)  # as then, the events get the clock's time
     with pytest.raises(StopError):
-        demo.seed(service, owner, stop_at(seeding.CLOSED))
+        demo.seed(service, owner, stop_at(max(STEPS) + timedelta(1)))
     assert (demo.seed_state(service), demo.demo_only(service)) == ("TOLD", True)
     assert demo.seed(service, owner).events == 1512
     _open(service, RUNNING)

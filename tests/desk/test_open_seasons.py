@@ -1,5 +1,6 @@
 """The seasons that are open are worked on side by side, each by the people of its own council."""
 
+import re
 from datetime import date, datetime
 
 import pytest
@@ -81,6 +82,20 @@ def test_a_page_says_its_season_and_its_links_stay_in_it(two_seasons, at_desk):
     roles = [h.text for h in start.main.all("h2") if h.attributes.get("id", "").startswith("place")]
     assert [role[-8:] for role in roles][:2] == ["năm 2024", "năm 2025"]
     assert set(start.links) >= {f"{desk}/seasons/{year}/work" for year in (2024, 2025)}
+
+
+@pytest.mark.parametrize(
+    ("today", "bygone"), [(date(2025, 3, 31), False), (date(2025, 4, 1), True)]
+)
+def test_what_a_season_long_over_lacks_is_counted_and_folded(two_seasons, at_desk, today, bygone):
+    two_seasons.stand.ledger.today = lambda: today
+    clerk, desk = at_desk(member(A).person), f"/desk/{A}:MEMBER"
+    for path in ("/", f"{desk}/work"):
+        folds = [fold.text for fold in clerk.read(path).main.all("summary")]
+        assert any(re.fullmatch(r"Năm 2024 còn \d+ việc chưa xong", f) for f in folds) == bygone
+    assert "Năm 2024 còn" not in clerk.read(f"{desk}/seasons/2024/work").main.text
+    form = clerk.read(f"{desk}/acts/year.register-model").main
+    assert any(one.attributes.get("name") == "season" for one in form.all("select")) != bygone
 
 
 def test_the_weekly_letter_names_what_is_owed_in_each_open_season(two_seasons):
