@@ -23,6 +23,8 @@ MOST = 20_000
 """The most answers that are cached: a ledger has many pages and may not change for months."""
 _FAR = 1_000
 """After more new events than this, the whole cache is cleared."""
+_ERASES = "erasure"
+"""The kind of stream whose events take words out of any other, so they clear the whole cache."""
 _CHANGED = (
     "select position, array(select distinct originator_id from ledger.events"
     " where notification_id > greatest(%s, position - %s)) from ledger.head"
@@ -58,7 +60,7 @@ class Kept:
         upto, streams = row or (0, [])
         changed = {*streams, *(stream.partition("/")[0] for stream in streams)}
         with self._lock:
-            if known < 0 or upto - known > _FAR or len(self._changed) > MOST:
+            if known < 0 or upto - known > _FAR or len(self._changed) > MOST or _ERASES in changed:
                 self._begun = max(self._upto, upto)  # first: other threads read without the lock
                 self._answers, self._changed = {}, {}
             else:

@@ -392,6 +392,21 @@ def viet(number: Decimal | None) -> str:
     return f"{number:,.2f}".translate(_PRINTED)
 
 
+def viet_whole(points: Decimal | None) -> str:
+    """Return points without decimals that are noughts."""
+    return viet(points).removesuffix(",00")
+
+
+def viet_count(count: int) -> str:
+    """Return a count as in a sentence: in words up to ten.
+
+    >>> viet_count(6), viet_count(12)
+    ('sáu', '12')
+    """
+    words = ("không", "một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười")
+    return words[count] if count < len(words) else str(count)
+
+
 def viet_day(given: date) -> str:
     """Return a date as in official documents: 05/02/2025."""
     return f"{given.day:02d}/{given.month:02d}/{given.year}"

@@ -2,9 +2,11 @@
 
 import re
 from collections.abc import Iterator
+from datetime import date, datetime
 from unicodedata import normalize
 
 from ledger.desk.forms import Typed
+from ledger.values import VIETNAM
 
 _DAY = re.compile(
     r"ngày (\d{1,2})(?:[/.-]| tháng )(\d{1,2})(?:[/.-]| năm )(\d{4})\b", re.IGNORECASE
@@ -19,8 +21,9 @@ _SAID = {"number": "số", "symbol": "ký hiệu", "date": "ngày", "subject": "
 def details_in(line: str) -> dict[str, str]:
     """Return the details that a line gives beyond doubt, as somebody would type them.
 
-    What follows «về việc» may name other documents, so the number is looked for before it. The
-    issuer is never read: its spelling decides whether two references mean the same document.
+    What follows «về việc» may name other documents and days, so number and day are looked for
+    before it. The issuer is never read: its spelling decides whether two references mean the same
+    document.
 
     >>> details_in("Quyết định số 30/QĐ-HĐTĐKT ngày 23/12/2024")
     {'number': '30', 'symbol': 'QĐ-HĐTĐKT', 'date': '23/12/2024'}
@@ -28,14 +31,23 @@ def details_in(line: str) -> dict[str, str]:
     line = " ".join(normalize("NFC", line).split())
     found: dict[str, str] = {}
     subject = _SUBJECT.search(line)
-    numbers = list(_NUMBER.finditer(line[: subject.start()] if subject else line))
+    head = line[: subject.start()] if subject else line
+    numbers = list(_NUMBER.finditer(head))
     if len(numbers) == 1:
         found |= numbers[0].groupdict()
-    if len(days := _DAY.findall(line)) == 1:
+    if len(days := _DAY.findall(head)) == 1 and _has_come(*days[0]):
         found["date"] = "/".join(days[0])
     if subject:
         found["subject"] = subject[0][0].upper() + subject[0][1:]
     return found
+
+
+def _has_come(day: str, month: str, year: str) -> bool:
+    """Tell whether a document can bear a day; a wrong guess would get the whole form refused."""
+    try:
+        return date(int(year), int(month), int(day)) <= datetime.now(VIETNAM).date()
+    except ValueError:
+        return False
 
 
 def with_details_read(typed: Typed) -> Typed:

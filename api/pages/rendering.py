@@ -52,7 +52,7 @@ from ledger.refusals import Unknown
 from ledger.rulebook.regulation import DEFAULT, SILENT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under
 from ledger.rulebook.validity import out_of_date
-from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment
+from ledger.values import VIETNAM, end_of_day, viet, viet_day, viet_moment, viet_whole
 
 
 class Page(NamedTuple):
@@ -565,6 +565,7 @@ def _environment() -> Environment:
         local_day=lambda at: at.astimezone(VIETNAM).date(),
         instant=instant,
         signed=signed,
+        whole=viet_whole,
         uncapped=lambda text: text[:1].lower() + text[1:],
         said=said,
         award=award_said,
@@ -585,7 +586,6 @@ def _environment() -> Environment:
         item=lambda code, on=None: item_named(_DRAWN.get().ledger, code, on),
         at=role_at,
         address=address,
-        clause_said=clause_said,
     )
     environment.globals.update(
         words=words,

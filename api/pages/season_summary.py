@@ -17,11 +17,10 @@ from ledger.questions.season_overview import ClusterOverview, progress
 from ledger.questions.standings import Standing
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layers_under
-from ledger.values import viet_day
+from ledger.values import viet_count, viet_day
 
 MOST_URGENT = 3
 _MOST_NAMED = 4
-_NUMBERS = ("không", "một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười")
 
 
 class ScoringStep(NamedTuple):
@@ -96,8 +95,7 @@ def _at_step(rows: Sequence[Standing], steps: Sequence[ScoringStep], step: Scori
 
 def _counted(clusters: Sequence[ClusterOverview]) -> str:
     kinds = sorted({"khối" if cluster.kind == "KHOI" else "cụm" for cluster in clusters})
-    count = len(clusters)
-    return f"{_NUMBERS[count] if count < len(_NUMBERS) else count} {', '.join(kinds)}"
+    return f"{viet_count(len(clusters))} {', '.join(kinds)}"
 
 
 def most_urgent(breaches: Sequence[Urgent], waiting: Sequence[Urgent]) -> list[Urgent]:

@@ -10,13 +10,12 @@ from ledger.acts.act import ACTIONS
 from ledger.questions.board import WorkView
 from ledger.questions.present_roles import STALE
 from ledger.questions.turns import Turn
+from ledger.values import viet_count
 
 FIRST = 3
 """How many tasks are shown before the rest is folded."""
 PRESSING = timedelta(days=7)
 """What is due within this time comes before what has no day."""
-
-_COUNTS = ("Một", "Hai", "Ba", "Bốn", "Năm", "Sáu", "Bảy", "Tám", "Chín")
 
 
 class Task(NamedTuple):
@@ -53,7 +52,7 @@ class Agenda(NamedTuple):
         'Ba việc đang chờ anh/chị'
         """
         if count := len(self.first) + len(self.later) + self.presented:
-            return f"{_COUNTS[count - 1] if count <= len(_COUNTS) else count} việc đang chờ anh/chị"
+            return f"{viet_count(count).capitalize()} việc đang chờ anh/chị"
         if self.stale:
             return f"Không có việc mới; còn {len(self.stale)} việc quá hạn đã lâu"
         return "Không có việc mới" if self.left else "Không có việc nào đang chờ anh/chị"

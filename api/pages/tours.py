@@ -20,7 +20,9 @@ from ledger.questions.turns import turns
 from ledger.values import viet
 
 COOKIE = "thidua_tour"
-RESTS_ON = frozenset({"scorecard", "dispute", "award", "role", "season", "cluster", "unit"})
+RESTS_ON = frozenset(
+    {"scorecard", "criteria", "dispute", "award", "role", "season", "cluster", "unit"}
+)
 """The kinds of streams from which it follows what the tours are about."""
 
 Cast = Mapping[str, str]

@@ -13,7 +13,7 @@ from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from typing import Literal, NamedTuple
 
 from ledger.questions.explanation import Explanation
-from ledger.values import viet
+from ledger.values import viet, viet_whole
 
 Kind = Literal["total", "rise", "fall", "still"]
 
@@ -168,7 +168,7 @@ def _ticks(low: Decimal, high: Decimal) -> tuple[Tick, ...]:
     first = (low / every).to_integral_value(ROUND_CEILING)
     last = (high / every).to_integral_value(ROUND_FLOOR)
     marks = [every * n for n in range(int(first), int(last) + 1)]
-    return tuple(Tick(_place(mark, low, high), _mark(mark)) for mark in marks)
+    return tuple(Tick(_place(mark, low, high), viet_whole(mark)) for mark in marks)
 
 
 def _round_step(least: Decimal) -> Decimal:
@@ -179,7 +179,3 @@ def _round_step(least: Decimal) -> Decimal:
             if step * times >= least:
                 return step * times
         step *= 10
-
-
-def _mark(value: Decimal) -> str:
-    return viet(value).removesuffix(",00")

@@ -1,5 +1,7 @@
 """Lawful erasure: ordered by two persons, carried out with the order, and by nothing else."""
 
+from contextvars import copy_context
+
 import psycopg
 import pytest
 
@@ -60,6 +62,19 @@ def at(stand, statement, *params):
 def erased(stand):
     with psycopg.connect(stand.owner) as owner:
         return what_is_erased(owner)
+
+
+def test_no_kept_answer_outlasts_an_order(told):
+    office, position = told
+    kept = office.stand.ledger.kept
+
+    def request(answer):
+        kept.look()
+        return kept.answer({"evidence"}, "words", lambda: answer)
+
+    assert [copy_context().run(request, words) for words in (SECRET, "")] == [SECRET, SECRET]
+    order(office, position)
+    assert copy_context().run(request, "") == ""
 
 
 def test_what_is_ordered_gone_is_nowhere_and_everything_else_stands(told):

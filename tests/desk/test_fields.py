@@ -83,6 +83,9 @@ def test_every_act_can_be_drawn_without_a_ledger():
         ("Số 5/BC, về việc sửa số 4/BC", ("5", "BC", "Về việc sửa số 4/BC")),
         ("Số 5/BC ngày 02/12/2024 và số 6/BC ngày 03/12/2024", ()),
         ("Biên bản họp 12/2024", ()),
+        ("Số 5/CV về việc họp ngày 20/12/2024", ("5", "CV", "Về việc họp ngày 20/12/2024")),
+        ("Giấy mời họp ngày 20/12/2999", ()),
+        ("Số 5/BC ngày 31/02/2024", ("5", "BC")),
     ],
 )
 def test_only_what_is_beyond_doubt_is_read_from_the_line_of_a_document(line, details):
