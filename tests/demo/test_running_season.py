@@ -155,6 +155,7 @@ def test_what_was_known_on_a_day_and_what_was_recorded_late_have_true_answers(wh
         if (at.date() - recorded.on).days > 4:  # January's files count from the first of the month
             late.add(recorded.on)
     assert late == {*RECORDED_LATE}
+    assert seeding._has_only_the_story(whole)  # so it goes on at its times, wherever it stopped
 
 
 @pytest.mark.slow
