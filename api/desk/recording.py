@@ -393,7 +393,7 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
         unit = names.get(codes[1], codes[1])
         yield f"Tải gói chứng cứ về {unit}", f"/seasons/{codes[0]}/units/{codes[1]}/evidence"
     elif kind == "dispute":
-        yield f"Ý kiến khác nhau {codes[1]}", f"/seasons/{codes[0]}/disputes/{codes[1]}/hearing"
+        yield "Trang của ý kiến này", f"/seasons/{codes[0]}/disputes/{codes[1]}/hearing"
     elif kind == "year":
         cluster = names.get(codes[1], codes[1])
         yield f"Lịch của {cluster}", f"/seasons/{codes[0]}/clusters/{codes[1]}/calendar"

@@ -209,12 +209,12 @@ def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | N
 
 
 def brief(figure: Decimal) -> str:
-    """Return a figure without needless zeros, and never rounded up to a threshold.
+    """Return a figure with two decimals or none, and never rounded up to a threshold.
 
     >>> brief(Decimal("899.999")), brief(Decimal("968.50")), brief(Decimal("1000.00"))
-    ('899,99', '968,5', '1.000')
+    ('899,99', '968,50', '1.000')
     """
-    return viet(figure.quantize(Decimal("0.01"), ROUND_FLOOR)).rstrip("0").rstrip(",")
+    return viet(figure.quantize(Decimal("0.01"), ROUND_FLOOR)).removesuffix(",00")
 
 
 def _lines(axis: BarScale, limits: Sequence[Threshold]) -> tuple[AxisLine, ...]:

@@ -56,7 +56,8 @@ class PresentRole(NamedTuple):
     @property
     def viet(self) -> str:
         """Return the role as people say it, with the body, whose name may say it already."""
-        return self.name if self.title in self.name else f"{self.title}, {self.name}"
+        said = self.role is Role.COUNCIL or self.title in self.name
+        return self.name if said else f"{self.title}, {self.name}"
 
 
 class AtWork(NamedTuple):

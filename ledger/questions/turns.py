@@ -48,6 +48,12 @@ _SCORERS = frozenset(
 )  # fmt: skip
 _ALSO_SCORERS = frozenset({Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE})
 """Who else can be given lines to score under an office's own regulation."""
+_MATTERS = {
+    "SCORE": "điểm tiêu chí {}",
+    "CRITERION": "cách hiểu tiêu chí {}",
+    "ELIGIBILITY": "điều kiện khen thưởng",
+    "RANKING": "xếp hạng",
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -276,8 +282,11 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         return
     for row in disputes(ledger, season, state="OPEN").disputes:
         if row.turn and (row.turn.role, row.turn.code) == (by.role.value, by.body):
-            says = f"Ý kiến khác nhau {row.dispute}: {row.next_step}"
-            yield Turn(says=says, cluster=row.cluster, dispute=row.dispute)
+            says = (
+                f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {row.next_step}"
+            )
+            units = tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by)))
+            yield Turn(says=says, cluster=row.cluster, units=units, dispute=row.dispute)
 
 
 def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:

@@ -289,7 +289,7 @@ def preparatory(of):
         of(f"{cluster}-1", "HEAD").meet("Họp trừ bị", {**there, **minutes})
     head = of("C1-1", "HEAD")
     with head.doing("Báo cáo Hội đồng quyết định ý kiến khác nhau"):
-        head.turn_to("Ý kiến khác nhau YK-01")
+        head.turn_to("Ý kiến khác nhau về điểm tiêu chí")
         head.click("main >> text=Báo cáo Hội đồng quyết định")
         head.fill({"reason": "Chưa thống nhất được tại họp trừ bị"})
         head.record()
@@ -303,7 +303,7 @@ def council(of):
     session |= {"absent_in_writing": members[4:]}
     minutes = paper("Biên bản phiên họp số 20/BB-HĐ", of.today(), "minutes")
     of("PNV").put("Ghi nhận cuộc họp đã tổ chức", {**session, **minutes})
-    secretary, dispute = of("HD"), "Ý kiến khác nhau YK-01"
+    secretary, dispute = of("HD"), "Ý kiến khác nhau về điểm tiêu chí"
     with secretary.doing("Ghi kết quả biểu quyết của Hội đồng"):
         secretary.turn_to(dispute)
         votes = {f"votes.{n}.opinion": "AGAINST" if n == 2 else "FOR" for n in range(5)}
