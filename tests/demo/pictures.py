@@ -1,4 +1,4 @@
-"""`make pictures`: photograph the demo season for the guide and the README.
+"""`make pictures`: photograph the demo for the guide and the README.
 
 It uses the fixtures of the browser tests, so pytest runs it; no run of the suite collects it.
 """
@@ -9,10 +9,10 @@ import pytest
 
 from api.pages.guide import CHAPTERS
 from tests.demo.stopping import season_until
+from tests.demo.whole import demo_application, whole_demo
 from tests.pages.test_browser import CHROMIUM
 from tests.server import CLONE
 
-CARD = "/seasons/2024/units/PA/scorecard"
 SCENES = {
     "unit": (6, "p-pf", "/desk/PF:MEMBER/acts/scorecard.submit", "table.self"),
     "head": (
@@ -21,7 +21,7 @@ SCENES = {
     "offices": (13, "p-thanh-tra", "/desk/TTQ:INSPECTORATE/inspections", ".top"),
     "standing-body": (23, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".top"),
     "council": (23, "p-hoi-dong", "/seasons/2024/disputes/YK-01/hearing", "h1"),
-    "inspector": (28, "p-giam-sat", CARD, "h1"),
+    "inspector": (28, "p-giam-sat", "/seasons/2024/units/PA/scorecard", "h1"),
 }  # fmt: skip
 """For each page of the guide: the day of December, who looks, at what, and what stands on top."""
 
@@ -29,8 +29,14 @@ SCENES = {
 @pytest.fixture(scope="module")
 def ledger(request, postgres, template):
     assert CHROMIUM, "no Chromium: set CHROMIUM_PATH, or install Debian's package chromium"
-    with season_until(postgres, template, date(2024, 12, request.param)) as known:
+    day = request.param and date(2024, 12, request.param)
+    with season_until(postgres, template, day) if day else whole_demo(postgres, template) as known:
         yield known
+
+
+@pytest.fixture(scope="module")
+def app(ledger):
+    return demo_application(ledger)
 
 
 def photograph(page, path, top, size, file):
@@ -50,7 +56,7 @@ def test_guide(open_page, name):
     photograph(page, path, top, (1024, 576), f"api/pages/static/guide/{name}.png")
 
 
-@pytest.mark.parametrize("ledger", [28], indirect=True)
+@pytest.mark.parametrize("ledger", [None], indirect=True)
 def test_readme(open_page):
     page = open_page(person="p-giam-sat", scripts=True)
-    photograph(page, CARD, ".top", (1100, 930), "docs/pictures/scorecard.png")
+    photograph(page, "/seasons/2024", ".top", (1280, 780), "docs/pictures/season.png")
