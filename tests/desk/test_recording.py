@@ -12,6 +12,7 @@ from tests.acts.conftest import (
     HEAD,
     PAPER,
     STANDING,
+    member,
 )
 from tests.acts.test_ranking import criteria
 from tests.pages.conftest import HTML, Visit
@@ -48,6 +49,14 @@ def version(page: Read) -> str:
 
 def confirm(browser: Browser, page: Read, **more: str) -> Read:
     return browser.send(page.response.url.path, _version=version(page), _do="record", **more)
+
+
+def test_a_document_in_a_list_is_one_line_too(office, at_desk):
+    form = at_desk(member(A).person).read(f"/desk/{A}:MEMBER/acts/dispute.raise").main
+    folded = {i.attributes["name"] for fold in form.all("details") for i in fold.all("input")}
+    assert {"documents.0.issuer", "documents.0.date"} <= folded
+    assert form.all("input", name="documents.0.printed")
+    assert "documents.0.printed" not in folded
 
 
 def test_a_form_is_checked_then_recorded_and_its_receipt_names_the_event(clerk):
