@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from typing import NamedTuple
 
+from api.pages.place_words import is_tied
 from api.pages.short_names import short_names
 from ledger.questions.season_overview import is_past
 from ledger.questions.standings import Standing
@@ -83,6 +84,11 @@ class Dot(NamedTuple):
     def placed(self) -> bool:
         """Whether the unit's place in its cluster gives it an award."""
         return bool(self.row.place and self.row.place.awards)
+
+    @property
+    def tied(self) -> bool:
+        """Whether it has no award yet, and one waits for a tie to be broken."""
+        return bool(self.row.place and not self.placed and is_tied(self.row.place.says))
 
 
 class DotRow(NamedTuple):
@@ -232,7 +238,7 @@ def _lines(axis: BarScale, limits: Sequence[Threshold]) -> tuple[AxisLine, ...]:
         s for n in range(-1, 9) for m in (1, 2, 5) if (s := m * Decimal(10) ** n) * 6 > span
     )
     value = max(axis.low / step, Decimal(0)).to_integral_value(ROUND_CEILING) * step
-    while value < axis.high - span / 16:
+    while value < axis.high - span / 24:
         x = axis.place(value)
         if not any(first <= x <= last for first, last in taken):
             lines.append(AxisLine(x, brief(value)))
@@ -244,7 +250,9 @@ def _in_lanes(
     dots: Sequence[Dot], short: Mapping[str, str], *, close: bool, all_named: bool
 ) -> tuple[int, tuple[Dot, ...]]:
     """Return a row's height, and its dots so that none hides another; named ones are on top."""
-    edge, pitch = (6, 7) if close else (15, 17 if any(dot.placed for dot in dots) else 12)
+    edge, pitch = (
+        (6, 7) if close else (15, 17 if any(dot.placed or dot.tied for dot in dots) else 12)
+    )
     most = _MOST_LANES // 2 if close else _MOST_LANES
     named: list[list[tuple[float, float]]] = []
     plain: list[list[tuple[float, float]]] = []

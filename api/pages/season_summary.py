@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from api.pages.dots import brief
 from api.pages.harm import kind_of, serious
+from api.pages.place_words import is_tied
 from api.pages.short_names import short_names
 from ledger.questions.award_register import AwardProgress
 from ledger.questions.calendar import FindingView
@@ -68,7 +69,7 @@ def heading(
     rows = [row for cluster in clusters for row in cluster.rows]
     scored = [cluster for cluster in clusters if progress(cluster.rows, "COUNCIL")[1]]
     if not scored:
-        return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có cụm, khối nào"
+        return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
     done = [cluster for cluster in scored if not step_reached(cluster.rows, steps)]
     verified, of = progress(rows, "COUNCIL")
     step = step_reached(rows, steps)
@@ -139,6 +140,8 @@ def breaches(
             says = f"{name}: {kind.name.lower()}" if name else kind.name
             if finding.finding == "OVER_QUOTA" and not finding.unit:
                 says = f"{name} vượt số lượng khen thưởng"
+            if finding.finding == "GRADE_AGAINST_RULES":
+                says = f"{name} được xếp loại trái quy định"
             why = for_officials(finding.says, names, about=[about] if about else []) + "."
             yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
 
@@ -154,12 +157,21 @@ def waiting(
     disputes: Sequence[DisputeRow],
     names: Mapping[str, str],
 ) -> Iterator[Urgent]:
-    """Yield the open disagreements, then, once scoring has begun, the units at each step."""
+    """Yield open disagreements, ties among final totals, and the units at each step of scoring."""
     if open_ := [row for row in disputes if row.turn]:
         since = min(row.waiting_since or row.raised_on for row in open_)
         says = f"{len(open_)} ý kiến khác nhau chưa giải quyết"
         yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
+    final = [cluster for cluster in clusters if not step_reached(cluster.rows, steps)]
+    if tied := [c.cluster for c in final if any(r.place and is_tied(r.place.says) for r in c.rows)]:
+        more = f" và {len(tied) - 1} cụm, khối khác" if len(tied) > 1 else ""
+        yield Urgent(
+            "Các đơn vị ngang nhau chưa được phân định",
+            f"{names.get(tied[0], '')}{more}.",
+            "Xem xếp hạng",
+            f"/clusters/{tied[0]}/standings",
+        )
     begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
     for step in steps if begun else ():
         there = [cluster for cluster in clusters if step_reached(cluster.rows, steps) is step]

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 _NUMBERED = re.compile(r"(Cụm|Khối) (?:thi đua )?(?:số )?(\d+|[IVX]+)\b(?=$|[,:(]| [-(])")
-_CLUSTER = re.compile(r"(?:Cụm|Khối) thi đua (?:các )?(?:trường (?=[A-ZĐ]))?(.+)")
+_CLUSTER = re.compile(r"(?:Cụm|Khối) (?:thi đua (?:các )?|các )(?:trường (?=[A-ZĐ]))?(.+)")
 _KINDS = frozenset({"Ban", "Phòng", "Phường", "Sở", "Thôn", "Trạm", "Trường", "Xã"})
 """Words that say what a unit is, though they are written like a part of its name."""
 
@@ -29,6 +29,8 @@ def short_names(codes: Iterable[str], names: Mapping[str, str]) -> dict[str, str
             short[code] = f"{numbered[1]} {numbered[2]}"
         elif cluster := _CLUSTER.match(name):
             clusters[code] = (cluster[1][0].upper() + cluster[1][1:]).split()
+        elif name.startswith(("Cụm ", "Khối ")):
+            short[code] = name
         else:
             units[code] = name.split()
     start = _shared_kind(list(units.values()))
@@ -42,7 +44,7 @@ def short_names(codes: Iterable[str], names: Mapping[str, str]) -> dict[str, str
 def _shared_kind(names: Sequence[Sequence[str]]) -> int:
     """Return how many first words all names share before their proper names begin."""
     found = 0
-    for n in range(1, min(map(len, names), default=0)):
+    for n in range(1, min(map(len, names)) if len(names) > 1 else 0):
         word = names[0][n - 1]
         if any(name[n - 1] != word for name in names):
             break

@@ -42,11 +42,15 @@ class ThresholdLine(NamedTuple):
 
 
 class Claim(NamedTuple):
-    """A disagreement from its day to its end (None: it waits), and the points that it asks more."""
+    """A disagreement from its day to its end (None: it waits), and the points that it asks more.
+
+    `stood` is the total when it was raised; without it, the total at the end of that day.
+    """
 
     raised_on: date
     ended_on: date | None
     more: Decimal
+    stood: Decimal | None = None
 
 
 class ClaimBand(NamedTuple):
@@ -84,9 +88,10 @@ def step_chart(
     def shown(on: date | None) -> date:
         return next((day for day in totals if on and day >= on), last)
 
-    asked = [
-        (c, totals[max((d for d in totals if d <= c.raised_on), default=last)]) for c in claims
-    ]
+    def total_on(on: date) -> Decimal:
+        return totals[max((day for day in totals if day <= on), default=last)]
+
+    asked = [(c, total_on(c.raised_on) if c.stood is None else c.stood) for c in claims]
     figures = [*totals.values(), *(stood + claim.more for claim, stood in asked)]
     figures.append(totals[days[0].on] - days[0].delta)
     least, most, near = min(figures), max(figures), out_of * _NEAR

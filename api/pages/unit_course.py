@@ -3,7 +3,7 @@
 Each answer is cached until something that it rests on is recorded.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
@@ -100,6 +100,7 @@ def course_of(
             row.raised_on,
             row.decided_on or (None if row.turn else day_of.get(row.position)),
             row.in_dispute,
+            _total_when_raised(row.dispute, events, rows),
         )
         for row in (one.row for one in disagreements)
         if row.in_dispute and row.unit == unit
@@ -107,11 +108,27 @@ def course_of(
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
     days = days_of(rows, later, keep)
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
-    chart = step_chart(days, dict(thresholds(rules, out_of)), out_of, claims) if days else None
+    limits = dict(thresholds(rules, out_of))
+    telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
+    chart = step_chart(days, limits, out_of, claims) if telling else None
     months = months_of(rows, events, grounds)
     return Course(
         months, days, chart, _rank(ledger, card, cut), verdicts, top, ground, disagreements
     )
+
+
+def _total_when_raised(
+    dispute: str, events: Sequence[HistoryEntry], rows: Sequence[TimelineRow]
+) -> Decimal | None:
+    """Return the total before a disagreement's first event; it may change later that day."""
+    of_it = (e for e in events if e.stream.startswith("dispute/"))
+    raised = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
+    if raised is None:
+        return None
+    before = (
+        row for row in rows if (row.event.on, row.event.position) < (raised.on, raised.position)
+    )
+    return next((row.total for row in reversed([*before]) if row.total is not None), None)
 
 
 def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictView | None:

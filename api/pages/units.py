@@ -135,12 +135,12 @@ def history_page(
     """Return everything recorded of a unit in a season."""
     answer = history(ledger, season, unit, **cut._asdict(), to=to)
     names = names_in_season(ledger, season, **cut._asdict())
-    page = _page_of("Lịch sử", answer, names, cut, "history")
     at = PageCut(answer.as_of.position, cut.valid_on)
     try:
         whole = card_page(ledger, season, unit, **at._asdict())
     except Unknown:
         whole = None
+    page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
     events = answer.entries
     course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
     return render(
@@ -235,12 +235,14 @@ def _page_of(
     names: Mapping[str, str],
     cut: PageCut,
     leaf: str,
+    *,
+    card: bool = True,
 ) -> Page:
     season, unit = answer.season, answer.unit
     name = names.get(unit, unit)
     at = f"/seasons/{season}/units/{unit}"
     cluster = getattr(answer, "cluster", None)
-    trail = [(f"{name}, năm {season}", f"{at}/scorecard")]
+    trail = [(f"{name}, năm {season}", f"{at}/scorecard" if card else f"/bodies/{unit}")]
     if cluster:
         above = (names.get(cluster, cluster), f"/seasons/{season}/clusters/{cluster}/standings")
         trail.insert(0, above)

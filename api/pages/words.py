@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from api.pages.place_words import place_gist
 from api.pages.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.aggregates.scorecard import SCORERS
@@ -34,6 +35,7 @@ __all__ = [
     "layer_names",
     "layers_under",
     "paper_number",
+    "place_gist",
     "verdict_tone",
     "verdict_words",
 ]

@@ -26,7 +26,7 @@ def unit(code, figure=None, own=None, stage="VERIFIED", out_of="1000"):
 @pytest.mark.parametrize(
     ("stages", "says"),
     [
-        ([], "Chưa có cụm, khối nào"),
+        ([], "Chưa có đơn vị nào dự thi đua"),
         ([["EMPTY", "EMPTY"]], "2 đơn vị dự thi đua; chưa đơn vị nào gửi điểm tự chấm"),
         ([["SUBMITTED", "EMPTY"]], "1 trong 2 đơn vị đã gửi điểm tự chấm"),
         ([["SUBMITTED", "REVIEW"]], "2 đơn vị đã gửi điểm tự chấm, đang chờ rà soát"),

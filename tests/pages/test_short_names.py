@@ -13,6 +13,12 @@ from api.pages.short_names import short_names
         {"Phòng Tài chính": "Tài chính", "Phòng Tài nguyên": "Tài nguyên"},
         {"Trường Tiểu học số 1": "Tiểu học số 1", "Trường Tiểu học số 2": "Tiểu học số 2"},
         {"Phòng Nội vụ": "Phòng Nội vụ", "Thanh tra": "Thanh tra"},
+        {"Chi bộ Tổ dân phố 12": "Chi bộ Tổ dân phố 12"},
+        {"Cụm các tổ dân phố phía Bắc": "Tổ dân phố phía Bắc", "Khối Đảng": "Khối Đảng"},
+        {
+            "Cụm dân cư phía Bắc": "Cụm dân cư phía Bắc",
+            "Cụm dân cư phía Nam": "Cụm dân cư phía Nam",
+        },
         {"Phường 1": "Phường 1", "Phường 2": "Phường 2"},
         {
             "Cụm thi đua số 6, các phường Mẫu A đến G": "Cụm 6",

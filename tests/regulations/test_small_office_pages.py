@@ -1,0 +1,59 @@
+"""Pages of an office with 100 points and prizes by place, which records everything on one day."""
+
+from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.regulations.test_small_seasons import C1, HUNDRED, send
+from tests.regulations.ward import SEASON, under
+
+PRIZES = """
+id = "giai"
+title = "Quy chế thi đua xã Mẫu"
+valid_from = 2026-01-01
+paper = { example = true, issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế" }
+scale = { clause = "1", total = "100.00" }
+clauses = [{ id = "1", cited = "Điều 1" }, { id = "2", cited = "Điều 2", about = ["award"] }]
+awards = [
+  { clause = "2", code = "NHAT", name = "Giải Nhất", by_place = true, places = 1 },
+  { clause = "2", code = "NHI", name = "Giải Nhì", by_place = true, places = 1 },
+]
+"""
+A, AT = UNITS[0], f"/seasons/{SEASON}"
+
+
+def test_a_tie_is_said_once_and_a_claim_keeps_its_total_after_the_decision(stand, at_desk):  # noqa: F811
+    ward, council = under(stand, PRIZES, HUNDRED), at_desk(COUNCIL.person)
+    card = f"{AT}/units/{A}/scorecard"
+    assert card not in council.read(f"{AT}/units/{A}/history").links
+    for unit, points in zip(UNITS, ("60", "60", "60", "50", "49", "48", "47"), strict=True):
+        send(ward, unit, points, "40")
+    assert not council.read(card).main.all("nav", **{"aria-label": "Chọn ngày"})
+    ward.put("cluster.open-reviews", HEAD, **C1)
+    lower = {"criterion": "1", "points": "54", "seen": "60", "reason": "Thiếu minh chứng"}
+    ward.put("scorecard.adjust", HEAD, documents=[PAPER], **lower, **ward.of(A))
+    ward.put("cluster.complete-reviews", HEAD, **C1)
+    claim = {"kind": "SCORE", "unit": A, "criterion": "1", "claimed": "60", "reason": "Đã có"}
+    ward.put("dispute.raise", member(A), code="YK1", **claim, **C1)
+    ward.put(
+        "meeting.hold", HEAD, meeting="TB", kind="PREPARATORY", chair=HEAD_UNIT, present=UNITS, **C1
+    )
+    ward.put("cluster.agree-scores", HEAD, meeting="TB", cards=[{"unit": u} for u in UNITS], **C1)
+    dispute = {"season": SEASON, "dispute": "YK1", "document": PAPER}
+    ward.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **dispute)
+    tie = "có thể được xét Giải Nhất, Giải Nhì; ngang nhau, chờ phân định"
+    hearing = council.read(f"{AT}/disputes/YK1").main.text
+    assert f"Thứ 1, {tie}" in hearing
+    assert "Thứ 3, ngoài số lượng được xét" in hearing
+    assert "phân định" not in council.read(AT).main.one("ol").text  # the totals may still change
+
+    ward.put(
+        "dispute.decide", COUNCIL, reasons="Có một phần", ballot={"members": 7, "votes_for": 6},
+        effects=[{"unit": A, "criterion": "1", "points": "57", "seen": "54"}], **dispute,
+    )  # fmt: skip
+    ward.put("cluster.verify-scores", STANDING, **C1)
+    drawn = [label.text for label in council.read(card).main.all("text")]
+    assert {"đơn vị đề nghị 100,00", "100,00", "97,00"} <= set(drawn)
+    assert council.read(f"{AT}/clusters/C1/standings").main.text.count(f"Đứng thứ 1, {tie}") == 2
+    season = council.read(AT).main
+    assert "Các đơn vị ngang nhau chưa được phân định" in season.text
+    assert season.one("ol").all("a")[-1].attributes["href"] == f"{AT}/clusters/C1/standings"
+    assert sum("chờ phân định" in cell.text for cell in season.all("td")) == 2
