@@ -62,6 +62,17 @@ def step_reached(rows: Sequence[Standing], steps: Sequence[ScoringStep]) -> Scor
     return next((s for s in steps if len({*progress(rows, s.layer)}) > 1), None)
 
 
+def slowest_first(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
+) -> list[ClusterOverview]:
+    """Return clusters by how many units lack each step, the earliest step first."""
+
+    def lacking(cluster: ClusterOverview) -> list[int]:
+        return [of - done for done, of in (progress(cluster.rows, step.layer) for step in steps)]
+
+    return sorted(clusters, key=lacking, reverse=True)
+
+
 def heading(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], *, closed: bool = False
 ) -> str:
@@ -195,7 +206,8 @@ def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
     if missing := [duty for duty in duties if duty.lateness == "MISSING"]:
         first = min(missing, key=lambda duty: duty.due)
         why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
-        yield Urgent(f"{len(missing)} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
+        count = f"{sum(len(duty.units) or 1 for duty in missing):,}".replace(",", ".")
+        yield Urgent(f"{count} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
     if coming := [duty for duty in duties if duty.lateness == "COMING"]:
         first = min(coming, key=lambda duty: duty.due)
         day = viet_day(first.due)

@@ -83,6 +83,7 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         progress=progress,
         step_reached=summary.step_reached,
         is_left_out=is_left_out,
+        slowest_first=summary.slowest_first,
     )
 
 

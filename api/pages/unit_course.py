@@ -38,7 +38,7 @@ class Rank(NamedTuple):
     shared: bool
 
 
-class Course(NamedTuple):
+class UnitCourse(NamedTuple):
     """A unit's season. `top` is the verdict on the highest award, and `ground` what limits it."""
 
     months: list[TimelineMonth]
@@ -58,14 +58,14 @@ def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T
     return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
 
 
-def course_without_card(events: tuple[HistoryEntry, ...]) -> Course:
+def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:
     """Return the course of a unit that has no scorecard."""
-    return Course(months_of(rows_of(None, events, (), ""), events), [])
+    return UnitCourse(months_of(rows_of(None, events, (), ""), events), [])
 
 
 def course_of(
     ledger: Ledger, whole: CardPage, cut: PageCut, events: tuple[HistoryEntry, ...] | None = None
-) -> Course:
+) -> UnitCourse:
     """Return the course of a unit with a card; `events` are its history, where that is at hand."""
     card, valid_on = whole.explained, cut.valid_on
     season, unit, at = card.season, card.unit, card.as_of.position
@@ -112,7 +112,7 @@ def course_of(
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
     chart = step_chart(days, limits, out_of, claims) if telling else None
     months = months_of(rows, events, grounds)
-    return Course(
+    return UnitCourse(
         months, days, chart, _rank(ledger, card, cut), verdicts, top, ground, disagreements
     )
 

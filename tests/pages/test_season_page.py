@@ -6,7 +6,7 @@ from itertools import combinations
 import pytest
 
 from api.pages.dots import dot_chart, thresholds
-from api.pages.season_summary import Urgent, heading, most_urgent, steps_of
+from api.pages.season_summary import Urgent, heading, most_urgent, slowest_first, steps_of
 from ledger.questions.season_overview import ClusterOverview
 from ledger.questions.standings import Standing
 from ledger.rulebook.regulation import from_text, regulation
@@ -47,6 +47,15 @@ def test_the_heading_says_how_far_the_season_has_come(stages, says):
         for n, of in enumerate(stages)
     ]
     assert heading(clusters, steps_of(RULES)) == says
+
+
+def test_clusters_are_ordered_by_their_step_and_then_by_the_units_that_lack_it():
+    stages = {"A": ["VERIFIED"], "B": ["AGREED"], "C": ["AGREED", "AGREED"], "D": ["SUBMITTED"]}
+    clusters = [
+        ClusterOverview(cluster=code, kind="CUM", rows=tuple(unit("U", "900", stage=s) for s in of))
+        for code, of in stages.items()
+    ]
+    assert [one.cluster for one in slowest_first(clusters, steps_of(RULES))] == [*"DCBA"]
 
 
 def test_what_waits_keeps_a_place_beside_the_worst_breaches():
