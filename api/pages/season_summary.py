@@ -7,6 +7,7 @@ from typing import NamedTuple
 from api.pages.dots import brief
 from api.pages.harm import kind_of, serious
 from api.pages.place_words import is_tied
+from api.pages.rendering import counted
 from api.pages.short_names import short_names
 from ledger.questions.award_register import AwardProgress
 from ledger.questions.calendar import FindingView
@@ -206,7 +207,7 @@ def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
     if missing := [duty for duty in duties if duty.lateness == "MISSING"]:
         first = min(missing, key=lambda duty: duty.due)
         why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
-        count = f"{sum(len(duty.units) or 1 for duty in missing):,}".replace(",", ".")
+        count = counted(sum(len(duty.units) or 1 for duty in missing))
         yield Urgent(f"{count} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
     if coming := [duty for duty in duties if duty.lateness == "COMING"]:
         first = min(coming, key=lambda duty: duty.due)
