@@ -19,11 +19,12 @@ SCENES = {
         13, "p-pc", "/desk/PC:HEAD/seasons/2024/clusters/CUM-06/review?criterion=I.3", "#open",
     ),
     "offices": (13, "p-thanh-tra", "/desk/TTQ:INSPECTORATE/inspections", ".top"),
-    "standing-body": (23, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".top"),
-    "council": (23, "p-hoi-dong", "/seasons/2024/disputes/YK-01/hearing", "h1"),
-    "inspector": (28, "p-giam-sat", "/seasons/2024/units/PA/scorecard", "h1"),
+    "standing-body": (None, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".top"),
+    "council": (23, "p-hoi-dong", "/seasons/2024/disputes/YK-01/hearing", ".top"),
+    "inspector": (None, "p-giam-sat", "/seasons/2024/units/PA/scorecard", ".top"),
 }  # fmt: skip
-"""For each page of the guide: the day of December, who looks, at what, and what stands on top."""
+"""For each page of the guide: the day of December 2024 (None: the whole demo), who looks, at what,
+and what stands on top."""
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +44,7 @@ def photograph(page, path, top, size, file):
     page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
     assert page.goto(path).ok
     page.evaluate("document.fonts.ready")
-    page.locator(top).evaluate("top => scrollBy(0, top.getBoundingClientRect().top)")
+    page.locator(top).evaluate("top => scrollBy(0, top.getBoundingClientRect().top - 12)")
     page.screenshot(path=CLONE / file)
 
 
@@ -53,7 +54,7 @@ def photograph(page, path, top, size, file):
 def test_guide(open_page, name):
     _, person, path, top = SCENES[name]
     page = open_page(person=person, scripts=True)
-    photograph(page, path, top, (1024, 576), f"api/pages/static/guide/{name}.png")
+    photograph(page, path, top, (1120, 630), f"api/pages/static/guide/{name}.png")
 
 
 @pytest.mark.parametrize("ledger", [None], indirect=True)
