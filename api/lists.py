@@ -62,10 +62,13 @@ async def _wanted(
     own_unit: Annotated[
         bool, Query(description="Chỉ việc làm cho chính đơn vị của người ghi.")
     ] = False,
+    unexplained: Annotated[
+        bool, Query(description="Chỉ việc làm đổi điểm mà không ghi lý do hay văn bản.")
+    ] = False,
 ) -> Wanted:
     more = {
         "since": since, "until": until, "change": change, "late": late,
-        "after_notice": after_notice, "own_unit": own_unit,
+        "after_notice": after_notice, "own_unit": own_unit, "unexplained": unexplained,
     }  # fmt: skip
     return about.model_copy(update=more)
 

@@ -64,12 +64,13 @@ FIELDS = {
     "late": "Ghi vào sổ sau ngày của việc",
     "after_notice": "Làm đổi điểm sau khi đã thông báo kết quả cho đơn vị",
     "own_unit": "Làm cho chính đơn vị của người ghi",
+    "unexplained": "Làm đổi điểm mà không ghi lý do hay văn bản",
 }
 """The filters, in the order of the form, by the names of `Wanted`."""
 
 
 _ROWS = 25
-_TICKS = ("late", "after_notice", "own_unit")
+_TICKS = ("late", "after_notice", "own_unit", "unexplained")
 
 
 class ListAsked(NamedTuple):

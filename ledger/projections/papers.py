@@ -19,7 +19,7 @@ class IndexedDocument(NamedTuple):
     folded: str
     """The text as printed, as `fold_marks` gives it."""
     words: str
-    """The words of all its fields, and its code as `#code`, as a text search vector."""
+    """The words of all its fields, with `#code` and `#file`, as a text search vector."""
 
 
 def papers_of(facts: Event) -> dict[str, IndexedDocument]:
@@ -72,7 +72,7 @@ def _paper(document: DocumentRef) -> IndexedDocument:
     if len(_PAPERS) >= _MOST:
         _PAPERS.clear()
     code = paper_code(document)
-    words = vector(text, f"#{code}")
+    words = vector(text, *(f"#{mark}" for mark in (code, document.file) if mark))
     paper = _PAPERS[fields] = IndexedDocument(code, document, fold_marks(document.printed), words)
     return paper
 

@@ -1,5 +1,9 @@
 """Query: where is a document named: by which events, written how, and was it replaced later?"""
 
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.papers import papers_of
@@ -17,6 +21,16 @@ _NAMED_AT = (
 )
 
 
+@dataclass(frozen=True, kw_only=True)
+class FileCitation:
+    """Who cited a file, as which document, and the first event in which they did."""
+
+    by: str
+    """The unit or body for which the event was recorded."""
+    document: DocumentRef
+    position: int
+
+
 class DocumentView(Answer):
     """A document as the events write it, and the events, the first ones first.
 
@@ -30,6 +44,8 @@ class DocumentView(Answer):
     units: dict[int, tuple[str, ...]]
     """The units that each event concerns, by its position."""
     fates: tuple[PaperFate, ...]
+    file_cited: tuple[FileCitation, ...] = ()
+    """Everybody who cites one of its files, also as another document."""
 
 
 def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView:
@@ -56,4 +72,27 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
         events=tuple(event_view(event, by.get(event.position)) for event in events),
         units={event.position: units_of(event) for event in events},
         fates=fates(written.values(), noted(ledger, cut)),
+        file_cited=_citations(ledger, written.values(), cut.position),
     )
+
+
+def _citations(
+    ledger: Ledger, written: Iterable[DocumentRef], upto: int
+) -> tuple[FileCitation, ...]:
+    """Return who cited the files of some documents; an event entered in error cites nothing."""
+    files = {document.file for document in written if document.file}
+    if not files:
+        return ()
+    with ledger.glancing() as connection:
+        any_of = " | ".join(f"'#{file}'" for file in files)
+        found = [row[0] for row in connection.execute(_NAMED_AT, (any_of, upto))]
+    events = ledger.journal.chosen(found)
+    void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), Cut(upto)))
+    first: dict[tuple[str, str], FileCitation] = {}
+    for event in (event for event in events if event.position not in void):
+        by = event.on_behalf_of or event.by.body
+        for code, paper in papers_of(event.facts).items():
+            if paper.document.file in files:
+                cited = FileCitation(by=by, document=paper.document, position=event.position)
+                first.setdefault((by, code), cited)
+    return tuple(first.values())

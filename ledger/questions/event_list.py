@@ -7,12 +7,13 @@ event without a season of its own, such as a new role, belongs to the season on 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 from psycopg import Connection
 
 from ledger.actors import Role
-from ledger.aggregates.scorecard import ResultNotified, SelfScoreSubmitted
+from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing
@@ -121,6 +122,8 @@ class Wanted(Value):
     """Only what changed a unit's figures after its result was made known."""
     own_unit: bool = False
     """Only what somebody did for the unit that they belong to."""
+    unexplained: bool = False
+    """Only what changed a figure with neither reason nor document; an erased reason is a reason."""
 
 
 class Sorting(NamedTuple):
@@ -177,12 +180,14 @@ def event_list(
     cut, at = ledger.cut(as_of, valid_on)
     if not ledger.journal.history(f"season/{season}", Cut(cut.position)):
         raise unknown_season(ledger, season)
+    among = _unexplained(ledger, season, cut) if wanted.unexplained else []
     with ledger.reading() as connection:
-        total, positions = _found(connection, season, wanted, sorting, cut, (page - 1) * size, size)
+        found = partial(_found, connection, season, wanted, sorting, cut, among=among, size=size)
+        total, positions = found(skipped=(page - 1) * size)
         pages = max(-(-total // size), 1)
         if page > pages:
             page = pages
-            _, positions = _found(connection, season, wanted, sorting, cut, (page - 1) * size, size)
+            _, positions = found(skipped=(page - 1) * size)
     return EventList(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -263,13 +268,29 @@ _CONDITIONS = {
     "late": "e.recorded_on > e.on_day",
     "after_notice": f"{_CHANGED} and e.at_position > notice.first",
     "own_unit": "split_part(e.stream, '/', 3) = e.body",
+    "unexplained": "e.at_position = any(%(among)s::int8[])",
 }
 _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP": "e.raised > 0"}
 
 
+def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
+    """Return the positions of changes with neither reason nor document.
+
+    Only a criterion's first scoring can be one. Reasons are erasable, so no read model has them.
+    """
+    query = (
+        "select at_position from reading.event where season = %s and topic = %s"
+        " and lowered is not null and papers is null and at_position <= %s"
+    )
+    with ledger.glancing() as connection:
+        rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
+    scored = ledger.journal.chosen([at for (at,) in rows])
+    return [r.position for r in scored if not (r.facts.reason or r.erased)]
+
+
 def _found(
     connection: Connection[Any], season: str, wanted: Wanted, sorting: Sorting, cut: Cut,
-    skipped: int, size: int,
+    *, among: list[int], skipped: int, size: int,
 ) -> tuple[int, list[int]]:  # fmt: skip
     """Return how many events are found, and the positions of those on one page."""
     asked = {name: value for name, value in wanted if value}
@@ -296,6 +317,7 @@ def _found(
         "role": wanted.role and wanted.role.value,
         "paper": fold_marks(" ".join((wanted.paper or "").split())),
         "criterion": f" {wanted.criterion} ",
+        "among": among,
         "size": size,
         "skipped": skipped,
     }
