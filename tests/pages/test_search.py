@@ -116,6 +116,22 @@ def test_a_document_has_a_page_with_every_event_that_names_it(search, place):
     visit.read("/documents/0123456789abcdef", 404)
 
 
+def test_a_document_s_page_names_everybody_who_cites_its_file_under_whatever_name(search, place):
+    ledger, clerk = place.ledger, Actor(person="p-001", body="PNV", role=Role.STANDING_BODY)
+    file = ledger.keep_file(b"Ket qua", "text/plain", by=clerk, command="shared-file").sha256
+    for printed in ("Báo cáo 901", "Kế hoạch 902"):
+        given = {"subject": "Kết quả", "document": {"printed": printed, "file": file}}
+        body = ACTIONS["evidence.provide"].body.model_validate(given | {"on_behalf_of": "HD"})
+        put(ledger, "evidence.provide", {"season": "2024", "unit": "PB"}, body, by=clerk)
+    app = application(ledger)
+    visit = Visit(ledger, app, TestClient(app))
+    visit.sign_in()
+    path = next(link for link in search("bao cao 901").links if link.startswith("/documents/"))
+    own, other = visit.read(path).main.one(class_="citing").all("li")
+    assert "dẫn là văn bản này" in own.text
+    assert "dẫn dưới tên khác: Kế hoạch 902" in other.text
+
+
 def test_a_person_and_a_body_have_pages_that_lead_to_each_other(place):
     app = application(place.ledger)
     visit = Visit(place.ledger, app, TestClient(app, raise_server_exceptions=False))
