@@ -2,7 +2,7 @@
 
 places, tables -> directory (an office's files) persons -> who acts year, reviews, awards (five
 clusters) story, story_end (domain §13) -> steps -> seeding. The season that is under way:
-running_rules -> running -> running_end.
+running_rules -> running -> running_end, running_signs.
 """
 
 from ledger.demo.directory import write, write_workbooks

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import timedelta
 from decimal import Decimal
+from hashlib import sha256
 
 from ledger.acts.whole_cluster import SentLine
 from ledger.aggregates.meeting import MeetingKind
@@ -26,12 +27,23 @@ SELF_SCORES_IN = 4
 """In how many days the self-scores are due."""
 SCORERS = {"III.1": "VP", "III.2": "TCKH", "III.3": "TTQ", "IV.3": "UBKT"}
 """The lines of the schools that an office scores."""
+RAISED_LATE = "PB-04"
+_JUST_BELOW = {"PB-12": Decimal("868.50"), RAISED_LATE: Decimal("925.50")}
+"""Self-scores that `running_signs` takes over a threshold."""
+_ONE_FILE = {
+    "PB-06": "Báo cáo mẫu số 41/BC về chuyển đổi số",
+    "PB-08": "Kế hoạch mẫu số 63/KH về văn bản điện tử",
+}
+"""The names under which two offices cite one file, as evidence of the line `_DIGITAL`."""
+_DIGITAL, _FILE = "III.3", "Dữ liệu mẫu. Kết quả xử lý văn bản trên môi trường mạng.\n".encode()
 
 
 def _a_year_on(cluster: DemoCluster) -> DemoCluster:
     """Return a cluster with other totals, and without the unit that has left."""
     members = tuple(
-        m._replace(points=m.points + Decimal(drawn(61, m.code, RUNNING) - 30) / 2)
+        m._replace(
+            points=_JUST_BELOW.get(m.code, m.points + Decimal(drawn(61, m.code, RUNNING) - 30) / 2)
+        )
         for m in cluster.members
         if m.code != F
     )
@@ -126,6 +138,7 @@ def ratings(t: DemoSeeder) -> None:
 @ago(22)
 def early_self_scores(t: DemoSeeder) -> None:
     """Send the self-scores of the wards and offices, but for G's."""
+    t.ledger.keep_file(_FILE, "text/plain", by=CLERK.actor(), command=t.command())
     for cluster in (AHEAD, OFFICES):
         _enter(t, cluster, cluster.members)
     for unit in DISPUTING.members:
@@ -155,8 +168,11 @@ def _enter(t: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None
 
 
 def _lines(cluster: DemoCluster, unit: Member) -> list[SentLine]:
-    evidence = (paper(f"Báo cáo tự chấm của {unit.name}"),)
+    lines = self_scored(cluster, unit)
+    cited = {code: (paper(f"Báo cáo tự chấm của {unit.name}"),) for code in lines if lines[code]}
+    if unit.code in _ONE_FILE:
+        cited[_DIGITAL] = (paper(_ONE_FILE[unit.code], file=sha256(_FILE).hexdigest()),)
     return [
-        SentLine(unit=unit.code, criterion=code, points=points, evidence=evidence if points else ())
-        for code, points in self_scored(cluster, unit).items()
+        SentLine(unit=unit.code, criterion=code, points=points, evidence=cited.get(code, ()))
+        for code, points in lines.items()
     ]

@@ -15,6 +15,7 @@ from ledger.demo import (
     reviews,
     running,
     running_end,
+    running_signs,
     story,
     story_end,
     working_year,
@@ -36,6 +37,7 @@ LAST = f"{PREFIX}.{max(STEPS).isoformat()}."
 """Prefix of the command ids of the last day."""
 CHAPTERS = (
     year, reviews, awards, award_procedure, story, story_end, working_year, running, running_end,
+    running_signs,
 )  # fmt: skip
 """The modules with the steps; importing them registers the steps."""
 

@@ -88,7 +88,7 @@ class DemoSeeder:
         """Execute an act; `where` fills its path: `2024/PA` for season and unit."""
         action = ACTIONS[name]
         path = dict(zip(action.parameters, filter(None, where.split("/")), strict=True))
-        request = action.body(on=self.on, **body)
+        request = action.body(**{"on": self.on, **body})
         return put(self.ledger, name, path, request, by=by, command=self.command())
 
     def together(self, name: str, by: Actor, decisions: Sequence[Decision], **of: str) -> Receipt:

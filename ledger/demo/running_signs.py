@@ -1,0 +1,77 @@
+"""Demo: what an inspector can find in the running season (dấu hiệu), all among the offices.
+
+The file that two of them cite under two names comes with the self-scores, in `running`.
+"""
+
+from datetime import timedelta
+from decimal import Decimal
+
+from ledger.aggregates.reprimand import ReprimandDocument
+from ledger.demo.figures import self_scored
+from ledger.demo.persons import OFFICER, lead
+from ledger.demo.places import RUNNING
+from ledger.demo.running import OFFICES, RAISED_LATE, of_today, only
+from ledger.demo.steps import DemoSeeder, ago, paper
+from ledger.values import DocumentRef, viet_day
+
+HEAD = lead(OFFICES.head)
+CHARGED, CHARGED_TWICE, SPARED = ("PB-02", "PB-05", "PB-07"), "PB-07", OFFICES.deputy
+_BATCH, _NUMBER, _ISSUED_AGO, _PRICE = "DOT-01", "518", 45, 5
+
+
+def _reprimand(t: DemoSeeder) -> DocumentRef:
+    day = t.loaded_on - timedelta(_ISSUED_AGO)
+    return paper(
+        f"Văn bản mẫu số {_NUMBER}/UBND-VP ngày {viet_day(day)} phê bình việc chậm báo cáo",
+        number=_NUMBER, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day,
+    )  # fmt: skip
+
+
+@ago(_ISSUED_AGO)
+def reprimand(t: DemoSeeder) -> None:
+    """Forward one paper that reprimands four offices."""
+    named = ReprimandDocument(
+        code=_NUMBER, document=_reprimand(t), kind="PHE_BINH", units=(*CHARGED, SPARED)
+    )
+    t.put(
+        "reprimand.forward", f"{RUNNING}/{_BATCH}", OFFICER.actor(), month=f"{t.on:%Y-%m}",
+        documents=(named,),
+    )  # fmt: skip
+
+
+@ago(17)
+def deductions(t: DemoSeeder) -> None:
+    """Deduct for the paper from three of the four, and from one of them twice."""
+    for unit in CHARGED:
+        t.put(
+            "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_BATCH, document=_NUMBER,
+            criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
+        )  # fmt: skip
+    _move(t, CHARGED_TWICE, "I.1", -_PRICE, "Chậm báo cáo chương trình công tác", _reprimand(t))
+
+
+@ago(17)
+def own_unit(t: DemoSeeder) -> None:
+    """Raise two lines of the Head's own unit, to just above a threshold."""
+    minutes = of_today(t, "Biên bản rà soát mẫu số 09/BB-KTĐ")
+    _move(t, OFFICES.head, "I.6", 8, "Đã mở thêm hai lớp hướng dẫn nghiệp vụ", minutes)
+    _move(t, OFFICES.head, "I.3", 6, "Tính lại kết quả chỉ tiêu chuyên môn", minutes)
+
+
+@ago(13)
+def backdated(t: DemoSeeder) -> None:
+    """Raise a unit over a threshold after the results were announced, with an earlier day."""
+    day = t.on - timedelta(3)
+    report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")
+    _move(t, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report, on=day)
+
+
+def _move(
+    t: DemoSeeder, unit: str, line: str, by: int, reason: str, cited: DocumentRef, **more: object
+) -> None:
+    (member,) = only(OFFICES, unit).members
+    before = self_scored(OFFICES, member)[line].quantize(Decimal("0.01"))
+    t.put(
+        "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=line, seen=before,
+        points=before + by, reason=reason, documents=(cited,), with_deputy=True, **more,
+    )  # fmt: skip
