@@ -72,6 +72,7 @@ _MADE_BY = {
     "unit": "unit.register",
     "award.decided.v1": "award.decide-all",
     "cluster.delegation-granted.v1": "cluster.delegate",
+    "inquiry.put.v1": "inquiry.ask",
     "reprimand.document-withdrawn.v1": "reprimand.withdraw",
     "scorecard.": "scorecard.submit",
     "scorecard.explanation-given.v1": "scorecard.explain",

@@ -44,7 +44,7 @@ _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     ),
     ("Khiếu nại", ("complaint",)),
     ("Văn bản phê bình, nhắc nhở", ("reprimand",)),
-    ("Thanh tra, kỷ luật, vụ việc", ("conduct", "matter")),
+    ("Thanh tra, kỷ luật, vụ việc", ("conduct", "matter", "inquiry")),
     ("Xếp loại tổ chức đảng", ("party-rating", "party-organisation")),
     ("Cụm, khối; cụm trưởng, cụm phó", ("cluster",)),
     ("Năm thi đua, quy định", ("season", "regulation")),

@@ -96,7 +96,7 @@ def standing_body(*kinds: BodyKind, required: bool = True, council: bool = False
 ADMIN = Right(Role.ADMIN, "ledger")
 ADMIN_OF_ROLES = Right(Role.ADMIN, "roles")
 INSPECTOR = Right(Role.INSPECTOR, "ledger")
-"""An inspector (thanh tra viên) reads everything and makes evidence bundles; records no facts."""
+"""An inspector (thanh tra viên) reads everything, makes evidence bundles and asks questions."""
 COUNCIL = Right(Role.COUNCIL, "council")
 STANDING_BODY = Right(Role.STANDING_BODY, "council")
 REGISTRY = Right(Role.STANDING_BODY, "registry")

@@ -130,6 +130,7 @@ _CODES: Mapping[str, tuple[str, ...]] = {
     "evidence-bundle": ("season", "unit"),
     "grade": ("season", "unit"),
     "guidance": ("season",),
+    "inquiry": ("season", "unit"),
     "log": (),
     "matter": ("season", "unit"),
     "meeting": ("season", "meeting"),

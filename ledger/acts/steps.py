@@ -137,7 +137,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, STANDING_BODY)  # on behalf of the head, as when a season is loaded from files
     if not rules.scoring.review:
-        may = tuple(dict.fromkeys(STANDING_BODY if r.role in LEADS else r for r in may))
+        kept = (r for r in may if r.role not in LEADS or r.of != "unit")  # nobody's in their stead
+        may = tuple(dict.fromkeys(STANDING_BODY if r.role in LEADS else r for r in kept))
     return may
 
 

@@ -15,6 +15,7 @@ from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.evidence_bundle import EvidenceBundles
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.matter import Matters
@@ -49,6 +50,7 @@ KINDS: dict[str, type[State]] = {
         EvidenceBundles,
         UnitGrade,
         Guidance,
+        Inquiries,
         IssuedRegulation,
         Log,
         Matters,

@@ -650,7 +650,7 @@ _NEW: Mapping[str, tuple[str, str]] = {
     "group": ("NHOM", "group"),
 }
 """How the code begins that an act proposes, and what has such codes."""
-_OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence")
+_OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
 """Kinds of streams with one for each unit in each season."""
 _SCORERS = {
     "SELF": "Chính đơn vị",

@@ -82,13 +82,13 @@ _OF_A_SEASON = frozenset({"season", "guidance", "paper"})
 
 _OWNERS = {
     "scorecard": 2, "conduct": 2, "matter": 2, "award": 2, "evidence": 2, "unit": 1,
-    "evidence-bundle": 2, "grade": 2,
+    "evidence-bundle": 2, "grade": 2, "inquiry": 2,
 }  # fmt: skip
 """The index of the unit in the stream's id, for streams about one unit."""
 
 HISTORY_KINDS = (
     "scorecard", "conduct", "award", "unit", "reprimand", "party-rating", "party-organisation",
     "dispute", "complaint", "cluster", "criteria", "meeting", "year", "evidence", "season",
-    "guidance", "paper", "matter", "erasure", "evidence-bundle", "grade",
+    "guidance", "paper", "matter", "erasure", "evidence-bundle", "grade", "inquiry",
 )  # fmt: skip
 HISTORIES = Projection("history", (HISTORY,), dict.fromkeys(HISTORY_KINDS, HistoryDraft))

@@ -40,7 +40,7 @@ Kind = Literal[
     "scorecard", "dispute", "reprimand", "award", "guidance", "meeting", "criteria", "year",
     "cluster", "unit", "party-rating", "party-organisation", "conduct", "matter", "evidence",
     "complaint", "paper", "season", "council", "body", "role", "account", "evidence-bundle",
-    "erasure", "name-register", "calendar-feed", "grade",
+    "erasure", "name-register", "calendar-feed", "grade", "inquiry",
 ]  # fmt: skip
 KINDS: dict[str, str] = {
     "scorecard": "phiếu chấm điểm",
@@ -58,6 +58,7 @@ KINDS: dict[str, str] = {
     "party-organisation": "tổ chức đảng",
     "conduct": "kỷ luật, thanh tra, kiểm tra",
     "matter": "vụ việc đang xem xét",
+    "inquiry": "giải trình với thanh tra",
     "evidence": "tài liệu phục vụ chấm điểm",
     "complaint": "khiếu nại",
     "paper": "văn bản bị thay thế, đính chính, thu hồi",

@@ -1,5 +1,6 @@
 """Who may put what: every act, every role, in the right body and in a wrong one."""
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -147,6 +148,8 @@ def test_every_act_has_a_row_in_the_matrix():
 def test_a_role_may_put_what_the_table_says_and_nothing_else(role):
     body = BODIES.get(role, "B")
     may = {act for act in TABLE if allowed(act, role, body, scope(DELEGATION))}
+    if allowed("inquiry.answer", role, body, replace(scope(), unit=body)):
+        may.add("inquiry.answer")  # a head answers under its own unit
     expected = {act for act, roles in EXPECTED.items() if role in roles}
     assert may - {DECLARE} == expected - {DECLARE}
     # Of roles only administrators declare an error, of all else only the council's people.

@@ -17,6 +17,7 @@ from ledger.aggregates.cluster import MemberMove
 from ledger.aggregates.dispute import Ballot, Matter, Vote
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.grade import GradeByRules, UnitGrade
+from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.meeting import Attendance, Delegates, MeetingKind
@@ -394,6 +395,14 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         lambda g: g.decide("TOT", regulation(), GradeByRules(), document=None),
         "grade B.II.3; document B.II.3",
     )],
+    "Inquiries.ask": [(
+        given(Inquiries, stream="inquiry/2024/PX01"),
+        lambda i: i.ask(None, about="PX01", on=DAY, due=BEFORE), "question; due",
+    )],
+    "Inquiries.answer": [(
+        given(Inquiries, stream="inquiry/2024/PX01"),
+        lambda i: i.answer(7, None, on=DAY), "inquiry; answer",
+    )],
     "IssuedRegulation.issue": [(
         given(IssuedRegulation, stream="regulation/ha-dong-2024"),
         lambda r: r.issue(regulation(), "", council=None, document=None),
@@ -516,7 +525,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
 
 ALONE = {
     "nothing can be wrong with it": """
-        Accounts.link Scorecard.flag_recomputation Scorecard.recompute
+        Accounts.link Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
     """,
     "one rule at most": """
         Accounts.unlink CalendarFeed.issue CalendarFeed.revoke Cluster.end_delegation

@@ -12,6 +12,8 @@ MANY = "does what the act on one card does, for many; tests/acts/test_whole_clus
 
 BY_ONE_PAPER = "does what the act on one award does, for many; tests/acts/test_awards_together.py"
 
+ASKS = "moves no figure and no verdict; tests/acts/test_inquiries.py"
+
 OWN_RULES = "no shipped regulation has it; tests/regulations/test_small_seasons.py"
 
 NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
@@ -68,6 +70,8 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "grade.decide": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
     "grade.decide-all": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
+    "inquiry.answer": (("MEMBER", "HEAD"), ASKS),
+    "inquiry.ask": (("INSPECTOR", "INSPECTORATE"), ASKS),
     "ledger.init": ((), BEGINS),
     "role.appoint-admin": (
         (),

@@ -1,0 +1,164 @@
+"""Inquiries (yêu cầu giải trình): what an inspector asked a unit or a head, and their answers.
+
+    InquiryPut -> InquiryAnswered, once or more
+
+A question is known by its position, and names no case of its inspector: every role reads the
+journal. The stream also holds the reasons that authors gave unasked, when a check page told them of
+a signal. Stream: `inquiry/<season>/<unit>`, of the unit that answers or that the signal is about.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from typing import Annotated, Self
+
+from ledger.events import ERASABLE, AnyRecorded, Event, State, StatedText
+from ledger.fields import FOR_PROGRAMS, STATED, Called, Link, Topics
+from ledger.refusals import Faults
+from ledger.terms import Document, UnitCode
+from ledger.values import Day, DocumentRef, EffectiveDay, Position, Text, viet_day
+
+QuestionText = Annotated[
+    Text,
+    Called(
+        "Điều cần giải trình",
+        "Ai được giao vai trò trong sổ cũng đọc được; không nêu hồ sơ kiểm tra.",
+        "Vì sao tiêu chí I.1 được cộng điểm sau khi đã thông báo kết quả?",
+    ),
+]
+AnswerText = Annotated[
+    Text, Called("Giải trình", "Nội dung trả lời.", "Minh chứng đến sau ngày thông báo kết quả.")
+]
+EventsAskedAbout = Annotated[
+    tuple[Annotated[Position, Topics("scorecard.", "award.", "conduct.", "evidence.")], ...],
+    Called("Về các sự kiện", "Những việc đã ghi vào sổ mà câu hỏi nói đến.", [305]),
+]
+AnswerBy = Annotated[
+    EffectiveDay, Called("Hạn trả lời", "Quá ngày này vẫn trả lời được.", "2024-12-20")
+]
+AskedAt = Annotated[
+    Position,
+    Called("Yêu cầu", "Số của sự kiện thanh tra yêu cầu giải trình.", 305),
+    Topics("inquiry.put.v1"),
+    Link("trả lời yêu cầu tại sự kiện số {}"),
+]
+
+
+def inquiry_stream(season: str, unit: str) -> str:
+    """Return the id of the stream of what a unit was asked in a season."""
+    return f"inquiry/{season}/{unit}"
+
+
+def days_late(due: date | None, day: date) -> int:
+    """Return by how many days a day is after the one named for the answer."""
+    return max((day - due).days, 0) if due else 0
+
+
+class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu giải trình"):
+    """An inspector asked the unit to explain; with `as_head`, as the head of the unit `about`."""
+
+    about: Annotated[UnitCode, Called("Về đơn vị")]
+    as_head: Annotated[bool, Called("Hỏi cụm, khối trưởng")] = False
+    events: EventsAskedAbout = ()
+    due: AnswerBy | None = None
+    question: Annotated[QuestionText | None, ERASABLE, STATED] = None
+
+    def concerns(self) -> tuple[str, ...]:
+        """Return the unit that the question is about."""
+        return (self.about,)
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        whom = f"cụm, khối trưởng giải trình về đơn vị {self.about}"
+        due = f", hạn {viet_day(self.due)}" if self.due else ""
+        return f"Thanh tra yêu cầu {whom if self.as_head else 'đơn vị giải trình'}{due}"
+
+
+class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình với thanh tra"):
+    """The unit answered a question or added to its answer; `late` is the delay of the first."""
+
+    goes_back = ("inquiry",)
+
+    inquiry: AskedAt
+    about: Annotated[UnitCode, Called("Về đơn vị")]
+    late: Annotated[int | None, Called("Số ngày muộn")] = None
+    document: Document | None = None
+    answer: Annotated[AnswerText | None, ERASABLE, STATED] = None
+
+    def concerns(self) -> tuple[str, ...]:
+        """Return the unit that the question is about."""
+        return (self.about,)
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        late = f", muộn {self.late} ngày" if self.late else ""
+        return f"Giải trình theo yêu cầu của thanh tra tại sự kiện số {self.inquiry}{late}"
+
+
+class ReasonVolunteered(
+    Event, topic="inquiry.reason-volunteered.v1", called="nêu lý do khi sổ báo trước dấu hiệu"
+):
+    """The author of an act said why, on being told that it raises a signal; in the same command."""
+
+    signal: Annotated[Text, Called("Mã dấu hiệu"), FOR_PROGRAMS]
+    title: Annotated[Text, Called("Dấu hiệu")]
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        return f"Người ghi nêu lý do khi sổ báo trước dấu hiệu «{self.title}»"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inquiries(State, kind="inquiry", called="sổ giải trình với thanh tra của {1}, năm {0}"):
+    """The questions to a unit in a season: what each is about and its day, by position."""
+
+    asked: Mapping[int, tuple[str, Day | None]] = field(default_factory=dict)
+    answered: frozenset[int] = frozenset()
+
+    def ask(
+        self,
+        question: str | None,
+        *,
+        about: str,
+        on: date,
+        as_head: bool = False,
+        events: Sequence[int] = (),
+        due: date | None = None,
+    ) -> InquiryPut:
+        """Record a question; the day for its answer is not before its own."""
+        faults = Faults()
+        faults.given(question, "phải nêu điều cần giải trình", field="question")
+        says = f"hạn trả lời không được trước ngày hỏi {viet_day(on)}"
+        faults.check(due is None or due >= on, says, field="due")
+        faults.refuse()
+        named = tuple(sorted({*events}))
+        return InquiryPut(about=about, as_head=as_head, events=named, due=due, question=question)
+
+    def answer(
+        self, inquiry: int, answer: str | None, *, on: date, document: DocumentRef | None = None
+    ) -> InquiryAnswered:
+        """Record an answer, however late."""
+        faults = Faults()
+        says = f"sự kiện số {inquiry} không phải yêu cầu của thanh tra gửi đơn vị này"
+        faults.check(inquiry in self.asked, says, field="inquiry")
+        faults.given(answer, "phải ghi nội dung giải trình", field="answer")
+        faults.refuse()
+        about, due = self.asked[inquiry]
+        late = 0 if inquiry in self.answered else days_late(due, on)
+        return InquiryAnswered(
+            inquiry=inquiry, about=about, late=late or None, document=document, answer=answer
+        )
+
+    def volunteer(self, signal: str, title: str, reason: str) -> ReasonVolunteered:
+        """Record the reason for an act that raises the signal with this key."""
+        return ReasonVolunteered(signal=signal, title=title, reason=reason)
+
+    def after(self, recorded: AnyRecorded) -> Self:
+        """Return the questions after one more event."""
+        match recorded.facts:
+            case InquiryPut(about=about, due=due):
+                return replace(self, asked={**self.asked, recorded.position: (about, due)})
+            case InquiryAnswered(inquiry=inquiry):
+                return replace(self, answered=self.answered | {inquiry})
+        return self
