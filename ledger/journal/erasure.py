@@ -56,7 +56,8 @@ def reapply(owner: str) -> Erased:
         connection.execute(
             "vacuum ledger.erasable, ledger.commands, ledger.names, ledger.accounts,"
             " ledger.local_accounts, desk.forms, desk.saves, desk.uploads, desk.letterheads,"
-            " desk.papers"
+            " desk.papers, desk.cases, desk.case_inspectors, desk.case_pins, desk.case_notes,"
+            " desk.case_closings"
         )
     return again
 
