@@ -1,7 +1,7 @@
 """The sheet for a criteria set (bộ tiêu chí): its table, written from the present or last year's.
 
 Nobody types a sum: what a group of criteria has follows from its criteria. How points are computed
-is shown for one criterion at a time.
+and which fact they reward is shown for one criterion at a time.
 """
 
 from collections import defaultdict
@@ -15,13 +15,13 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, reader
-from api.desk.fields import Filled, FormField, drawn
+from api.desk.fields import Filled, drawn
 from api.desk.hats import Hat, Worn
 from api.desk.sheets import OPEN, SHEETS, ActSheet, begun
 from api.pages.rendering import Page, render
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.criteria import Criterion
+from ledger.aggregates.criteria import VIET_REWARDED, Criterion
 from ledger.desk import shared, uploads
 from ledger.desk.choices import Choices
 from ledger.desk.forms import Form, Typed, kept_until
@@ -37,6 +37,7 @@ router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[
 ACT = "criteria.issue"
 _PATH = "/seasons/{season}/clusters/{cluster}/criteria/{group}"
 _TABLE = "criteria"
+_FOLDED = ("rule", "rewards")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,7 +75,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     rows = list(_rows(filled))
     wrong = [*_wrong(rows, filled)]
     opened = request.query_params.get("criterion") or next(
-        (name for name, _ in wrong if ".rule" in name), ""
+        (name for name, _ in wrong if ".rule" in name or name.endswith(".rewards")), ""
     )
     open_row = next((row for row in rows if f"{opened}.".startswith(f"{row.name}.")), None)
     is_standing = hat.actor.role is Role.STANDING_BODY
@@ -91,7 +92,10 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         rows=rows,
         filled=filled,
         lists={f.name: f.groups for f in drawn(Criterion, Filled(), choices=choices)},
-        rule=_rule_of(open_row, filled, choices) if open_row else None,
+        folded=drawn(Criterion, filled, f"{open_row.name}.", choices, only=_FOLDED)
+        if open_row
+        else (),
+        rewarded=VIET_REWARDED,
         open_row=open_row,
         opens=OPEN,
         fields=fields,
@@ -106,12 +110,6 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         kept_until=kept_until(ledger, form),
         seen=shared.saves(ledger, form) if form.id else 0,
     )
-
-
-def _rule_of(row: TableRow, filled: Filled, choices: Choices) -> FormField:
-    """Return the fields that say how the points of a criterion are computed."""
-    (rule,) = drawn(Criterion, filled, f"{row.name}.", choices, only=("rule",))
-    return rule
 
 
 def _rows(filled: Filled) -> Iterator[TableRow]:

@@ -9,7 +9,13 @@ from collections.abc import Iterator
 from datetime import date
 from typing import Any, Literal
 
-from ledger.aggregates.criteria import VIET_TREATMENT, CriteriaSetIssued, Criterion, Origin
+from ledger.aggregates.criteria import (
+    VIET_REWARDED,
+    VIET_TREATMENT,
+    CriteriaSetIssued,
+    Criterion,
+    Origin,
+)
 from ledger.events import standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view
@@ -29,6 +35,7 @@ FIELDS = {
     "rule": "cách tính",
     "parent": "mục",
     "cap": "nhóm tính tối đa",
+    "rewards": "đối chiếu với",
 }
 
 OF_SET = {
@@ -207,6 +214,8 @@ def _said(criterion: Criterion, name: str) -> str:
     value = getattr(criterion, name)
     if name in {"max", "cap"}:
         return viet(value)
+    if name == "rewards":
+        value = VIET_REWARDED.get(value)
     if name == "rule":
         return f"«{notation(value)}»" if value else "—"
     return f"«{value}»" if value else "—"

@@ -1,12 +1,12 @@
 """Query: a unit's scorecard with its points in each layer."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.aggregates.criteria import CriteriaSetIssued
+from ledger.aggregates.criteria import VIET_REWARDED, CriteriaSetIssued, RewardedFact
 from ledger.aggregates.scorecard import (
     LOCKED,
     CouncilScoreDetermined,
@@ -55,6 +55,13 @@ class LineView(LayerPoints):
     position: int | None = None
     due: Points | None = None
     """What a line of a locked card would be computed as now, where the council has not decided."""
+    rewards: RewardedFact | None = None
+    """The recorded fact that the criterion gives points for, if it names one."""
+
+    @property
+    def rewarded(self) -> str:
+        """Return that fact in Vietnamese; nothing if it names none."""
+        return VIET_REWARDED[self.rewards] if self.rewards else ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -358,7 +365,7 @@ def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...
     for criterion in issued.criteria:
         line = lines.get(criterion.code)
         if line is not None:
-            ordered.append(line)
+            ordered.append(replace(line, rewards=criterion.rewards) if criterion.rewards else line)
         elif criterion.type is None:
             ordered.append(
                 LineView(

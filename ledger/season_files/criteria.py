@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.aggregates.criteria.criteria import cannot_reward
 from ledger.rulebook.formulas import SCALE, rule_problems
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import CriterionRow, scale_problems
@@ -75,6 +76,8 @@ def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
         if row["scored_by"] not in {None, *SCORERS, *check.known.bodies, *units}:
             says = "không phải là cơ quan có trong sổ cái"
             check.fault(At(table, row, "scored_by"), says, _scorers(check))
+        if readable and row["rewards"] and (says := cannot_reward(row["type"])):
+            check.fault(At(table, row, "rewards"), says)
         for says in _rule_problems(row, in_brackets(SCALE, check.regulation)):
             check.fault(At(table, row, "rule"), says)
     return len(check.faults) == before

@@ -169,6 +169,7 @@ CRITERIA = Layout(
         _GROUP,
         _as_issued("rule", optional=True),
         _as_issued("cap", optional=True),
+        _as_issued("rewards", optional=True),
     ),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES)
@@ -577,6 +578,7 @@ def criterion_of(row: FileRow) -> Criterion:
         scored_by=row["scored_by"],
         rule=of_type(row["rule"], row["type"]),
         cap=row["cap"],
+        rewards=row["rewards"],
     )
 
 

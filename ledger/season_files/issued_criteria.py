@@ -11,7 +11,7 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Any, NamedTuple
 
-from ledger.aggregates.criteria import LeafType
+from ledger.aggregates.criteria import LeafType, RewardedFact
 from ledger.aggregates.scorecard.stages import SCORERS
 from ledger.code_names import names_of
 from ledger.season_files.rules import a_rule, of_type
@@ -60,6 +60,12 @@ COLUMNS = (
     Column("scored_by", a_scorer, optional=True, headings=("Người chấm", "Đơn vị chấm")),
     Column("rule", a_rule, optional=True, headings=("Cách tính",)),
     Column("cap", points, optional=True, headings=CAP),
+    Column(
+        "rewards",
+        a_choice(names=names_of(RewardedFact)),
+        optional=True,
+        headings=("Đối chiếu với",),
+    ),
 )
 DEFAULTS = {"type": ("cách chấm", "chấm theo mức"), "scored_by": ("người chấm", "đơn vị tự chấm")}
 """The columns that issued tables mostly lack: what each is called, and what is then taken."""
@@ -96,6 +102,7 @@ class ReadCriterion(NamedTuple):
     rule: Any
     cap: str
     row: OfficeRow
+    rewards: str = ""
 
 
 def criteria_rows(table: OfficeTable) -> Iterator[OfficeRow]:
@@ -342,6 +349,7 @@ def _read(row: OfficeRow, code: str, name: str, rows: Mapping[str, ReadCriterion
         rule=of_type(row.value("rule"), kind),
         cap="" if cap is None else str(abs(cap)).replace(".", ","),
         row=row,
+        rewards=row.value("rewards") or "",
     )
 
 

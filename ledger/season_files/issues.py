@@ -175,7 +175,7 @@ def _same_table(
 
 def _cells(criterion: Criterion) -> dict[str, object]:
     """Return a criterion as the cells of a row, with its rule in the files' notation."""
-    columns = ("parent", "name", "max", "type", "scored_by", "cap")
+    columns = ("parent", "name", "max", "type", "scored_by", "cap", "rewards")
     rule = notation(criterion.rule) if criterion.rule else None
     return {**{column: getattr(criterion, column) for column in columns}, "rule": rule}
 

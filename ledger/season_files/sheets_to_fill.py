@@ -12,7 +12,7 @@ from typing import NamedTuple
 from xlsxwriter.worksheet import Worksheet
 
 from ledger.aggregates.cluster import ClusterKind
-from ledger.aggregates.criteria import LeafType
+from ledger.aggregates.criteria import LeafType, RewardedFact
 from ledger.aggregates.scorecard.stages import SCORERS
 from ledger.aggregates.unit import UnitKind
 from ledger.code_names import names_of
@@ -62,6 +62,7 @@ HELP: Mapping[str, Mapping[str, tuple[int, str]]] = {
         "group": (12, "Chỉ ghi khi cụm, khối có nhiều bảng tiêu chí."),
         "rule": (26, "Cách ghi ở tài liệu «Tệp của năm thi đua»; để trống là tự cho điểm."),
         "cap": (12, "Chỉ ghi cho mục lớn được tính ít hơn tổng các tiêu chí của nó."),
+        "rewards": (26, "Chỉ chọn khi tiêu chí cho điểm một việc có ghi trong sổ."),
     },
     "self_scores.csv": {
         "unit": (12, "Mã đơn vị."),
@@ -92,6 +93,7 @@ _LISTS: Mapping[tuple[str, str], Mapping[str, str]] = {
     ("leaders.csv", "role"): names_of(Leads),
     ("criteria.csv", "type"): names_of(LeafType),
     ("criteria.csv", "scored_by"): SCORERS,
+    ("criteria.csv", "rewards"): names_of(RewardedFact),
 }
 _FORMATS = {
     **dict.fromkeys(("from", "to", "on", "criteria_on"), "dd/mm/yyyy"),

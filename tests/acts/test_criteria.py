@@ -97,6 +97,20 @@ def test_last_years_set_is_cloned_and_names_the_version_it_comes_from(next_year)
     assert latest(next_year, "2024").origin is None
 
 
+def test_the_rewarded_fact_is_compared_and_cloned_and_absent_where_none_is_named(next_year):
+    assert "rewards" not in latest(next_year, "2024").model_dump_json(exclude_none=True)
+    for row in ("I", "P_1"):
+        with pytest.raises(Refused, match="không ghi ở nhóm và điểm trừ"):
+            issue(next_year, changed(**{row: {"rewards": "ATTENDED"}}))
+    issue(next_year, changed(II_4={"rewards": "ATTENDED"}))
+    clone(next_year)
+    assert {c.code: c.rewards for c in latest(next_year).criteria if c.rewards} == {
+        "II.4": "ATTENDED"
+    }
+    (row,) = rows(next_year).values()
+    assert row.says == "đối chiếu với — → «dự đủ các cuộc họp»"
+
+
 def test_an_earlier_version_may_be_cloned_for_other_units(next_year):
     issue(next_year, changed(I_1={"rule": RULE}))
     clone(next_year, from_version=1, units=[UNITS[0], UNITS[1]])

@@ -9,7 +9,7 @@ import pytest
 
 from ledger.actors import Role
 from ledger.aggregates import KINDS, complaint, dispute
-from ledger.aggregates.criteria import LeafType, Treatment
+from ledger.aggregates.criteria import LeafType, RewardedFact, Treatment
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.party_rating import Status
 from ledger.aggregates.scorecard import figures as scorecard_figures
@@ -41,7 +41,7 @@ CODES = {
         *get_args(regulation.ProsecutionStage),
         *get_args(regulation.ProsecutionOutcome),
     ),
-    "Criteria": (*get_args(LeafType), *get_args(Treatment)),
+    "Criteria": (*get_args(LeafType), *get_args(Treatment), *get_args(RewardedFact)),
     "Conflicts of interest": get_args(Conflict),
     "Papers of a cluster": (*get_args(Adoptable), *get_args(OpinionOn)[2:]),
     "Models, reports": (*get_args(ModelKind), *get_args(Recipient), *get_args(Period)),

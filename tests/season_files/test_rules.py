@@ -23,6 +23,17 @@ RULES = {
             "chỉ thuộc một cụm, khối tại một thời điểm (điều khoản A.I.1)"
         ),
     ),
+    "a deduction that rewards a fact": (
+        {
+            "criteria": office.CRITERIA.replace("\n", ",\n")
+            .replace("group,", "group,rewards")
+            .replace("penalty,SELF,,", "penalty,SELF,,ATTENDED")
+        },
+        (
+            "criteria.csv, dòng 6, cột rewards: «ATTENDED» việc để đối chiếu chỉ ghi ở tiêu chí "
+            "được điểm, không ghi ở nhóm và điểm trừ"
+        ),
+    ),
     "a unit with two names": (
         {"units": office.UNITS + "PX03,UBND phường Khác,C1,2024-09-01,,\n"},
         "units.csv, dòng 7, cột name: «UBND phường Khác» khác với dòng 4: «UBND phường Mẫu 03»",

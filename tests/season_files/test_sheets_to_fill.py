@@ -37,9 +37,9 @@ def test_rules_groups_and_days_come_through(tmp_path):
     files = {
         "units.csv": "unit;name;cluster;from;to;kind;group\n1.10;Đơn vị Mẫu;C1;2024-01-01;2024-06-30;SCHOOL;MN\n",
         "criteria.csv": (
-            "cluster;code;parent;name;max;type;scored_by;group;rule\n"
-            "C1;1;;Mẫu;500;graded;TCKH;MN;bands 50=30 80=60\n"
-            "C1;2;;Mẫu;500;penalty;HEAD;MN;each -2 min=-5\n"
+            "cluster;code;parent;name;max;type;scored_by;group;rule;rewards\n"
+            "C1;1;;Mẫu;500;graded;TCKH;MN;bands 50=30 80=60;Dự đủ các cuộc họp\n"
+            "C1;2;;Mẫu;500;penalty;HEAD;MN;each -2 min=-5;\n"
         ),
         "self_scores.csv": office.SELF_SCORES,
     }

@@ -11,7 +11,7 @@ from typing import Any
 
 from api.desk.fields import GIVEN, FormField
 from api.desk.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
-from ledger.aggregates.criteria import Criterion, LeafType
+from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
 from ledger.code_names import names_of
 from ledger.desk.choices import ChoiceGroup, Choices
 from ledger.desk.forms import Typed
@@ -32,6 +32,9 @@ from ledger.values import viet
 
 ACT = "criteria.issue"
 _ALL = "all_clusters"
+_REWARDS: Mapping[str, str] = {
+    fact: f", đối chiếu với {name}" for fact, name in VIET_REWARDED.items()
+}
 
 
 def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
@@ -106,6 +109,8 @@ def _differences(
         most = after.max.replace(",", ".") if after else ""
         value = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None
         will = f"{after.name} ({viet(value)})" if after else "không có"
+        was += _REWARDS.get(before.rewards or "", "") if before else ""
+        will += _REWARDS.get(after.rewards, "") if after else ""
         if plain(was) != plain(will) or (before and before.max != value):
             yield FileDifference(code, was, will)
 

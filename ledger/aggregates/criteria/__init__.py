@@ -2,6 +2,7 @@
 
 from ledger.aggregates.criteria.criteria import CriteriaDraft, CriteriaSet
 from ledger.aggregates.criteria.events import (
+    VIET_REWARDED,
     VIET_TREATMENT,
     BonusInside,
     CriteriaSetIssued,
@@ -10,6 +11,7 @@ from ledger.aggregates.criteria.events import (
     CriterionMarkedNotApplicable,
     Origin,
     ReportedTo,
+    RewardedFact,
     SetVersion,
     TableRows,
     Treatment,
@@ -18,6 +20,7 @@ from ledger.aggregates.criteria.events import (
 from ledger.rulebook.formulas import LeafType
 
 __all__ = [
+    "VIET_REWARDED",
     "VIET_TREATMENT",
     "BonusInside",
     "CriteriaDraft",
@@ -29,6 +32,7 @@ __all__ = [
     "LeafType",
     "Origin",
     "ReportedTo",
+    "RewardedFact",
     "SetVersion",
     "TableRows",
     "Treatment",

@@ -368,6 +368,13 @@ def problems(
     return [fault.says for fault in _faults(criteria, bonus_inside, regulation)]
 
 
+def cannot_reward(kind: str | None) -> str:
+    """Return in Vietnamese why a row of this type names no rewarded fact; nothing if it may."""
+    if kind in {None, "penalty"}:
+        return "việc để đối chiếu chỉ ghi ở tiêu chí được điểm, không ghi ở nhóm và điểm trừ"
+    return ""
+
+
 def _faults(
     criteria: Sequence[Criterion],
     bonus_inside: bool,  # noqa: FBT001 — a fact of the table
@@ -400,6 +407,11 @@ def _faults(
                 "thưởng vượt chỉ tiêu; muốn dùng thì ban hành quy định riêng"
             )
             yield Fault(says, CRITERIA, ("criteria", n, "rule" if surplus else "cap"))
+    yield from (
+        Fault(f"tiêu chí {c.code}: {why}", CRITERIA, ("criteria", n, "rewards"))
+        for n, c in enumerate(criteria)
+        if c.rewards and (why := cannot_reward(c.type))
+    )
     base, bonus = totals(criteria)
     whole = base + (bonus if bonus_inside else NOTHING)
     most = whole if regulation.scale.total == "CRITERIA" else regulation.scale.total

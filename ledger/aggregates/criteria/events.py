@@ -32,6 +32,15 @@ VIET_TREATMENT: dict[Treatment, str] = {
 }
 name_codes(Treatment, VIET_TREATMENT)
 
+RewardedFact = Literal["REGISTERED_IN_TIME", "ATTENDED", "PARTY_RATED"]
+"""A fact that the ledger records by itself, and that a criterion gives points for."""
+VIET_REWARDED: dict[RewardedFact, str] = {
+    "REGISTERED_IN_TIME": "đăng ký thi đua đúng hạn",
+    "ATTENDED": "dự đủ các cuộc họp",
+    "PARTY_RATED": "xếp loại tổ chức đảng",
+}
+name_codes(RewardedFact, VIET_REWARDED)
+
 CriterionType = Annotated[
     LeafType,
     Called("Loại", "Tiêu chí được chấm theo cách nào; nhóm tiêu chí thì bỏ trống.", "graded"),
@@ -46,6 +55,7 @@ class Criterion(Value):
     maximum is the sum of the criteria below it that are inside the scale, or None if there are
     none. A leaf's `rule`, if it has one, computes the points from what was achieved. A branch with
     a `cap` counts no more than that, whatever its leaves give, and so much in the sums above it.
+    `rewards` is the recorded fact that a leaf's points are compared with; it computes nothing.
     """
 
     code: Annotated[Code, Called("Mã", "Mã của tiêu chí hoặc nhóm, mỗi mã dùng một lần.", "I.1")]
@@ -65,6 +75,13 @@ class Criterion(Value):
             "Nhóm tính tối đa",
             "Chỉ ghi cho nhóm được tính ít hơn tổng các tiêu chí của nó.",
             "20.00",
+        ),
+    ] = None
+    rewards: Annotated[
+        RewardedFact | None,
+        Called(
+            "Đối chiếu với",
+            "Việc có ghi trong sổ mà tiêu chí này cho điểm. Chỉ để đối chiếu, không làm đổi điểm.",
         ),
     ] = None
 
