@@ -130,12 +130,12 @@ def write_files(into: Path, units: Sequence[str]) -> None:
         "utf-8",
     )
     decision = "Quyết định mẫu số 10/QĐ-UBND ngày 02/01/2026 của UBND Thành phố"
-    _table(
+    write_table(
         into / "clusters.csv",
         "cluster,kind,name,decision",
         [(c, "CUM", f"Cụm thi đua đo {c}", decision) for c in clusters],
     )
-    _table(
+    write_table(
         into / "units.csv",
         "unit,name,cluster,from,to,kind",
         [
@@ -144,7 +144,7 @@ def write_files(into: Path, units: Sequence[str]) -> None:
             for u in of
         ],
     )
-    _table(
+    write_table(
         into / "leaders.csv",
         "cluster,unit,role,from,to",
         [
@@ -162,11 +162,12 @@ def write_files(into: Path, units: Sequence[str]) -> None:
                 for leaf, m in leaves().items()
                 if leaf.partition(".")[0] == group
             ]
-    _table(into / "criteria.csv", "cluster,code,parent,name,max,type,scored_by", rows)
-    _table(into / "self_scores.csv", "unit,code,points,evidence,note", [])
+    write_table(into / "criteria.csv", "cluster,code,parent,name,max,type,scored_by", rows)
+    write_table(into / "self_scores.csv", "unit,code,points,evidence,note", [])
 
 
-def _table(file: Path, head: str, rows: Sequence[Sequence[object]]) -> None:
+def write_table(file: Path, head: str, rows: Sequence[Sequence[object]]) -> None:
+    """Write a CSV file; `head` has the names of its columns, with commas between them."""
     with file.open("w", encoding="utf-8", newline="") as out:
         written = csv.writer(out)
         written.writerow(head.split(","))

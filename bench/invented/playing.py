@@ -1,0 +1,200 @@
+"""Record an invented season through the acts that officials use, from January to the agreement."""
+
+from collections.abc import Sequence
+from datetime import date
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from bench.invented.cases import REGULATION
+from bench.invented.honest import (
+    EVIDENCED,
+    LEAVES,
+    PRICES,
+    TABLE,
+    Step,
+    Story,
+    file_of,
+    rosters,
+)
+from bench.season import ADMIN, STANDING, person, write_table
+from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS, put
+from ledger.ledger import Ledger
+from ledger.season_files import init, season_load
+
+SEASON = "2024"
+_FIRST, _LAST = date(2024, 1, 1), date(2024, 12, 31)
+_OFFICE = Actor(person="van-phong", body="VP", role=Role.OFFICE)
+_DISTRICT = Actor(person="uy-ban", body="UBND", role=Role.DISTRICT)
+_COUNCIL = "HDTDKT"
+_QUOTAS = {"GOV_FLAG": 1, "CITY_FLAG": 2, "CITY_MERIT": 3}
+_REASON = "Theo minh chứng đã đối chiếu"
+
+
+def found(owner: Ledger, sizes: Sequence[int]) -> None:
+    """Record what all seasons of these sizes share: units, criteria, people, files, quotas."""
+    clusters = rosters(sizes)
+    init(owner, person=ADMIN.person, body=ADMIN.body, from_day=_FIRST)
+    _grant(owner, STANDING)
+    with TemporaryDirectory() as directory:
+        _write_files(Path(directory), clusters)
+        season_load(owner, Path(directory), by=STANDING)
+    for by in (_OFFICE, _DISTRICT):
+        body = {"code": by.body, "name": f"{by.body} Mẫu", "kind": by.role.value}
+        _put(owner, "01-01", STANDING, "body.register", from_day=_FIRST, **body)
+        _grant(owner, by)
+    for cluster, units in clusters.items():
+        kept = [(cluster, ""), *((unit, code) for unit in units for code in EVIDENCED)]
+        for of, code in kept:
+            owner.keep_file(file_of(of, code), "application/pdf", by=STANDING, command=of + code)
+        for unit in units:
+            _grant(owner, _acting(unit))
+    quotas = [
+        {"cluster": cluster, "level": level, "number": number}
+        for cluster in clusters
+        for level, number in _QUOTAS.items()
+    ]
+    guidance = {"printed": "Hướng dẫn mẫu số 1/HD-UBND"}
+    _put(owner, "01-05", _DISTRICT, "guidance.issue", SEASON, quotas=quotas, document=guidance)
+
+
+def play(ledger: Ledger, stories: Sequence[Story]) -> None:
+    """Record the season in a ledger that `found` has prepared."""
+    for story in stories:
+        if story.registered:
+            _put(
+                ledger, "01-18", _acting(story.unit), "year.register-model", SEASON, story.cluster,
+                kind="MODEL", title=f"Mô hình mẫu của {story.unit}",
+            )  # fmt: skip
+    for month in range(1, 12):
+        papers = [
+            {"code": r.number, "document": r.document, "kind": r.kind, "units": [story.unit]}
+            for story in stories
+            for r in story.rebukes
+            if r.month == month
+        ]
+        _put(
+            ledger, f"{month:02d}-22", _OFFICE, "reprimand.forward", SEASON, _batch(month),
+            month=_batch(month), nil=not papers, documents=papers,
+        )  # fmt: skip
+    for story in stories:
+        lines = [
+            {"criterion": code, "points": points}
+            | ({"evidence": [story.evidence[code]]} if code in story.evidence else {})
+            for code, points in story.claimed.items()
+        ]
+        by = _acting(story.unit)
+        _put(ledger, "12-02", by, "scorecard.submit", SEASON, story.unit, lines=lines)
+    for cluster in dict.fromkeys(story.cluster for story in stories):
+        _review(ledger, [story for story in stories if story.cluster == cluster])
+
+
+def _review(ledger: Ledger, stories: Sequence[Story]) -> None:
+    """Take one cluster from the opening of the review to its agreement."""
+    cluster, head = stories[0].cluster, _acting(stories[0].unit, Role.HEAD)
+    units = [story.unit for story in stories]
+    standing = {story.unit: dict(story.claimed) for story in stories}
+    minutes = {"printed": f"Biên bản rà soát mẫu của {cluster}"}
+
+    def act(day: str, name: str, by: Actor = head, **body: object) -> None:
+        _put(ledger, day, by, name, SEASON, cluster, **body)
+
+    def moved(step: Step) -> list[dict[str, object]]:
+        lines: list[dict[str, object]] = []
+        for story in stories:
+            for _, code, points, paper in (move for move in story.moves if move.step == step):
+                seen = standing[story.unit][code]
+                standing[story.unit][code] += points
+                line = {"unit": story.unit, "criterion": code, "points": seen + points}
+                lines.append(line | {"seen": seen, "documents": [paper or minutes]})
+        return lines
+
+    def adjust(day: str, step: Step, **body: object) -> None:
+        if lines := moved(step):
+            act(day, "cluster.adjust", lines=lines, reason=_REASON, with_deputy=True, **body)
+
+    act("12-04", "cluster.open-reviews")
+    explained = {(line["unit"], line["criterion"]) for line in moved("SCORED")}
+    moved("UNEXPLAINED")
+    for by in (head, STANDING):
+        lines = [
+            {"unit": unit, "criterion": code, "points": standing[unit][code]}
+            | ({"reason": _REASON} if (unit, code) in explained else {})
+            for unit in units
+            for code, leaf in LEAVES.items()
+            if leaf["scored_by"] == by.role.value
+        ]
+        act("12-05", "cluster.score", by, lines=lines)
+    for story in stories:
+        for rebuke in (r for r in story.rebukes if r.deducted_by == "HEAD"):
+            code, price = PRICES[rebuke.kind]
+            seen = standing[story.unit][code]
+            standing[story.unit][code] -= price
+            _put(
+                ledger, "12-06", head, "scorecard.apply-reprimand", SEASON, story.unit,
+                batch=_batch(rebuke.month), document=rebuke.number, criterion=code,
+                points=seen - price, seen=seen, with_deputy=True,
+            )  # fmt: skip
+    adjust("12-06", "ADJUSTED")
+    act("12-10", "cluster.complete-reviews", with_deputy=True)
+    addressees = [{"kind": "UNIT", "code": unit} for unit in units]
+    addressees.append({"kind": "COUNCIL", "code": _COUNCIL})
+    act("12-11", "cluster.notify-results", addressees=addressees)
+    adjust("12-09", "BACKDATED")
+    adjust("12-13", "LATE")
+    meeting = f"{cluster}-TRU-BI"
+    _put(
+        ledger, "12-18", head, "meeting.hold", SEASON, meeting,
+        kind="PREPARATORY", cluster=cluster, chair=head.body, present=units,
+        standing_body_present=True, minutes={"printed": f"Biên bản họp mẫu của {cluster}"},
+    )  # fmt: skip
+    adjust("12-18", "MEETING", meeting=meeting)
+    act("12-18", "cluster.agree-scores", meeting=meeting, cards=[{"unit": u} for u in units])
+
+
+def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: object) -> None:
+    action = ACTIONS[act]
+    request = action.body.model_validate({"on": f"{SEASON}-{day}", **body})
+    put(ledger, act, dict(zip(action.parameters, path, strict=True)), request, by=by)
+
+
+def _acting(unit: str, role: Role = Role.MEMBER) -> Actor:
+    return Actor(person=person(unit), body=unit, role=role)
+
+
+def _grant(ledger: Ledger, to: Actor) -> None:
+    role = {"body": to.body, "role": to.role, "from_day": _FIRST}
+    _put(ledger, "01-01", ADMIN, "role.grant", to.person, **role)
+
+
+def _batch(month: int) -> str:
+    return f"{SEASON}-{month:02d}"
+
+
+def _write_files(into: Path, clusters: dict[str, list[str]]) -> None:
+    (into / "season.toml").write_text(
+        f'id = "{SEASON}"\nname = "Năm đo {SEASON} (dữ liệu mẫu)"\nkind = "CALENDAR"\n'
+        f"starts_on = {_FIRST}\nends_on = {_LAST}\n"
+        f'council = "{_COUNCIL}"\nregulation = "{REGULATION}"\n',
+        "utf-8",
+    )
+    decision = "Quyết định mẫu số 10/QĐ-UBND"
+    tables: dict[tuple[str, str], Sequence[Sequence[object]]] = {
+        ("clusters", "cluster,kind,name,decision"): [
+            (c, "CUM", f"Cụm thi đua đo {c}", decision) for c in clusters
+        ],
+        ("units", "unit,name,cluster,from,to,kind"): [
+            (u, f"UBND phường đo {u}", c, _FIRST, "", "WARD") for c in clusters for u in clusters[c]
+        ],
+        ("leaders", "cluster,unit,role,from,to"): [
+            (c, u, role, _FIRST, _LAST)
+            for c in clusters
+            for u, role in zip(clusters[c], ("HEAD", "DEPUTY"), strict=False)
+        ],
+        ("criteria", ",".join(["cluster", *TABLE[0]])): [
+            (c, *row.values()) for c in clusters for row in TABLE
+        ],
+        ("self_scores", "unit,code,points,evidence,note"): [],
+    }
+    for (name, head), rows in tables.items():
+        write_table(into / f"{name}.csv", head, rows)
