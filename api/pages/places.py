@@ -16,6 +16,7 @@ from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
+from ledger.aggregates import KINDS
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
 from ledger.questions.board import SOON, act_for, board
@@ -139,7 +140,9 @@ def _turns(
     if season is None or role.role in READERS:
         return []
     by = Actor(person=person, body=role.body, role=role.role)
-    return [(turn, address_of(turn, season, desk(role))) for turn in turns(ledger, season, by)]
+    key = ("turns", season, by, ledger.today())
+    waiting = ledger.kept.answer(KINDS.keys(), key, lambda: turns(ledger, season, by))
+    return [(turn, address_of(turn, season, desk(role))) for turn in waiting]
 
 
 def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:

@@ -3,7 +3,7 @@
 Each answer is cached until something that it rests on is recorded.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
@@ -27,6 +27,9 @@ from ledger.values import SCALE
 T = TypeVar("T")
 
 _BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
+Drawn = Callable[[str, Callable[[], str]], str]
+
+_MOST_PARTS = 128
 _AGAINST = frozenset({"EXCLUDES", "UNMET", "DEFERS", "LOWERS"})
 
 
@@ -56,6 +59,27 @@ def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T
     rests_on = (*_BUT_CARDS, f"scorecard/{card.season}/{card.unit}")
     asked = (key, card.season, card.unit, card.valid_on, ledger.today())
     return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
+
+
+def drawn_once(ledger: Ledger, card: Explanation, reader: Hashable, cut: PageCut) -> Drawn:
+    """Return what a template calls to draw a named part of a unit's page once for like readers.
+
+    Most of such a page is folded, and drawing it takes longer than reading the card. Only parts
+    about the present are kept, until the next event.
+    """
+    parts: dict[Hashable, str] = {}
+    if cut == (None, None):
+        parts = ledger.kept.answer(KINDS.keys(), "drawn parts", dict, at=card.as_of.position)
+
+    def part(name: str, caller: Callable[[], str]) -> str:
+        key = (name, card.season, card.unit, reader, ledger.today())
+        if (drawn := parts.get(key)) is None:
+            if len(parts) >= _MOST_PARTS:
+                parts.clear()
+            drawn = parts[key] = caller()
+        return drawn
+
+    return part
 
 
 def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:

@@ -17,7 +17,7 @@ from starlette.responses import Response
 from api.asking import Asked, Sees, reader
 from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
-from api.pages.unit_course import course_of, course_without_card, highest, kept_for
+from api.pages.unit_course import course_of, course_without_card, drawn_once, highest, kept_for
 from ledger.actors import Role
 from ledger.events import EnteredInError
 from ledger.ledger import Ledger
@@ -88,6 +88,7 @@ def scorecard_page(
     drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
+    own = _own_desk(request, ledger, explained) if cut == (None, None) else None
     return render(
         request,
         "scorecard.html",
@@ -106,7 +107,8 @@ def scorecard_page(
         changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
         common=named_for_most(explained.lines),
         course=course_of(ledger, whole, cut),
-        own=_own_desk(request, ledger, explained) if cut == (None, None) else None,
+        own=own,
+        once=drawn_once(ledger, explained, own is not None, cut),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
         charged=whole.charged,
@@ -133,19 +135,20 @@ def history_page(
     request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked, to: Sees
 ) -> Response:
     """Return everything recorded of a unit in a season."""
-    answer = history(ledger, season, unit, **cut._asdict(), to=to)
-    names = names_in_season(ledger, season, **cut._asdict())
-    at = PageCut(answer.as_of.position, cut.valid_on)
     try:
-        whole = card_page(ledger, season, unit, **at._asdict())
+        whole = card_page(ledger, season, unit, **cut._asdict())
     except Unknown:
         whole = None
+    as_of = whole.explained.as_of.position if whole else cut.as_of
+    answer = history(ledger, season, unit, as_of=as_of, valid_on=cut.valid_on, to=to)
+    names = whole.names if whole else names_in_season(ledger, season, **cut._asdict())
+    once = drawn_once(ledger, whole.explained, to, cut) if whole else lambda _, caller: caller()
     page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
     events = answer.entries
     course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
     return render(
         request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
-        whole=whole, course=course,
+        whole=whole, course=course, once=once,
     )  # fmt: skip
 
 

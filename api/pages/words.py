@@ -1,5 +1,6 @@
 """Names of the codes that templates show, each from the list that declares the codes."""
 
+import re
 from typing import Final
 
 from api.pages.place_words import place_gist
@@ -60,3 +61,12 @@ def proof_line(proof: ProofView) -> str:
     if proof.state is not Proven.WITNESSED:
         return "Số liệu mới nhất chưa được chứng thực"
     return "Sổ chưa có xác nhận độc lập" if proof.alone else "Sổ đã được cơ quan khác xác nhận"
+
+
+def without_unit_code(text: str) -> str:
+    """Return a sentence that gives a unit's code and name with the name alone.
+
+    >>> without_unit_code("chưa có phiếu chấm điểm của đơn vị PG (UBND phường Mẫu G)")
+    'chưa có phiếu chấm điểm của UBND phường Mẫu G'
+    """
+    return re.sub(r"(?<=của )đơn vị [\w.-]+ \(([^()]+)\)", r"\1", text)

@@ -11,6 +11,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.actors import Actor, Role
+from ledger.aggregates import KINDS
 from ledger.aggregates.cluster import Cluster
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -115,14 +116,19 @@ def boards(
     if not known[f"season/{season}"]:
         raise unknown_season(ledger, season)
     cut = Cut(upto.position, valid_on)
-    years = [
-        _Year(
-            of.cluster.code(1),
-            of.unnamed_until if of.rules.leads else None,
-            [d for d in duties(of) if _is_near(d, on)],
-        )
-        for of in dossiers_of_season(ledger, season, cut, on)
-    ]
+
+    def read() -> list[_Year]:
+        return [
+            _Year(
+                of.cluster.code(1),
+                of.unnamed_until if of.rules.leads else None,
+                [d for d in duties(of) if _is_near(d, on)],
+            )
+            for of in dossiers_of_season(ledger, season, cut, on)
+        ]
+
+    key = ("near duties", season, valid_on, on)
+    years = ledger.kept.answer(KINDS.keys(), key, read, at=upto.position)
     found = [_divided(ledger, season, by, years, on) for by in roles]
     return tuple(
         Board(

@@ -94,3 +94,4 @@ def is_usable(page, width):
     page.evaluate("document.querySelectorAll('details').forEach((d) => (d.open = true))")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     assert violations(page) == []
+    page.click(".who > summary")  # the open menu lies over the form
