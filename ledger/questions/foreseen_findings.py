@@ -54,7 +54,7 @@ class ForeseenFinding(NamedTuple):
     awards: tuple[str, ...] = ()
 
 
-class _Supposing(Journal):
+class Supposing(Journal):
     """A journal that reads as if some events were recorded after all others.
 
     `answers` holds what the database answered, so that two such journals read it only once.
@@ -105,8 +105,8 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
     cut = Cut(events[0].position - 1)
     before, after = copy(ledger), copy(ledger)
     answers: dict[Hashable, Any] = {}
-    before.journal = _Supposing(ledger.journal, (), answers)
-    after.journal = _Supposing(ledger.journal, events, answers)
+    before.journal = Supposing(ledger.journal, (), answers)
+    after.journal = Supposing(ledger.journal, events, answers)
     caused: list[ForeseenFinding] = []
     for season in _seasons(after.journal, events, cut):
         of_awards = any(event.stream.startswith(_OF_AWARDS) for event in events)

@@ -1,0 +1,91 @@
+"""Queries: the signals of a season, and the strong ones that events would raise."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from ledger.aggregates.season import Season
+from ledger.events import AnyRecorded
+from ledger.journal.journal import Cut
+from ledger.ledger import AsOf, Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.dossier import AtOnce, Upto
+from ledger.questions.foreseen import unit_of
+from ledger.questions.foreseen_findings import Supposing
+from ledger.refusals import Unknown
+from ledger.signals.catalogue import signals_in
+from ledger.signals.record import SeasonRecord, season_record
+from ledger.signals.view import SignalView
+
+
+class SignalsView(Answer):
+    """The signals of a season or of one of its clusters as of a day, the most important first.
+
+    `regulation` is the one in force on the day, `regulation_status` whether a document has it.
+    """
+
+    season: str
+    cluster: str | None = None
+    on: date
+    regulation: str
+    regulation_status: str
+    signals: tuple[SignalView, ...]
+
+
+def signals(
+    ledger: Ledger,
+    season: str,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    cluster: str | None = None,
+) -> SignalsView:
+    """Return where an inspector should look. Unknown: no such season or cluster by then.
+
+    `cluster` narrows the list after it is computed for the whole season.
+    """
+    record, at = read_record(ledger, season, as_of=as_of, valid_on=valid_on)
+    if cluster is not None and cluster not in record.clusters:
+        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}", field="cluster")
+    rules, cut = record.rules, Cut(at.position, valid_on)
+    return SignalsView(
+        as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
+        regulation=rules.id,
+        regulation_status=ledger.regulations.status(rules, record.season, record.on, cut),
+        signals=tuple(s for s in signals_in(record) if cluster in {None, s.cluster}),
+    )  # fmt: skip
+
+
+def read_record(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> tuple[SeasonRecord, AsOf]:
+    """Return a season's record and its point in time. Unknown: there is no such season by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    read, stream = AtOnce(ledger.journal, season, cut), f"season/{season}"
+    if Season.folded(stream, read.histories([stream])[stream]).starts_on is None:
+        raise unknown_season(ledger, season)
+    on = valid_on or ledger.today()
+    return season_record(read, season, on, regulations=ledger.regulations), at
+
+
+def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
+    """Return the strong signals that the events of a rehearsal would raise or add to.
+
+    Only the clusters of the units whose scores or awards they concern are read, so comparisons with
+    the rest of the season are missing. A signal counts only if it names one of the events.
+    """
+    units: dict[str, set[str]] = {}
+    for event in events:
+        if event.stream.startswith(("scorecard/", "award/")) and (unit := unit_of(event)):
+            units.setdefault(event.stream.split("/")[1], set()).add(unit)
+    if not units:
+        return ()
+    cut = Cut(events[0].position - 1)
+    read = Upto(Supposing(ledger.journal, events, {}), cut)
+    return tuple(
+        signal
+        for season, only in units.items()
+        for signal in signals_in(
+            season_record(read, season, ledger.today(), only=only, regulations=ledger.regulations)
+        )
+        if signal.strength == "STRONG" and any(at > cut.position for at in signal.positions)
+    )
