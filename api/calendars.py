@@ -1,10 +1,10 @@
-"""The working year of a cluster: calendar of duties, findings, and the feed at a secret address."""
+"""The working year: calendar of duties, findings, signals, and the feed at a secret address."""
 
 from email.utils import format_datetime
 from hashlib import sha256
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import APIRouter, Depends, Path, Query
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, marked, reader
@@ -16,6 +16,8 @@ from ledger.questions import calendar as calendars
 from ledger.questions.calendar import Calendar, FindingsView
 from ledger.questions.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark
 from ledger.refusals import Unknown
+from ledger.signals.query import SignalsView, signals
+from ledger.values import Code
 
 router = APIRouter(
     prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
@@ -75,6 +77,23 @@ def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) 
     """Return the findings of every cluster of a season."""
     answer = calendars.findings_of_season(ledger, season, **cut._asdict())
     return marked(response, answer)
+
+
+@router.get(
+    "/signals",
+    operation_id="signals",
+    summary="Những dấu hiệu nên kiểm tra trong năm thi đua, quan trọng nhất xếp trước",
+    responses=READ,
+)
+def signals_of_season(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cut: AskedFor,
+    cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
+) -> SignalsView:
+    """Return where an inspector should look. A signal is an observation, and proves nothing."""
+    return marked(response, signals(ledger, season, cluster=cluster, **cut._asdict()))
 
 
 @feed_router.head("/calendars/{season}/{cluster}/{secret}.ics", include_in_schema=False)

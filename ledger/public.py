@@ -43,6 +43,7 @@ from ledger.questions.standings import standings
 from ledger.questions.what_if import what_if
 from ledger.refusals import Conflict, Invalid, LedgerError, NotAllowed, Refused, Stale, Unknown
 from ledger.settings import Settings
+from ledger.signals.query import signals
 from ledger.signing.keys import KeyUnusable
 from ledger.verification import VerificationResult, verify_ledger
 
@@ -85,6 +86,7 @@ __all__ = [
     "reprimands",
     "scorecard",
     "search",
+    "signals",
     "standings",
     "verify",
     "what_if",

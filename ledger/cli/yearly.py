@@ -1,4 +1,4 @@
-"""Commands about the working year: the calendar of duties, its secret address, and the findings."""
+"""Commands about the working year: the calendar of duties, its secret address, findings, signals."""
 
 import secrets
 from hashlib import sha256
@@ -28,6 +28,8 @@ from ledger.questions.calendar import DutyView, FindingView
 from ledger.questions.ics_feed import ics, ledger_mark
 from ledger.rulebook.regulation import Regulation
 from ledger.settings import Settings
+from ledger.signals.query import signals
+from ledger.signals.view import STRENGTHS
 from ledger.values import viet_day
 
 SECRET_BYTES = 32
@@ -37,6 +39,7 @@ def register(app: typer.Typer) -> None:
     """Add the commands."""
     app.command("calendar")(calendar_command)
     app.command("findings")(findings_command)
+    app.command("signals")(signals_command)
     app.command("calendar-address")(address_command)
 
 
@@ -130,6 +133,31 @@ def _finding(finding: FindingView, rules: Regulation) -> str:
         f"{viet_day(finding.arose_on):>10}  {of}  {finding.says}"
         f" ({rules.cited(finding.clause)}{reading}; sự kiện {where}){cured}"
     )
+
+
+def signals_command(
+    season: Season,
+    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+) -> None:
+    """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
+    at, on = moment(as_of), day(valid_on)
+    with opened() as ledger:
+        answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
+        rules = ledger.regulations.by_id(answer.regulation)
+    if json:
+        say_json(answer)
+        return
+    say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.signals)} dấu hiệu")
+    say_regulation(rules, answer.regulation_status)
+    for number, signal in enumerate(answer.signals, start=1):
+        say(f"{number}. {signal.title} ({STRENGTHS[signal.strength]}): {signal.says}")
+        stake = f"{signal.at_stake}. " if signal.at_stake else ""
+        say(f"   {stake}Sự kiện: {', '.join(map(str, signal.positions))}")
+        say(f"   Cần loại trừ: {signal.rule_out}")
+    say("Dấu hiệu không phải là kết luận; không có dấu hiệu cũng chưa chắc là không có sai sót.")
 
 
 def address_command(

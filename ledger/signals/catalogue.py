@@ -6,10 +6,18 @@ A new kind is a module with a function of the record, and a line in `FINDERS`.
 from collections.abc import Callable, Iterable
 
 from ledger.signals.backdated import backdated
+from ledger.signals.crossed import crossed
+from ledger.signals.own_unit import own_unit
 from ledger.signals.record import SeasonRecord
+from ledger.signals.rival import rival
+from ledger.signals.unexplained import unexplained
 from ledger.signals.view import STAKES, SignalView
 
 FINDERS: tuple[Callable[[SeasonRecord], Iterable[SignalView]], ...] = (
+    crossed,
+    own_unit,
+    rival,
+    unexplained,
     backdated,
 )  # fmt: skip
 
@@ -27,16 +35,7 @@ def by_importance(signals: Iterable[SignalView]) -> tuple[SignalView, ...]:
     Within each strength, a unit's further signals come last, so that one story does not fill the
     top.
     """
-    ordered = sorted(
-        signals,
-        key=lambda s: (
-            s.strength != "STRONG",
-            _STAKE_ORDER[s.stake],
-            -s.points,
-            s.positions,
-            s.key,
-        ),
-    )
+    ordered = sorted(signals, key=lambda s: (_STAKE_ORDER[s.stake], -s.points, s.positions, s.key))
     covered: set[int] = set()
     leading: set[str] = set()
     ranked: list[SignalView] = []

@@ -118,6 +118,18 @@ class UnitRecord:
         """Return on this card's scale what so many points are of 1000."""
         return points * self.card.scale.total / SCALE
 
+    def per_cent(self, points: Decimal) -> Decimal:
+        """Return points in per cent of this card's scale, by which units are compared."""
+        return points * 100 / (self.card.scale.total or 1)
+
+    def among(self, peers: Iterable["UnitRecord"]) -> Iterator[SignalFigure]:
+        """Yield its net, then that of each of the units it is compared with."""
+        for unit in (self, *peers):
+            yield SignalFigure(
+                name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net,
+                part="OWN" if unit is self else "PEER", unit=unit.code,
+            )  # fmt: skip
+
     def figures(self, changes: Iterable[ScoreChange]) -> Iterator[SignalFigure]:
         """Yield the recorded points that each of some changes set."""
         for change in changes:
@@ -211,7 +223,7 @@ def _paper(
     places: Sequence[Paper],
     moved: Mapping[tuple[int, str], Decimal],
 ) -> UnitPaper:
-    """Return what a reprimand cost. First points that confirm the unit's own count from the full."""
+    """Return what a reprimand cost. Confirmed self-scores count from the full points."""
     costs = []
     for one in deductions(card, paper.document, places):
         lost = {

@@ -13,7 +13,9 @@ from ledger.signals.view import SignalKind, SignalView, Stake
 from ledger.values import viet, viet_whole
 
 CROSSED = SignalKind(
-    "CROSSED", "Qua mốc khen thưởng do thay đổi điểm", "Minh chứng đến muộn, hoặc sửa lỗi cộng điểm."
+    "CROSSED",
+    "Qua mốc khen thưởng do thay đổi điểm",
+    "Minh chứng đến muộn, hoặc sửa lỗi cộng điểm.",
 )
 NEAR = 2
 LEAST_RAISE = 5

@@ -25,11 +25,11 @@ def own_unit(record: SeasonRecord) -> Iterator[SignalView]:
     """Yield a signal for a leading unit; its points are its distance from the members' median."""
     for cluster in record.clusters.values():
         leaders = {cluster.deputy: "cụm, khối phó", cluster.head: "cụm, khối trưởng"}
-        members = [unit for unit in cluster.reviewed if unit.code not in leaders]
+        members = [unit for unit in cluster.units if unit.code not in leaders]
         if not members:
             continue
         nets = sorted(unit.net for unit in members)
-        for unit in cluster.reviewed:
+        for unit in cluster.units:
             if unit.code not in leaders:
                 continue
             distance = (unit.net - median(nets)).quantize(NO_POINTS)

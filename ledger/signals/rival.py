@@ -36,7 +36,7 @@ def _claimed(unit: UnitRecord) -> Decimal:
 
 
 def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
-    others = [u for u in cluster.reviewed if u is not unit and u is not head]
+    others = [u for u in cluster.units if u is not unit and u is not head]
     nets = [u.net for u in others]
     if not nets or unit.net > min(nets) or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
         return None

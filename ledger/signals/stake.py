@@ -100,9 +100,8 @@ class Stakes:
 
     def _share(self, unit: UnitRecord, uncut: Decimal) -> Decimal:
         """Return what a unit with this sum is ranked by."""
-        scale = unit.card.scale
-        points = scale.cut(uncut) if self._rules.scale.ranked == "CAPPED" else uncut
-        return points * 100 / (scale.total or 1)
+        is_capped = self._rules.scale.ranked == "CAPPED"
+        return unit.per_cent(unit.card.scale.cut(uncut) if is_capped else uncut)
 
     def _rank(self, unit: UnitRecord, share: Decimal) -> int:
         above = len(self._ascending) - bisect_right(self._ascending, share)
@@ -142,7 +141,7 @@ class Stakes:
 
     def _reaching(self, rung: Rung, unit: UnitRecord, share: Decimal) -> int:
         """Return how many units reach a rung's threshold, if this unit has this share."""
-        least = self._least(rung, unit) * 100 / (unit.card.scale.total or 1)
+        least = unit.per_cent(self._least(rung, unit))
         count = len(self._ascending) - bisect_left(self._ascending, least)
         return count - (self._shares[unit.code] >= least) + (share >= least)
 

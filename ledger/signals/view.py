@@ -93,7 +93,7 @@ class SignalKind(NamedTuple):
     title: str
     rule_out: str
 
-    def seen(
+    def seen(  # noqa: PLR0913 — the fields of a signal
         self,
         says: str,
         *,

@@ -62,7 +62,7 @@ NOTHING_RECORDED = {
     *READING, "assess", "awards", "backup", "calendar", "compare-criteria", "complaint", "consistency",
     "dispute", "double-effect", "eligibility", "erasure reapply", "feed", "findings",
     "hearing-file", "keys new", "keys prepare", "keys show", "leadership", "lineage", "log rebuild", "log run",
-    "log status", "migrate", "person list", "rebuild", "reopen", "reprimands", "restore", "season sample", "signer", "standings",
+    "log status", "migrate", "person list", "rebuild", "reopen", "reprimands", "restore", "season sample", "signals", "signer", "standings",
     "token", "verify", "what-if", "witness", "year",
 }  # fmt: skip
 GRANTED = '{"body": "PX02", "role": "MEMBER", "from_day": "2024-12-01"}'

@@ -30,6 +30,7 @@ SIGNATURES = {
     "findings_of_season": f"ledger, season, {AT}",
     "findings_of_cluster": f"ledger, season, cluster, {AT}",
     "findings_of_unit": f"ledger, season, unit, {AT}",
+    "signals": f"ledger, season, {AT}, cluster=None",
     "disputes": "ledger, season, *, state=None, turn=None, cluster=None, code=None, as_of=None, valid_on=None",
     "dispute": f"ledger, season, code, {AT}",
     "reprimands": "ledger, season, *, cluster=None, unit=None, as_of=None, valid_on=None",
