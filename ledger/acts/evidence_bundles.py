@@ -7,12 +7,18 @@ from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
 from ledger.evidence.bundle import ends
-from ledger.evidence.selection import streams_shown
+from ledger.evidence.selection import is_of_season, streams_shown
+from ledger.fields import Called
 from ledger.journal.journal import Act, Cut, Receipt
 from ledger.refusals import Refused
 from ledger.terms import DisputeCode, SeasonCode, UnitCode
+from ledger.values import Position
 
 BUNDLES = "evidence-bundle/{season}/{unit}"
+FurtherEvents = Annotated[
+    tuple[Position, ...],
+    Called("Kèm thêm sự kiện", "Số của các sự kiện khác trong năm cần chứng minh, nếu có.", [305]),
+]
 
 
 @act(
@@ -30,18 +36,25 @@ def make(
     dispute: Annotated[DisputeCode | None, NeededWhen("khi không nêu đơn vị")] = None,
     without_reasons: Annotated[bool, WITHOUT_REASONS] = False,
     reason: Reason = None,
+    events: FurtherEvents = (),
 ) -> Receipt:
     """Record that a bundle is made, and where every stream ends; GET it at the event's position.
 
-    It is about a unit's score, or about a disagreement and the score that it concerns.
+    It is about a unit's score, or about a disagreement and the score that it concerns. It shows
+    the whole streams of `events` too, which must be of the same season.
     """
     about = desk.scope.unit
     if about is None or (unit is None) == (dispute is None):
         raise Refused("phải chọn một trong hai: đơn vị hoặc ý kiến khác nhau", field="unit")
     ledger = desk.ledger
     cut = Cut(ledger.journal.head()[0])
-    shown = ends(ledger, streams_shown(ledger, season, about, dispute, cut))
-    if not any(head.stream.startswith("scorecard/") for head in shown):
+    known = ledger.journal.chosen([position for position in events if position <= cut.position])
+    further = {r.position: r.stream for r in known if is_of_season(r.stream, season)}
+    for n, position in enumerate(events):
+        says = f"năm {season} không có sự kiện số {position}"
+        desk.faults.check(position in further, says, path=("events", n))
+    shown = ends(ledger, [*streams_shown(ledger, season, about, dispute, cut), *further.values()])
+    if not any(head.stream == f"scorecard/{season}/{about}" for head in shown):
         raise Refused(
             f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
         )

@@ -43,6 +43,17 @@ def streams_shown(
     return sorted(set(wanted))
 
 
+def is_of_season(stream: str, season: str) -> bool:
+    """Tell whether a stream belongs to a season, so that a bundle of that season may show it.
+
+    >>> is_of_season("year/2024/C1", "2024"), is_of_season("unit/2024", "2024")
+    (True, False)
+    """
+    kind, *codes = stream.split("/")
+    whole_season = kind in {"season", "guidance", "paper"}
+    return codes[0] == season and (whole_season or (len(codes) > 1 and kind != "role"))
+
+
 def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
     """Yield the streams that affect a unit's eligibility; only its own party ratings count."""
     streams = streams_about(ledger.journal, season, unit, cut)

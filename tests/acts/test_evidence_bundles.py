@@ -9,6 +9,7 @@ import pytest
 
 from ledger.aggregates.scorecard import CriterionAdjusted
 from ledger.evidence.bundle import bundle
+from ledger.evidence.manifest import WHOLE
 from ledger.evidence.verifier import VerifierInput, check_bundle
 from ledger.evidence.zip import unpacked
 from ledger.merkle.reading import MerkleError
@@ -92,6 +93,19 @@ def check(log, data):
 
 def streams(data):
     return json.loads(unpacked(data)["manifest.json"])["streams"]
+
+
+def test_a_bundle_shows_further_events_of_its_season_and_no_others(office, log):
+    scored(office, log)
+    ledger = office.stand.ledger
+    (meeting,) = ledger.journal.streams("meeting/2024/")
+    held = ledger.journal.history(meeting)[0].position
+    with pytest.raises(Refused, match="không có sự kiện số 1"):
+        office.put(MAKE, INSPECTOR, unit=A, events=[held, 1], **ACT)
+    made = office.put(MAKE, INSPECTOR, unit=A, events=[held], **ACT).events[0]
+    log.publish()
+    data = bundle(ledger, made.position)
+    assert (check(log, data).code, streams(data)[meeting]) == (0, WHOLE)
 
 
 def test_a_bundle_of_a_score_is_sound_and_tells_its_four_layers(office, log):
