@@ -13,7 +13,7 @@ from api.desk.hats import Hat, Worn
 from api.desk.places import about
 from api.pages.places import address_of, places
 from api.pages.rendering import CutAsked, Page, render
-from api.pages.tasks import Task, agenda, of_duties, of_turns
+from api.pages.tasks import Task, agenda, of_duties, of_inquiries, of_turns
 from ledger.actors import Role
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
@@ -50,6 +50,8 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     waiting = turns(ledger, season, hat.actor) if cut == (None, None) else ()
     tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
     tasks += of_duties(hat, season, answer.own)
+    if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):
+        tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
     return render(

@@ -16,6 +16,7 @@ from api.asking import Asked, reader
 from api.desk.cited_again import with_details
 from api.desk.council_sessions import IN_SESSION, next_matter
 from api.desk.fields import Filled
+from api.desk.forewarning import WHY, fault_of, reasons_given
 from api.desk.hats import Hat, Worn
 from api.desk.made_codes import with_code
 from api.desk.paper_lines import details_read
@@ -53,6 +54,7 @@ from ledger.questions.present_roles import at_work
 from ledger.questions.regulation_change import regulation_change
 from ledger.refusals import LedgerError, Unknown
 from ledger.rulebook.leadership import leaders_called
+from ledger.signals.query import signals_raised
 from ledger.values import position_written, viet
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
@@ -165,7 +167,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     events, marks = (found.rehearsal.events, found.rehearsal.marks) if found.rehearsal else ((), ())
     if not found.moved:
         form = _as_shown(ledger, form, found.typed, marks)
-    names = names_now(ledger)
+    names, why = names_now(ledger), dict(form.typed).get(WHY, "")
     return render(
         request,
         "desk/check.html",
@@ -185,6 +187,9 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
         caused=findings_caused(ledger, events),
+        raised=signals_raised(ledger, events),
+        why=why,
+        why_fault=fault_of(why),
         change=regulation_change(ledger, events),
         in_sentences=names_over_time(ledger, None, None),
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
@@ -205,10 +210,12 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         return _to(hat, form, "/receipt")
     if sent.own.get("_do") == "settle":
         return _settled(ledger, hat, form, dict(sent.own))
+    why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
-        return _to(hat, form, "?changed")
-    if action_of(form.act).locks and not sent.own.get("_sure"):
-        return _to(hat, form, "?unsure")
+        return _back(ledger, hat, form, why, "?changed")
+    unsure = action_of(form.act).locks and not sent.own.get("_sure")
+    if unsure or fault_of(why):
+        return _back(ledger, hat, form, why, "?unsure" if unsure else "")
     files = uploads.listed(ledger, form)
     try:
         body = body_from(form, with_code(ledger, form.act, form.typed), files)
@@ -221,9 +228,10 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
             command=form.command,
             marks=form.marks,
             beside=forms.recording(form),
+            along=reasons_given(ledger, form, files, why) if why else (),
         )
     except LedgerError:
-        return _to(hat, form, "?changed")
+        return _back(ledger, hat, form, why, "?changed")
     if receipt.notices or not form.marks:
         forms.recorded(ledger, form, receipt.position, receipt.notices)
     return _to(hat, form, "/receipt")
@@ -426,6 +434,15 @@ def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Respo
     if len(on) + len(left) == len(moved):
         _retyped(ledger, form, without(go_on(form.typed, on), left), ledger.cut(None)[0].position)
     return _to(hat, form)
+
+
+def _back(ledger: Ledger, hat: Hat, form: Form, why: str, query: str) -> Response:
+    """Lead back to the check page, which still has the reason that was typed there."""
+    now = opened_form(ledger, hat, form.id) if why else form
+    if now.recorded is None and why != dict(now.typed).get(WHY, ""):
+        others = [(name, value) for name, value in now.typed if name != WHY]
+        _retyped(ledger, now, [*others, (WHY, why.replace("\0", " "))], now.opened)
+    return _to(hat, form, query)
 
 
 def _retyped(ledger: Ledger, form: Form, typed: forms.Typed, opened: int) -> Form:

@@ -32,6 +32,7 @@ from ledger.desk.uploads import listed
 from ledger.ledger import Ledger
 from ledger.questions.coming_season import opened_after
 from ledger.questions.directory import names_now, names_over_time
+from ledger.questions.inquiries import InquiryView, inquiries
 from ledger.questions.plain_words import for_officials
 from ledger.refusals import Unknown
 
@@ -141,9 +142,20 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         charged=charged(ledger, form.act, form.place),
         ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
         verified=cards_to_verify(ledger, form),
+        inquiries=_to_answer(ledger, form, filled),
         general=elsewhere(fields, filled),
         wrong=list(wrong_fields(fields)),
     )
+
+
+def _to_answer(ledger: Ledger, form: Form, filled: Filled) -> list[InquiryView]:
+    """Return for an answer's form the question that it names, or else those that are open."""
+    if form.act != "inquiry.answer":
+        return []
+    asked = inquiries(ledger, form.place["season"]).inquiries
+    own = [one for one in asked if one.asked_of == form.place["unit"]]
+    named = [one for one in own if str(one.question.position) == filled.value("inquiry")]
+    return named or [one for one in own if not one.answers]
 
 
 def action_of(act: str) -> Action:

@@ -18,7 +18,7 @@ from api.pages.places import places
 from api.pages.preparations import preparations
 from api.pages.rendering import Page, address, render
 from api.pages.showcase import showcase
-from api.pages.tasks import agenda
+from api.pages.tasks import agenda, of_inquiries
 from api.pages.tours import COOKIE, TOURS
 from api.problems import NotServed
 from api.sign_in import entrance
@@ -97,6 +97,8 @@ def start(request: Request, ledger: Asked) -> Response:
     bygone = bygone_seasons(ledger, ledger.today())
     own = [place for place in everywhere if place.season not in bygone] or everywhere
     tasks = [task for place in everywhere for task in place.tasks]
+    for unit in dict.fromkeys(role.body for role in at.roles if role.role is Role.MEMBER):
+        tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     presented = sum(form.presented is not None for form in waiting)
     return render(

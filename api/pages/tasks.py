@@ -6,8 +6,13 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from api.pages.hat import Hat
+from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.inquiry import days_late
+from ledger.ledger import Ledger
 from ledger.questions.board import WorkView
+from ledger.questions.directory import season_in_words
+from ledger.questions.inquiries import unanswered
 from ledger.questions.present_roles import STALE
 from ledger.questions.turns import Turn
 from ledger.values import viet_count
@@ -32,6 +37,8 @@ class Task(NamedTuple):
     """By how many days it is overdue."""
     at_latest: bool = False
     clause: str | None = None
+    lasting: bool = False
+    """Whether it stays among the present tasks, however old it or its season is."""
 
 
 class Agenda(NamedTuple):
@@ -73,22 +80,43 @@ def agenda(
     def rank(task: Task) -> tuple[int, date]:
         return (1, on) if task.due is None else (0 if task.due <= on + PRESSING else 2, task.due)
 
-    dated = [task for task in tasks if task.due and task.late <= STALE.days]
+    def is_stale(task: Task) -> bool:
+        return task.late > STALE.days and not task.lasting
+
+    def is_bygone(task: Task) -> bool:
+        return task.season in bygone and not task.lasting
+
+    dated = [task for task in tasks if task.due and not is_stale(task)]
     timely = of(dated)
     dayless = [task for task in tasks if not task.due and not of([task]) & timely]
     waiting = of(dayless)
-    stale = [task for task in tasks if task.late > STALE.days and not of([task]) & waiting]
+    stale = [task for task in tasks if is_stale(task) and not of([task]) & waiting]
     ranked = [*sorted([*dated, *dayless], key=rank), *sorted(stale, key=rank)]
-    now = [task for task in ranked if task.season not in bygone]
-    live, shown = [task for task in now if task.late <= STALE.days], max(FIRST - presented, 0)
-    over = dict.fromkeys(task.season for task in tasks if task.season in bygone)
-    left = [(season, [task for task in ranked if task.season == season]) for season in over]
+    now = [task for task in ranked if not is_bygone(task)]
+    live, shown = [task for task in now if not is_stale(task)], max(FIRST - presented, 0)
+    over = dict.fromkeys(task.season for task in tasks if is_bygone(task))
+    left = [(season, [t for t in ranked if t.season == season and is_bygone(t)]) for season in over]
     return Agenda(live[:shown], live[shown:], now[len(live) :], presented, left)
 
 
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str) -> list[Task]:
     """Return the tasks that have no day."""
     return [Task(t.says, path, season, t.cluster, t.units, t.act) for t, path in turns]
+
+
+def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
+    """Return the questions of inspectors that a unit has not answered, as a unit or as a head."""
+    hat = Hat(Actor(person=person, body=unit, role=Role.MEMBER))  # a head's term may be over
+    return [
+        Task(
+            f"Trả lời yêu cầu số {one.position} của thanh tra, "
+            + season_in_words(ledger, one.season, "năm"),
+            hat.form_of("inquiry.answer", season=one.season, unit=unit, inquiry=one.position),
+            one.season, units=(one.about,), due=one.due, late=days_late(one.due, ledger.today()),
+            lasting=True,
+        )
+        for one in unanswered(ledger, unit)
+    ]  # fmt: skip
 
 
 def of_duties(hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:

@@ -38,10 +38,16 @@ class Rehearsal(NamedTuple):
 class RecordingAsSeen(Journal):
     """A journal that records an act only if its events are those that its author saw."""
 
-    def __init__(self, journal: Journal, marks: Sequence[str], beside: Sequence[Write]) -> None:
-        """Take the journal, and what to write in the same transaction as the events."""
+    def __init__(
+        self,
+        journal: Journal,
+        marks: Sequence[str],
+        beside: Sequence[Write],
+        along: Sequence[Act[Any]] = (),
+    ) -> None:
+        """Take the journal, and the rows and further decisions for the same transaction."""
         self.__dict__.update(journal.__dict__)
-        self._marks, self._beside = marks, beside
+        self._marks, self._beside, self._along = marks, beside, along
 
     def record(
         self,
@@ -60,7 +66,7 @@ class RecordingAsSeen(Journal):
             for act, seen in zip(acts, self._marks, strict=True)
         ]
         return super().record(
-            as_seen,
+            [*as_seen, *self._along],
             under=under,
             content=content,
             relies_on=relies_on,
@@ -87,7 +93,7 @@ def rehearse(
     return Rehearsal(receipt.events, receipt.notices, journal.marks)
 
 
-def record_as_seen(
+def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded with the act
     ledger: Ledger,
     name: str,
     path: Mapping[str, Any],
@@ -97,12 +103,14 @@ def record_as_seen(
     command: str,
     marks: Sequence[str],
     beside: Sequence[Write] = (),
+    along: Sequence[Act[Any]] = (),
 ) -> Receipt:
     """Record an act and rows `beside` it in one transaction, if its events are those of `marks`.
 
+    `along` are decisions on other streams, whose events follow those of the act.
     Conflict: it would record other events now; nothing was recorded.
     """
-    journal = RecordingAsSeen(ledger.journal, marks, beside)
+    journal = RecordingAsSeen(ledger.journal, marks, beside, along)
     return put(_with(ledger, journal), name, path, body, by=by, command=command)
 
 
