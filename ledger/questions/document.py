@@ -3,6 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
@@ -18,6 +20,11 @@ NOT_NAMED = "chưa có sự kiện nào nêu văn bản này"
 _NAMED_AT = (
     "select at_position from reading.event"
     " where words @@ %s::tsquery and at_position <= %s order by 1"
+)
+_CITING = (
+    "select split_part(stream, '/', 3) from unnest(%s::text[]) as mark, lateral ("
+    " select distinct stream from reading.event"
+    " where words @@ mark::tsquery and season = %s and topic = %s order by 1 limit %s) citing"
 )
 
 
@@ -96,3 +103,19 @@ def _citations(
                 cited = FileCitation(by=by, document=paper.document, position=event.position)
                 first.setdefault((by, code), cited)
     return tuple(first.values())
+
+
+def units_citing(ledger: Ledger, season: str, events: Iterable[AnyRecorded], most: int) -> set[str]:
+    """Return the units whose self-scores cite a file of these self-scores; `most` for each file."""
+    marks = {
+        f"'#{paper.document.file}'"
+        for event in events
+        if isinstance(event.facts, SelfScoreSubmitted)
+        for paper in papers_of(event.facts).values()
+        if paper.document.file
+    }
+    if not marks:
+        return set()
+    with ledger.glancing() as connection:
+        given = ([*marks], season, SelfScoreSubmitted.topic, most)
+        return {unit for (unit,) in connection.execute(_CITING, given)}

@@ -79,7 +79,8 @@ class AtOnce:
     def __init__(self, journal: Journal, season: str, cut: Cut) -> None:
         """Read everything that any dossier of the season asks for."""
         of_season = [
-            f"{kind}/{season}/" for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter")
+            f"{kind}/{season}/"
+            for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter", "inquiry")
         ]
         self._known = journal.below(
             "season/", "cluster/", "unit/", "reprimand/", "council/", REGULATIONS,

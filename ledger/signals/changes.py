@@ -7,6 +7,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.actors import Role
+from ledger.aggregates.inquiry import ReasonVolunteered
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -153,11 +154,13 @@ def unit_record(
     left: bool,
     papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
     disputed: Mapping[str, int],
+    said: Sequence[AnyRecorded] = (),
 ) -> UnitRecord:
     """Return the record of a card that has a self-score.
 
     `papers` are the reprimands that name the unit, each with its places in batches. `disputed` has
-    for a line the position of the unit's first disagreement on it.
+    for a line the position of the unit's first disagreement on it. `said` are the valid events of
+    its inquiries, among them the reasons that were given on a check page.
     """
     self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
@@ -170,6 +173,7 @@ def unit_record(
         if type(r.facts) is ExplanationGiven:
             spoke[r.facts.criterion] = min(r.position, spoke.get(r.facts.criterion, r.position))
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
+    reasoned = {r.command for r in said if type(r.facts) is ReasonVolunteered and r.command}
     changes = []
     for r, criterion, before, after in moves:
         facts = r.facts
@@ -182,7 +186,9 @@ def unit_record(
             or spoke.get(criterion, r.position) < r.position
         )
         late = judged and not prompted and notice is not None and r.position > notice.position
-        explained = bool(r.commitment or facts.reason or documents_of(facts))
+        explained = bool(
+            r.commitment or facts.reason or documents_of(facts) or r.command in reasoned
+        )
         changes.append(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
         )

@@ -1,13 +1,15 @@
 """Queries: the signals of a season, and the strong ones that events would raise."""
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from datetime import date
+from typing import Any
 
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.document import units_citing
 from ledger.questions.dossier import AtOnce, Upto
 from ledger.questions.foreseen import unit_of
 from ledger.questions.foreseen_findings import Supposing
@@ -15,6 +17,9 @@ from ledger.refusals import Unknown
 from ledger.signals.catalogue import signals_in
 from ledger.signals.record import SeasonRecord, season_record
 from ledger.signals.view import SignalView
+
+_CITERS = 4
+"""So many units that cite one file show that it is a common table."""
 
 
 class SignalsView(Answer):
@@ -68,24 +73,30 @@ def read_record(
 
 
 def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
-    """Return the strong signals that the events of a rehearsal would raise or add to.
+    """Return the strong signals that the events of a rehearsal would raise, or make larger.
 
-    Only the clusters of the units whose scores or awards they concern are read, so comparisons with
-    the rest of the season are missing. A signal counts only if it names one of the events.
+    Only the clusters of the units whose scores or awards they concern are read, and of those that
+    cite the same files; other comparisons with the rest of the season are missing.
     """
-    units: dict[str, set[str]] = {}
-    for event in events:
-        if event.stream.startswith(("scorecard/", "award/")) and (unit := unit_of(event)):
-            units.setdefault(event.stream.split("/")[1], set()).add(unit)
-    if not units:
+    own = [event for event in events if event.stream.startswith(("scorecard/", "award/"))]
+    if not own:
         return ()
-    cut = Cut(events[0].position - 1)
-    read = Upto(Supposing(ledger.journal, events, {}), cut)
+    season, cut = own[0].stream.split("/")[1], Cut(events[0].position - 1)
+    only = {*filter(None, map(unit_of, own)), *units_citing(ledger, season, own, _CITERS)}
+    answers: dict[Hashable, Any] = {}
+
+    def strong(coming: Sequence[AnyRecorded]) -> list[SignalView]:
+        read = Upto(Supposing(ledger.journal, coming, answers), cut)
+        record = season_record(
+            read, season, ledger.today(), only=only, regulations=ledger.regulations
+        )
+        return [signal for signal in signals_in(record) if signal.strength == "STRONG"]
+
+    after = strong(events)
+    before = {signal.key: signal.points for signal in strong(())} if after else {}
     return tuple(
         signal
-        for season, only in units.items()
-        for signal in signals_in(
-            season_record(read, season, ledger.today(), only=only, regulations=ledger.regulations)
-        )
-        if signal.strength == "STRONG" and any(at > cut.position for at in signal.positions)
+        for signal in after
+        if signal.key not in before
+        or (signal.points > before[signal.key] and signal.positions[-1] > cut.position)
     )

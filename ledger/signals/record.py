@@ -12,6 +12,7 @@ from functools import cached_property
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.inquiry import inquiry_stream
 from ledger.aggregates.scorecard import Paper, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -109,7 +110,11 @@ def season_record(
     homes = {unit: home for unit, home in sorted(homes.items()) if home[0] in wanted}
 
     guidance = f"guidance/{season}"
-    streams = (s for unit in homes for s in (f"unit/{unit}", f"scorecard/{season}/{unit}"))
+    streams = (
+        s
+        for unit in homes
+        for s in (f"unit/{unit}", f"scorecard/{season}/{unit}", inquiry_stream(season, unit))
+    )
     histories = read.histories([guidance, *streams])
     quotas = Guidance.folded(guidance, histories[guidance]).quotas
     papers, disputed = _papers(read, season, seasons), _disputed(read, season)
@@ -124,7 +129,7 @@ def season_record(
             units[code].append(
                 unit_record(
                     card, rules, name=name, cluster=code, left=left, papers=papers[unit],
-                    disputed=disputed[unit],
+                    disputed=disputed[unit], said=standing(histories[inquiry_stream(season, unit)]),
                 )
             )  # fmt: skip
 

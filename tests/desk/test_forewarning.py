@@ -26,7 +26,7 @@ def head(office, at_desk):
 
 
 def adjusting(head, unit, seen, points):
-    place = {"o.season": "2024", "o.unit": unit, "document.printed": "Báo cáo số 5"}
+    place = {"o.season": "2024", "o.unit": unit, "documents.0.printed": "Báo cáo số 5"}
     return head.send(
         f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.adjust", criterion="I.1", seen=seen,
         points=points, reason="theo báo cáo", **place,
@@ -34,6 +34,7 @@ def adjusting(head, unit, seen, points):
 
 
 def warned(page):
+    assert page.main.all("input", name="_version"), page.main.text  # it can be recorded
     return page.main.all("textarea", name="_why")
 
 
