@@ -1,4 +1,4 @@
-"""Commands about the working year: the calendar of duties, its secret address, findings, signals."""
+"""Commands about the working year: its duties, their secret address, findings and signals."""
 
 import secrets
 from hashlib import sha256

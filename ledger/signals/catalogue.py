@@ -35,7 +35,9 @@ def by_importance(signals: Iterable[SignalView]) -> tuple[SignalView, ...]:
     Within each strength, a unit's further signals come last, so that one story does not fill the
     top.
     """
-    ordered = sorted(signals, key=lambda s: (_STAKE_ORDER[s.stake], -s.points, s.positions, s.key))
+    ordered = sorted(
+        signals, key=lambda s: (_STAKE_ORDER[s.stake], s.routine, -s.points, s.positions, s.key)
+    )
     covered: set[int] = set()
     leading: set[str] = set()
     ranked: list[SignalView] = []

@@ -5,6 +5,7 @@ end just above a threshold.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from ledger.signals.changes import ScoreChange, UnitRecord, points_of
 from ledger.signals.record import SeasonRecord
@@ -43,7 +44,8 @@ def _first_that_fits(unit: UnitRecord, stakes: Stakes) -> SignalView | None:
 
     is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
     if is_near and (stake := stakes.of_changes(unit, unit.changes)).is_award:
-        return _signal(unit, unit.changes, stake, "so với điểm ban đầu", strong=False)
+        signal = _signal(unit, unit.changes, stake, "so với điểm ban đầu", strong=False)
+        return replace(signal, routine=True)
     return None
 
 

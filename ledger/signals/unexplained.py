@@ -28,8 +28,12 @@ def unexplained(record: SeasonRecord) -> Iterator[SignalView]:
             how = "cao" if points > 0 else "thấp"
             what = f"Tiêu chí {changes[0].criterion} của {unit.name} được chấm {how} hơn tự chấm "
             what += viet(abs(points))
+        crossing = ""
+        if stake.mark is not None:
+            way = "lên" if points > 0 else "xuống"
+            crossing = f", tổng từ {viet(stake.without)} {way} {viet(unit.total)}"
         yield UNEXPLAINED.seen(
-            f"{what} điểm; sổ không ghi lý do hay văn bản.",
+            f"{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
             cluster=unit.cluster,
             units=[unit.code],
             positions=(change.position for change in changes),

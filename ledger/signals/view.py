@@ -62,6 +62,8 @@ class SignalView:
     points: Decimal
     rule_out: str
     figures: tuple[SignalFigure, ...] = ()
+    routine: bool = False
+    """Honest review often does this; it comes after other signals with the same stake."""
 
 
 class Stake(NamedTuple):
