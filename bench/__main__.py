@@ -25,11 +25,13 @@ from bench import (
     questions,
     rebuilding,
     serving,
+    signals,
     verifying,
 )
 from bench.figures import RESULTS, Figure, table, write
 from bench.ground import Ground, NotDurable, commits_per_second, flushes_per_second, ground
 from bench.history import settle, store
+from bench.invented.honest import SIXTY
 from bench.memory import Peak
 from bench.office import Size
 
@@ -50,15 +52,17 @@ class Plan:
     verified: Size
     served: float
     """For how many seconds each load over HTTP lasts."""
+    signalled: tuple[int, ...]
+    """The sizes of the clusters of the smaller season whose signals are measured."""
 
 
 WHOLE = Plan(
     office.WHOLE, rounds=5, decisions=60, acts=6, projected=3_000, asked=40, proofs=200,
-    verified=office.MILLION, served=6.0,
+    verified=office.MILLION, served=6.0, signalled=SIXTY,
 )  # fmt: skip
 QUICK = Plan(
     office.QUICK, rounds=4, decisions=25, acts=2, projected=1_000, asked=20, proofs=60,
-    verified=office.QUICK, served=2.0,
+    verified=office.QUICK, served=2.0, signalled=SIXTY[:3],
 )  # fmt: skip
 
 
@@ -110,6 +114,10 @@ PARTS = (
     Part(
         proofs.NAMES,
         lambda on, plan, rng, _: proofs.figures(on, plan.rounds, plan.proofs, rng),
+    ),
+    Part(
+        signals.NAMES,
+        lambda on, plan, rng, _: signals.figures(on, plan.signalled, plan.rounds, rng),
     ),
     Part(
         serving.NAMES,

@@ -10,6 +10,7 @@ from bench.invented.honest import (
     EVIDENCED,
     LEAVES,
     PRICES,
+    REGISTRATION,
     TABLE,
     Step,
     Story,
@@ -28,6 +29,8 @@ _OFFICE = Actor(person="van-phong", body="VP", role=Role.OFFICE)
 _DISTRICT = Actor(person="uy-ban", body="UBND", role=Role.DISTRICT)
 _COUNCIL = "HDTDKT"
 _QUOTAS = {"GOV_FLAG": 1, "CITY_FLAG": 2, "CITY_MERIT": 3}
+_COLUMNS = ("code", "parent", "name", "max", "type", "scored_by")
+_REWARDS = {REGISTRATION: "REGISTERED_IN_TIME"}
 _REASON = "Theo minh chứng đã đối chiếu"
 
 
@@ -191,8 +194,10 @@ def _write_files(into: Path, clusters: dict[str, list[str]]) -> None:
             for c in clusters
             for u, role in zip(clusters[c], ("HEAD", "DEPUTY"), strict=False)
         ],
-        ("criteria", ",".join(["cluster", *TABLE[0]])): [
-            (c, *row.values()) for c in clusters for row in TABLE
+        ("criteria", ",".join(["cluster", *_COLUMNS, "rewards"])): [
+            (c, *(row[column] for column in _COLUMNS), _REWARDS.get(row["code"], ""))
+            for c in clusters
+            for row in TABLE
         ],
         ("self_scores", "unit,code,points,evidence,note"): [],
     }
