@@ -6,7 +6,7 @@ import pytest
 
 from ledger.questions.inquiries import inquiries
 from ledger.signals.query import signals
-from tests.acts.conftest import DEPUTY_UNIT, HEAD, HEAD_UNIT, A
+from tests.acts.conftest import CRITERIA, DEPUTY_UNIT, HEAD, HEAD_UNIT, PAPER, A
 from tests.desk.test_recording import confirm
 
 WHY = "Minh chứng đến muộn."
@@ -67,3 +67,18 @@ def test_an_honest_change_is_quiet_and_a_warning_needs_no_answer(head):
     confirm(head, check, _why="")
     assert head.recorded == before + 1
     assert strong(head)
+
+
+def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, at_desk):
+    table = [{**one, "scored_by": "HEAD"} if one["code"] == "I.1" else one for one in CRITERIA]
+    office.put(
+        "criteria.issue", HEAD, season="2024", cluster="C1", group="CHUNG", criteria=table,
+        bonus_inside=True, document=PAPER, reason="giao cụm trưởng chấm",
+    )  # fmt: skip
+    office.reviewing(A)
+    head, place = at_desk(HEAD.person), {"o.season": "2024", "o.unit": A}
+    path = f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.score"
+    check = head.send(path, criterion="I.1", points="320", **place)
+    assert "không ghi lý do" in check.main.text
+    confirm(head, check, _why=WHY)
+    assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
