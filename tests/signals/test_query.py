@@ -8,7 +8,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.public import Unknown, signals
 from ledger.signals.query import signals_raised
-from tests.acts.conftest import HEAD, HEAD_UNIT, A, office, template  # noqa: F401 — fixtures
+from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, A, office, template  # noqa: F401 — fixtures
 
 
 def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  # noqa: F811
@@ -24,7 +24,13 @@ def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  
             ledger, rehearse(ledger, "scorecard.adjust", office.of(unit), change, by=HEAD).events
         )
 
-    change = {"criterion": "I.1", "seen": "327.50", "points": "333.50", "reason": "tính lại"}
+    change = {
+        "criterion": "I.1",
+        "seen": "327.50",
+        "points": "333.50",
+        "reason": "tính lại",
+        "documents": [PAPER],
+    }
     (foreseen,) = raised(HEAD_UNIT, **change)
     office.put("scorecard.adjust", HEAD, date(2024, 12, 20), **office.of(HEAD_UNIT), **change)
     (at,) = foreseen.positions
@@ -33,7 +39,7 @@ def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  
         "STRONG",
         (HEAD_UNIT,),
     )
-    assert raised(A, criterion="I.1", seen="380", points="379") == ()
+    assert raised(A, **change | {"seen": "380", "points": "379"}) == ()
 
     def keys(**asked):
         return [signal.key for signal in signals(ledger, "2024", **asked).signals]
