@@ -38,8 +38,9 @@ from ledger.rulebook.leadership import leaders_called
 from ledger.values import KEPT_FILE, DayMark, DocumentRef
 
 _LONG = frozenset(
-    {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent"}
-)
+    {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",
+     "question", "answer"}
+)  # fmt: skip
 """Fields for whole sentences."""
 _SELDOM = frozenset({"on", "on_behalf_of", "number", "symbol", "subject"})
 """Fields of an act or a document that are rarely filled in; they stand in a fold."""

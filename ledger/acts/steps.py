@@ -185,6 +185,7 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
     kind = _AT_MEETING.get(act)
     exists = {
         "with_deputy": rules.scoring.review,
+        "of_head": rules.scoring.review,
         "post": "CHIEFS"
         in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "evaluator": rules.is_shipped,
