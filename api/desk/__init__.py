@@ -12,6 +12,7 @@ from api.desk import (
     award_sheets,
     backup_page,
     board,
+    cases,
     council_sessions,
     criteria_tables,
     grade_sheet,
@@ -45,6 +46,6 @@ def join(app: FastAPI) -> None:
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet,
-        criteria_tables, editing, grade_sheet, backup_page,
+        criteria_tables, editing, grade_sheet, backup_page, cases,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

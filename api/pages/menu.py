@@ -8,6 +8,7 @@ from starlette.requests import Request
 
 from api.sign_in.identity import Caller
 from ledger.actors import Role
+from ledger.case_files.cases import INSPECTING
 from ledger.ledger import Ledger
 from ledger.questions.directory import season_in_words
 from ledger.questions.officials import official_names
@@ -23,6 +24,7 @@ _PLACES = {
 """The places of the bar after the season's own page, and how the addresses of their pages begin."""
 NEXT_SEASON = "/seasons/{season}/next-season"
 """The page of the desk on which the season after one is opened."""
+CASES = ("Hồ sơ kiểm tra", "/cases")
 READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
 """Roles that only read, so they have no desk."""
 
@@ -59,6 +61,8 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
     season = named[1] if named else running
     called = season_in_words(ledger, season, "Năm") if season else ""
     places, further = _pages(season, log=ledger.log is not None)
+    if any(role.role in INSPECTING for role in roles):
+        further = [CASES, *further]
     here = _place_of(path.removeprefix(f"/seasons/{season}"))
     desks = {desk(role): role for role in roles if role.role not in READERS}
     caller: Caller | None = getattr(request.state, "caller", None)

@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from api.pages.guide import TITLE as GUIDE
 from api.pages.guide import guide_for
 from api.pages.hat import Hat
-from api.pages.menu import NEXT_SEASON, READERS, MenuLink, board_of, desk
+from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
 from api.pages.narrowing import WAITING
 from api.pages.rendering import address
 from api.pages.tasks import FIRST, Task, of_duties, of_turns
@@ -17,6 +17,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
 from ledger.aggregates import KINDS
+from ledger.case_files.cases import INSPECTING
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
 from ledger.questions.board import SOON, act_for, board
@@ -182,6 +183,8 @@ def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink
 def _links(ledger: Ledger, role: PresentRole, season: str | None, work: str) -> list[MenuLink]:
     """Return the pages of a role: its desk, then what it reads most."""
     pages = [] if role.role in READERS else [("Việc cần làm", work)]
+    if role.role in INSPECTING:
+        pages.append(CASES)
     if season:
         pages += _of_unit(ledger, season, role) if role.role is Role.MEMBER else ()
         pages += _pages(role, f"/seasons/{season}")

@@ -38,6 +38,7 @@ from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
+from ledger.case_files.cases import inspecting_as
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.clauses import rules_at_hand, rules_of_clause
@@ -446,6 +447,12 @@ def official_said(person: str, *, apart: bool = False) -> str:
     return said(drawing.ledger, person, drawing.caller.person)
 
 
+def reader_inspects() -> bool:
+    """Tell whether the page's reader has case files."""
+    drawing = _DRAWN.get(None)
+    return bool(drawing and drawing.caller and inspecting_as(drawing.ledger, drawing.caller.person))
+
+
 def escaped(value: object) -> str:
     """Return a value as HTML text.
 
@@ -592,6 +599,7 @@ def _environment() -> Environment:
         facts=rows,
         page=_DrawnPage(),
         given_to_page=lambda: _DRAWN.get().given,
+        reader_inspects=reader_inspects,
         rules_of=rules_of,
         regulation_title=regulation_title,
         out_of_date=out_of_date,

@@ -30,7 +30,7 @@ _TELLING_WHO = frozenset({"/", "/sign-in"})
 """The open paths whose pages say who is signed in."""
 UNSENT = "/sign-in/unsent"
 """The page for what was sent without a session."""
-_TYPED_BELOW = "/desk/"
+_TYPED_BELOW = ("/desk/", "/cases")
 """Where forms are sent that would be hard to type again."""
 SAFE = frozenset({"GET", "HEAD", "OPTIONS"})
 """Methods that record nothing."""

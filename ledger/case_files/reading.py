@@ -1,0 +1,132 @@
+"""Query: a whole case file, with what has become of each matter since it was pinned."""
+
+from collections import defaultdict
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date, datetime
+from typing import NamedTuple
+
+from ledger.case_files.cases import case_heading, inspecting_as
+from ledger.case_files.contents import (
+    CaseFile,
+    CaseNote,
+    PinKind,
+    PinnedFigure,
+    PinnedMatter,
+    SignalClosing,
+)
+from ledger.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
+from ledger.journal.journal import Cut
+from ledger.ledger import Ledger
+from ledger.questions.answer import cut_view, event_view, voiders
+from ledger.questions.directory import names_now
+from ledger.questions.inquiries import inquiries
+from ledger.refusals import Unknown
+from ledger.values import viet
+
+_INSPECTORS = "select person from desk.case_inspectors where case_id = %s order by at"
+_PINS = """
+    select id, kind, subject, position, valid_on, snapshot::text, person, at from desk.case_pins
+     where case_id = %s order by at
+"""
+_NOTES = "select pin, id, written, person, at from desk.case_notes where case_id = %s order by at"
+_CLOSINGS = """
+    select pin, outcome, written, c.position, positions, c.person, c.at
+      from desk.case_closings c join desk.case_pins p on p.id = pin where case_id = %s order by c.at
+"""
+_QUESTIONS = """
+    select pin, q.position from desk.case_questions q join desk.case_pins p on p.id = pin
+     where case_id = %s order by q.position
+"""
+
+
+class _Pin(NamedTuple):
+    id: str
+    kind: PinKind
+    subject: str
+    position: int
+    valid_on: date | None
+    snapshot: str
+    person: str
+    at: datetime
+
+
+def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
+    """Return a case as one of its inspectors reads it now. Unknown: to everybody else."""
+    heading = case_heading(ledger, case, person)
+    notes: defaultdict[str | None, list[CaseNote]] = defaultdict(list)
+    closings: defaultdict[str, list[SignalClosing]] = defaultdict(list)
+    questions: defaultdict[str, list[int]] = defaultdict(list)
+    with ledger.reading() as connection:
+        inspectors = [one for (one,) in connection.execute(_INSPECTORS, (case,))]
+        pins = [_Pin(*row) for row in connection.execute(_PINS, (case,))]
+        for pin, note, text, by, at in connection.execute(_NOTES, (case,)):
+            notes[pin].append(CaseNote(id=note, text=text, person=by, at=at))
+        for pin, outcome, why, seen, positions, by, at in connection.execute(_CLOSINGS, (case,)):
+            closing = SignalClosing(
+                outcome=outcome,
+                reason=why,
+                position=seen,
+                positions=(*positions,),
+                person=by,
+                at=at,
+            )
+            closings[pin].append(closing)
+        for pin, position in connection.execute(_QUESTIONS, (case,)):
+            questions[pin].append(position)
+
+    _, now = ledger.cut(None)
+    has_signal = any(one.kind == "SIGNAL" for one in pins)
+    present = signals_at(ledger, heading.season, now.position) if has_signal else {}
+    asked = inquiries(ledger, heading.season, as_of=now.position)
+    put = {inquiry.question.position: inquiry for inquiry in asked.inquiries}
+    matters = []
+    for one in pins:
+        if one.kind == "EVENT" and int(one.subject) in put:
+            questions[one.id].insert(0, int(one.subject))
+        matter = replace(
+            _as_pinned(ledger, one),
+            signal_now=present.get(one.subject) if one.kind == "SIGNAL" else None,
+            notes=(*notes[one.id],),
+            closings=(*closings[one.id],),
+            questions=(*questions[one.id],),
+            inquiries=tuple(put[position] for position in questions[one.id] if position in put),
+            volunteered=tuple(v.event for v in asked.volunteered if v.signal == one.subject),
+        )
+        if one.kind == "FIGURE":
+            with suppress(Unknown):  # its self-score was entered in error
+                figure = figure_at(ledger, heading.season, one.subject, now.position)
+                matter = replace(matter, figure_now=figure)
+        matters.append(matter)
+    return CaseFile(
+        **vars(heading),
+        as_of=cut_view(now),
+        inspectors=tuple(one for one in inspectors if inspecting_as(ledger, one)),
+        matters=tuple(matters),
+        notes=(*notes[None],),
+    )
+
+
+def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
+    """Return a matter with its snapshot, and its events as they counted then."""
+    signal = STORED_SIGNAL.validate_json(pin.snapshot) if pin.kind == "SIGNAL" else None
+    figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
+    kept = signal or figure
+    recorded = ledger.journal.chosen(kept.positions if kept else [int(pin.subject)])
+    streams = sorted({one.stream for one in recorded})
+    void = voiders(ledger.journal.errors(streams, Cut(pin.position, pin.valid_on)))
+    events = tuple(event_view(one, void.get(one.position)) for one in recorded)
+    if signal:
+        says, units = signal.says, signal.units
+    elif figure:
+        what = f"Tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
+        unit = names_now(ledger).get(figure.unit, figure.unit)
+        says, units = f"{what} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
+    else:
+        kind, *codes = recorded[0].stream.split("/")
+        says = events[0].says
+        units = (codes[1],) if kind == "scorecard" else tuple(recorded[0].facts.concerns())
+    return PinnedMatter(
+        id=pin.id, kind=pin.kind, position=pin.position, valid_on=pin.valid_on, person=pin.person,
+        at=pin.at, says=says, units=units, events=events, signal=signal, figure=figure,
+    )  # fmt: skip
