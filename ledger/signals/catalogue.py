@@ -5,11 +5,19 @@ A new kind is a module with a function of the record, and a line in `FINDERS`.
 
 from collections.abc import Callable, Iterable
 
+from ledger.signals.award_against_rules import award_against_rules
+from ledger.signals.award_moved import award_moved
 from ledger.signals.backdated import backdated
+from ledger.signals.contradicted import contradicted
+from ledger.signals.copied import copied
 from ledger.signals.crossed import crossed
+from ledger.signals.lenient import lenient
 from ledger.signals.own_unit import own_unit
 from ledger.signals.record import SeasonRecord
 from ledger.signals.rival import rival
+from ledger.signals.same_file import same_file
+from ledger.signals.twice import twice
+from ledger.signals.uneven import uneven
 from ledger.signals.unexplained import unexplained
 from ledger.signals.view import STAKES, SignalView
 
@@ -19,6 +27,14 @@ FINDERS: tuple[Callable[[SeasonRecord], Iterable[SignalView]], ...] = (
     rival,
     unexplained,
     backdated,
+    uneven,
+    twice,
+    same_file,
+    copied,
+    contradicted,
+    lenient,
+    award_against_rules,
+    award_moved,
 )  # fmt: skip
 
 _STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}

@@ -67,7 +67,13 @@ def against_concurrence(of: Dossier) -> Iterator[Finding]:
 
 def absences(of: Dossier) -> Iterator[Finding]:
     """Members that stayed away, until they say why (A.II.2.3.d)."""
-    for sitting, held in _held(of) if of.asked("meeting.attendance") else ():
+    if of.asked("meeting.attendance"):
+        yield from stayed_away(of)
+
+
+def stayed_away(of: Dossier) -> Iterator[Finding]:
+    """The same, whether or not the regulation asks members to attend."""
+    for sitting, held in _held(of):
         why = list(of.of(AbsenceExplained, sitting.stream))
         for unit in held.facts.members:
             if unit in {*held.facts.present, *held.facts.absent_in_writing}:
