@@ -12,6 +12,7 @@ from api.desk import (
     award_sheets,
     backup_page,
     board,
+    case_reports,
     cases,
     council_sessions,
     criteria_tables,
@@ -46,6 +47,6 @@ def join(app: FastAPI) -> None:
         slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet,
-        criteria_tables, editing, grade_sheet, backup_page, cases,
+        criteria_tables, editing, grade_sheet, backup_page, cases, case_reports,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

@@ -22,7 +22,7 @@ _BATCH, _NUMBER, _ISSUED_AGO, _PRICE = "DOT-01", "518", 45, 5
 def _reprimand(t: DemoSeeder) -> DocumentRef:
     day = t.loaded_on - timedelta(_ISSUED_AGO)
     return paper(
-        f"Văn bản mẫu số {_NUMBER}/UBND-VP ngày {viet_day(day)} phê bình việc chậm báo cáo",
+        f"Văn bản mẫu số {_NUMBER}/UBND-VP ngày {viet_day(day)} về việc chậm báo cáo",
         number=_NUMBER, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day,
     )  # fmt: skip
 

@@ -18,6 +18,7 @@ HEAVY = {
     "pages.results": {"results_as_workbook", "cluster_as_workbook"},
     "pages.event_list": {"events_as_workbook", "events_as_csv"},
     "pages.proving": {"check"},
+    "desk.case_reports": {"report_pdf", "report_docx", "record_bundles", "report_archive"},
     "desk.papers": {"folder", "draft", "go_on"},
     "desk.season_files": {"take", "show", "marked", "record"},
     "desk.unit_list": {"take", "template", "show", "record"},
