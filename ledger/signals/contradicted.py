@@ -34,7 +34,7 @@ CONTRADICTED = SignalKind(
     "Điểm tối đa, nhưng sổ ghi khác",
     "Việc đã làm trên giấy mà chưa ghi vào sổ; bảng tiêu chí vẫn cho đủ điểm trường hợp này.",
 )
-_GUESSED = " (đoán theo tên tiêu chí, vì bộ tiêu chí không ghi việc để đối chiếu)"
+_GUESSED = "; việc cần đối chiếu chỉ là đoán theo tên tiêu chí"
 _IN_TIME = frozenset({"IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "SPECIAL", "DONE"})
 _SHORT = {"GOOD": "tot"}
 """How tables of criteria also call a level."""

@@ -98,10 +98,10 @@ def uneven(record: SeasonRecord) -> Iterator[SignalView]:
             continue
         line = first.criteria[0] if first and len(first.criteria) == 1 else None
         stake = record.stakes(unit).of_points(unit, usual - cost, line)
-        taken = f"và đã trừ {viet(cost)} điểm" if first else "nhưng chưa trừ điểm"
+        taken = f"và đã bị trừ {viet(cost)} điểm" if first else "nhưng chưa bị trừ điểm"
         yield UNEVEN.seen(
-            f"{paper.document.printed} {names_of(ReprimandKind)[paper.kind]} {unit.name} {taken}; "
-            f"{_USUALLY[basis]} {viet(usual)} điểm.",
+            f"{unit.name} bị {names_of(ReprimandKind)[paper.kind]} tại «{paper.document.printed}» "
+            f"{taken}; {_USUALLY[basis]} {viet(usual)} điểm.",
             cluster=unit.cluster,
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],

@@ -7,7 +7,7 @@ import pytest
 from ledger.rulebook.regulation import Tariff, regulation
 from ledger.signals.twice import twice
 from ledger.signals.uneven import priced_papers, uneven
-from tests.signals.whole_years import Year, paper
+from tests.signals.whole_years import Year, leaf, paper
 
 
 def priced(*prices, rules=None, cluster="C1", total="902"):
@@ -41,8 +41,8 @@ def test_a_paper_that_cost_nothing_is_told_once_the_card_is_agreed():
     assert year.strength(uneven) is None
     (signal,) = uneven(year.agree().record())
     assert signal.says == (
-        "Văn bản số 412/UBND-VP phê bình Đơn vị A nhưng chưa trừ điểm; trong cụm, khối, văn bản "
-        "cùng loại thường trừ 5,00 điểm."
+        "Đơn vị A bị phê bình tại «Văn bản số 412/UBND-VP» nhưng chưa bị trừ điểm; trong cụm, "
+        "khối, văn bản cùng loại thường trừ 5,00 điểm."
     )
     assert (signal.points, signal.stake) == (5, "AWARD")
 
@@ -60,7 +60,7 @@ def test_the_tariff_is_the_price_whatever_others_paid():
     year.deduct("A", 3, 412)
     signals = list(uneven(year.agree().record()))
     assert [signal.units for signal in signals] == [("U0",), ("U1",), ("U2",)]
-    assert signals[0].says.endswith("đã trừ 5,00 điểm; mức trừ theo quy định là 3,00 điểm.")
+    assert signals[0].says.endswith("đã bị trừ 5,00 điểm; mức trừ theo quy định là 3,00 điểm.")
 
 
 @pytest.mark.parametrize(
@@ -74,6 +74,14 @@ def test_a_difference_of_five_that_decides_an_award_is_strong(total, paid, stren
     year = priced(*"555", total=total)
     if paid:
         year.deduct("A", paid, 412)
+    assert year.agree().strength(uneven) == strength
+
+
+@pytest.mark.parametrize(("tariff", "strength"), [("-0.50", "STRONG"), ("-0.49", "WEAK")])
+def test_on_a_scale_of_a_hundred_half_a_point_is_strong(tariff, strength):
+    year = Year(leaf("I", "100"), leaf("P", "5", "penalty"), rules=with_tariff(tariff))
+    year.enter("A", "90.20", scale={"total": "100"})
+    year.reprimand(412, "A")
     assert year.agree().strength(uneven) == strength
 
 

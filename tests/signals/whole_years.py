@@ -43,7 +43,7 @@ class Year(Played):
         self.add(f"unit/{unit}", UnitRegistered(name=f"Đơn vị {unit}", from_day=FIRST))
         self.add(f"cluster/{cluster}", MemberAdmitted(unit=unit, from_day=FIRST, document=PAPER))
 
-    def enter(self, unit, *points, cluster="C1", cites=None):
+    def enter(self, unit, *points, cluster="C1", cites=None, scale=None):
         """Send a self-score; lines without points have 0, and the last one `cites` a document."""
         self.join(unit, cluster)
         criteria = f"criteria/2024/{cluster}/A"
@@ -70,6 +70,7 @@ class Year(Played):
             criteria_version=1,
             lines=lines,
             total=sum(own.values()),
+            scale=scale,
         )
         return self.on_card(unit, sent)
 
