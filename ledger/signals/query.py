@@ -2,6 +2,7 @@
 
 from collections.abc import Hashable, Sequence
 from datetime import date
+from decimal import Decimal
 from typing import Any
 
 from ledger.aggregates.season import Season
@@ -93,10 +94,14 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
         return [signal for signal in signals_in(record) if signal.strength == "STRONG"]
 
     after = strong(events)
-    before = {signal.key: signal.points for signal in strong(())} if after else {}
+    before = {signal.key: _size(signal) for signal in strong(())} if after else {}
     return tuple(
         signal
         for signal in after
         if signal.key not in before
-        or (signal.points > before[signal.key] and signal.positions[-1] > cut.position)
+        or (_size(signal) > before[signal.key] and signal.positions[-1] > cut.position)
     )
+
+
+def _size(signal: SignalView) -> tuple[Decimal, int]:
+    return signal.points, len(signal.units)

@@ -1,12 +1,30 @@
 """The check page tells of a strong signal first, asks why, and refuses nothing."""
 
 from datetime import date
+from hashlib import sha256
 
 import pytest
 
+from ledger.acts.act import ACTIONS
+from ledger.acts.rehearsal import rehearse
 from ledger.questions.inquiries import inquiries
-from ledger.signals.query import signals
-from tests.acts.conftest import CRITERIA, DEPUTY_UNIT, HEAD, HEAD_UNIT, PAPER, A
+from ledger.signals.query import signals, signals_raised
+from tests.acts.conftest import (
+    ADMIN,
+    CITY,
+    COUNCIL,
+    CRITERIA,
+    DEPUTY_UNIT,
+    FIRST,
+    HEAD,
+    HEAD_UNIT,
+    PAPER,
+    STANDING,
+    A,
+    actor,
+    lines,
+    member,
+)
 from tests.desk.test_recording import confirm
 
 WHY = "Minh chứng đến muộn."
@@ -82,3 +100,52 @@ def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, 
     assert "không ghi lý do" in check.main.text
     confirm(head, check, _why=WHY)
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
+
+
+def test_an_award_against_the_rules_is_told_and_its_reason_outlasts_a_forgotten_tick(
+    office, at_desk
+):
+    office.verified(A, I_1="200")
+    office.rated(A)
+    city, typed = (
+        at_desk(CITY.person),
+        {"o.season": "2024", "o.unit": A, "document.printed": "QĐ 9"},
+    )
+    check = city.send(
+        "/desk/TP:CITY/acts/award.decide", outcome="GRANTED", level="CITY_FLAG", **typed
+    )
+    check = confirm(city, check, _why=WHY)
+    assert warned(check)[0].text == WHY
+    confirm(city, check, _why=WHY, _sure="1")
+    (signal,) = strong(city)
+    assert signal.says in check.main.text
+    assert [one.signal for one in inquiries(city.ledger, "2024").volunteered] == [signal.key]
+
+
+def test_a_file_that_a_unit_of_another_cluster_cites_is_told(office):
+    ledger, other, since = office.stand.ledger, "PX50", {"from_day": FIRST}
+    office.put(
+        "cluster.establish", CITY, FIRST, code="C2", name="Cụm 2", kind="CUM", council="HD",
+        document=PAPER, **since,
+    )  # fmt: skip
+    office.put("unit.register", STANDING, FIRST, code=other, name="Phường Xa", **since)
+    office.put("role.grant", ADMIN, FIRST, person=f"n-{other}", body=other, role="MEMBER", **since)
+    of = {"season": "2024", "cluster": "C2"}
+    office.put("cluster.admit", CITY, FIRST, cluster="C2", unit=other, document=PAPER, **since)
+    office.put("cluster.assign-leadership", COUNCIL, FIRST, unit=other, role="HEAD", **of, **since)
+    office.put(
+        "criteria.issue", actor(f"n-{other}", other, "HEAD"), group="CHUNG", criteria=CRITERIA,
+        bonus_inside=True, document=PAPER, **of,
+    )  # fmt: skip
+    ledger.keep_file(b"signed", "text/plain", by=member(other), command="gửi")
+
+    def citing(printed):
+        first, *rest = lines()
+        evidence = [{"printed": printed, "file": sha256(b"signed").hexdigest()}]
+        return [{**first, "evidence": evidence}, *rest]
+
+    office.put("scorecard.submit", member(other), lines=citing("Báo cáo 1"), **office.of(other))
+    for printed, raised in (("Báo cáo 1", []), ("Báo cáo 2", [(A, other)])):
+        body = ACTIONS["scorecard.submit"].body(lines=citing(printed))
+        seen = rehearse(ledger, "scorecard.submit", office.of(A), body, by=member(A))
+        assert [signal.units for signal in signals_raised(ledger, seen.events)] == raised
