@@ -1,0 +1,39 @@
+"""What stands first of a season's signals: one line about them all, and the first few."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment
+from ledger.questions.event_list import KINDS
+from ledger.signals.query import SignalsView, signals
+from ledger.signals.view import SignalView
+
+_MOST, _WORDS, _WORDS_AROUND = 5, 270, 12
+
+
+def kept_signals(
+    ledger: Ledger, season: str, as_of: Moment = None, valid_on: date | None = None
+) -> SignalsView:
+    """Return the signals of a season; those of the present are kept until the next event."""
+    if as_of is not None or valid_on:
+        return signals(ledger, season, as_of=as_of, valid_on=valid_on)
+    key = (signals, season, ledger.today())
+    return ledger.kept.answer({*KINDS, "regulation"}, key, lambda: signals(ledger, season))
+
+
+def signals_said(found: Sequence[SignalView]) -> str:
+    """Return how many signals there are, as a heading."""
+    if strong := sum(signal.strength == "STRONG" for signal in found):
+        return f"{strong} dấu hiệu nên kiểm tra trước"
+    return f"{len(found)} dấu hiệu, đều ở mức yếu" if found else "Không thấy dấu hiệu nào"
+
+
+def at_a_glance(found: Sequence[SignalView]) -> int:
+    """Return how many of the first signals can be read at a glance; the first always can."""
+    words = 0
+    for count, signal in enumerate(found[:_MOST]):
+        words += _WORDS_AROUND + len(f"{signal.says} {signal.at_stake} {signal.rule_out}".split())
+        if words > _WORDS:
+            return max(count, 1)
+    return min(len(found), _MOST)

@@ -1,0 +1,166 @@
+"""The page of signals (dấu hiệu), and the pages that compare changes, clusters and reprimands."""
+
+from collections import Counter
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.pages.narrowing import NarrowedTo, page_of
+from api.pages.rendering import CutAsked, Page, PageCut, render
+from api.pages.scrutiny import comparisons
+from api.pages.scrutiny.overview import at_a_glance, kept_signals, signals_said
+from api.pages.scrutiny.sketches import sketch_of
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, cut_view
+from ledger.questions.directory import names_in_season
+from ledger.refusals import Unknown
+from ledger.signals.catalogue import KINDS
+from ledger.signals.changes import points_of
+from ledger.signals.query import read_record
+from ledger.signals.record import SeasonRecord
+from ledger.values import Code
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+OfCluster = Annotated[str, Query(max_length=64)]
+_ROWS = 10
+
+
+@router.get("/seasons/{season}/signals")
+def signals_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    *,
+    cluster: OfCluster = "",
+) -> Response:
+    """Return the first signals of a season, or a page of those of some kinds or of a cluster."""
+    answer = kept_signals(ledger, season, *cut)
+    names = names_in_season(ledger, season, *cut)
+    titles = {kind.code: kind.title for kind in KINDS}
+    kinds = [code for code in asked.kind.split(",") if code]
+    if not titles.keys() >= {*kinds}:
+        raise Unknown("không có loại dấu hiệu này; hãy chọn một loại ở trang «Dấu hiệu»")
+    if cluster and cluster not in names:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    of_kinds = [s for s in answer.signals if not kinds or s.signal in kinds]
+    of_cluster = [s for s in answer.signals if cluster in {"", s.cluster}]
+    found = [s for s in of_kinds if cluster in {"", s.cluster}]
+    size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found)
+    return render(
+        request,
+        "scrutiny/signals.html",
+        Page(f"Dấu hiệu, năm {season}", *cut),
+        answer=answer,
+        season=season,
+        names=names,
+        heading=signals_said(found),
+        shown=page_of(found, asked._replace(cluster=cluster), {}, size),
+        ranks={signal.key: rank for rank, signal in enumerate(answer.signals, start=1)},
+        titles=titles,
+        chosen=kinds,
+        by_kind=Counter(s.signal for s in of_cluster),
+        by_cluster=Counter(s.cluster for s in of_kinds),
+        found=found,
+        sketch_of=sketch_of,
+    )
+
+
+@router.get("/seasons/{season}/changes")
+def changes_page(
+    request: Request, ledger: Asked, season: Code, cut: CutAsked, cluster: OfCluster = ""
+) -> Response:
+    """Return all clusters side by side, or one cluster's changes by criterion and unit."""
+    record, given = _read(ledger, season, cut, cluster)
+    if cluster:
+        chosen = record.clusters[cluster]
+        return render(
+            request,
+            "scrutiny/grid.html",
+            Page(f"Điểm đổi ở đâu: {chosen.name}, năm {season}", *cut),
+            cluster=chosen,
+            rows=comparisons.change_grid(chosen),
+            points_of=points_of,
+            status=200,
+            **given,
+        )
+    found = kept_signals(ledger, season, *cut).signals
+    return render(
+        request,
+        "scrutiny/clusters.html",
+        Page(f"So sánh các cụm, khối, năm {season}", *cut),
+        rows=comparisons.clusters_compared(record),
+        apart=[signal for signal in found if signal.signal == "LENIENT"],
+        signals=Counter(signal.cluster for signal in found),
+        status=200,
+        **given,
+    )
+
+
+@router.get("/seasons/{season}/crossings")
+def crossings_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    *,
+    cluster: OfCluster = "",
+) -> Response:
+    """Return the units that passed a threshold or a place through changes."""
+    record, given = _read(ledger, season, cut, cluster)
+    rows = [row for row in comparisons.units_moved(record) if cluster in {"", row.unit.cluster}]
+    return render(
+        request,
+        "scrutiny/crossings.html",
+        Page(f"Qua mốc, đổi hạng, năm {season}", *cut),
+        rows=rows,
+        shown=page_of(rows, asked._replace(cluster=cluster), {}),
+        sketch_of=sketch_of,
+        status=200,
+        **given,
+    )
+
+
+@router.get("/seasons/{season}/reprimands")
+def reprimands_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    *,
+    cluster: OfCluster = "",
+) -> Response:
+    """Return the reprimands that stand, each with what it cost."""
+    record, given = _read(ledger, season, cut, cluster)
+    units = [unit for unit in record.units.values() if cluster in {"", unit.cluster}]
+    rows = comparisons.papers_charged(units)
+    return render(
+        request,
+        "scrutiny/reprimands.html",
+        Page(f"Văn bản phê bình, nhắc nhở, năm {season}", *cut),
+        rows=rows,
+        shown=page_of(rows, asked._replace(cluster=cluster), {}),
+        status=200,
+        **given,
+    )
+
+
+def _read(
+    ledger: Ledger, season: str, cut: PageCut, cluster: str
+) -> tuple[SeasonRecord, dict[str, object]]:
+    """Return a season's record, and what every page of it is given. Unknown: no such cluster."""
+    record, at = read_record(ledger, season, **cut._asdict())
+    if cluster and cluster not in record.clusters:
+        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}")
+    return record, {
+        "answer": Answer(as_of=cut_view(at), valid_on=cut.valid_on),
+        "season": season,
+        "names": names_in_season(ledger, season, *cut),
+    }
