@@ -72,17 +72,18 @@ class PageOfRows(NamedTuple, Generic[T]):
     asked: Narrowed
     turns: Mapping[str, str]
     """Everybody whose turn it is for anything: what is shown, by code."""
+    size: int = ROWS
 
     @property
     def next(self) -> int | None:
         """Return the number of the first row of the next page."""
-        after = self.asked.first + ROWS
+        after = self.asked.first + self.size
         return after if after <= self.of else None
 
     @property
     def previous(self) -> int | None:
         """Return the number of the first row of the page before."""
-        return max(self.asked.first - ROWS, 1) if self.asked.first > 1 else None
+        return max(self.asked.first - self.size, 1) if self.asked.first > 1 else None
 
 
 def duties_shown(
@@ -168,11 +169,13 @@ def findings_shown(
     return page_of(by_harm(rows), asked, turns)
 
 
-def page_of(rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str]) -> PageOfRows[T]:
+def page_of(
+    rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str], size: int = ROWS
+) -> PageOfRows[T]:
     """Return the page of rows that is asked for; the first one, if there are not so many rows."""
     asked = asked if asked.first <= len(rows) else asked._replace(first=1)
     by_name = dict(sorted(turns.items(), key=lambda turn: turn[1]))
-    return PageOfRows(rows[asked.first - 1 : asked.first - 1 + ROWS], len(rows), asked, by_name)
+    return PageOfRows(rows[asked.first - 1 :][:size], len(rows), asked, by_name, size)
 
 
 def _owed(duty: DutyView) -> str:

@@ -17,6 +17,7 @@ from api.bodies import Route
 from api.pages.places import places
 from api.pages.preparations import preparations
 from api.pages.rendering import Page, address, render
+from api.pages.scrutiny.overview import kept_signals, signals_said
 from api.pages.showcase import showcase
 from api.pages.tasks import agenda, of_inquiries
 from api.pages.tours import COOKIE, TOURS
@@ -100,6 +101,8 @@ def start(request: Request, ledger: Asked) -> Response:
     for unit in dict.fromkeys(role.body for role in at.roles if role.role is Role.MEMBER):
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
+    inspected = next((p.season for p in own if p.role.role is Role.INSPECTOR and p.season), None)
+    signals = kept_signals(ledger, inspected).signals if inspected else ()
     presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
@@ -117,6 +120,9 @@ def start(request: Request, ledger: Asked) -> Response:
         preparations=preparations(ledger, caller.person, at.roles) if caller else (),
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=own,
+        inspected=inspected,
+        signals=signals,
+        signals_said=signals_said(signals),
         agenda=agenda(tasks, ledger.today(), presented, bygone),
         waiting=waiting,
         disagreements=[

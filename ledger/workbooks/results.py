@@ -1,7 +1,7 @@
 """The results of a cluster, or of all clusters of a season, as a workbook.
 
 Standings, points by criterion, changes after the self-scores, and awards, all for one point in
-time.
+time. That of a whole season ends with its signals.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -27,10 +27,12 @@ from ledger.questions.scorecard import LAYER_FIELDS
 from ledger.questions.standings import Standing, Standings, standings
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, layers_under, stages_under
+from ledger.signals.query import signals
 from ledger.values import viet, viet_day, viet_moment
 from ledger.workbooks.book import Cell, Drawn
 from ledger.workbooks.criteria_table import CriteriaTable
 from ledger.workbooks.sheet import Tab, TabColumn, workbook
+from ledger.workbooks.signal_rows import sheet_of_signals
 
 CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (
@@ -104,9 +106,14 @@ def _results(
     sheets: list[Drawn] = [
         found.standings(verdicts, found.rules),
         *found.tables(),
+        found.changes(ledger),
+        found.awards(register),
     ]
+    if found.whole:
+        seen = signals(ledger, season, as_of=at, valid_on=valid_on)
+        sheets.append(sheet_of_signals(seen, found.names, found.year, found.shown))
     proof = made_from(ledger, at, register.as_of.recorded_at, valid_on, found.rules)
-    return Results((*sheets, found.changes(ledger), found.awards(register)), register.as_of, proof)
+    return Results(tuple(sheets), register.as_of, proof)
 
 
 def _clusters(ledger: Ledger, season: str, at: int) -> list[str]:

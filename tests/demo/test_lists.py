@@ -28,7 +28,7 @@ def every(demo):  # noqa: F811
 
 def ask(inspector, start, question):  # noqa: F811
     """Open a page and follow the question that begins so."""
-    links = inspector.read(start).main.one(class_="ready").all("a")
+    links = inspector.read(start).main.one(class_="often").all("a")
     (link,) = [a.attributes["href"] for a in links if a.text.startswith(question)]
     return inspector.read(link)
 

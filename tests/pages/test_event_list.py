@@ -172,7 +172,7 @@ def test_a_workbook_holds_what_the_list_shows_as_real_numbers_and_days(visit, ev
 def test_the_results_of_all_clusters_are_in_one_workbook(visit):
     response = visit.client.get("/seasons/2024/results.xlsx")
     book = openpyxl.load_workbook(BytesIO(response.content))
-    assert book.sheetnames == ["Xếp hạng", "Cụm số 1", "Điều chỉnh", "Khen thưởng"]
+    assert book.sheetnames == ["Xếp hạng", "Cụm số 1", "Điều chỉnh", "Khen thưởng", "Dấu hiệu"]
     head, *rows = book["Xếp hạng"].iter_rows(min_row=4, values_only=True)
     rows = [dict(zip(head, row, strict=True)) for row in rows]
     shown = visit.read("/seasons/2024/clusters/C1/standings").main.one(class_="standings")
@@ -185,8 +185,8 @@ def test_the_results_of_all_clusters_are_in_one_workbook(visit):
 
 def test_the_season_s_questions_lead_to_pages_that_answer(visit):
     page = visit.read("/seasons/2024/findings")
-    ready = [a.attributes["href"] for a in page.main.one(class_="ready").all("a")]
-    assert len(ready) == 8
+    ready = [a.attributes["href"] for a in page.main.one(class_="often").all("a")]
+    assert len(ready) == 17
     for address in ready:
         assert visit.client.get(address, headers={"Accept": "text/html"}).status_code == 200
 

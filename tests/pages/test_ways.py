@@ -19,8 +19,9 @@ def menu(page):
 def test_every_page_of_a_reader_has_the_menu_and_the_way_back(visit):
     for path in (STANDINGS, CALENDAR, "/events/1", "/clauses/B.I", "/search"):
         page = visit.read(path)
-        assert {SEASON, f"{SEASON}/awards", f"{SEASON}/findings"} <= set(menu(page))
+        assert {SEASON, f"{SEASON}/awards", f"{SEASON}/signals"} <= set(menu(page))
         assert page.root.one("a", class_="brand").attributes["href"] == "/"
+    assert f"{SEASON}/findings" in visit.read(f"{SEASON}/signals").links
     assert visit.read(SEASON).root.one("nav", class_="menu").one("a", **{"aria-current": "page"})
 
 

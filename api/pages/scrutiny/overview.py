@@ -1,11 +1,11 @@
 """What stands first of a season's signals: one line about them all, and the first few."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import date
 
+from ledger.aggregates import KINDS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
-from ledger.questions.event_list import KINDS
 from ledger.signals.query import SignalsView, signals
 from ledger.signals.view import SignalView
 
@@ -19,7 +19,7 @@ def kept_signals(
     if as_of is not None or valid_on:
         return signals(ledger, season, as_of=as_of, valid_on=valid_on)
     key = (signals, season, ledger.today())
-    return ledger.kept.answer({*KINDS, "regulation"}, key, lambda: signals(ledger, season))
+    return ledger.kept.answer(KINDS.keys(), key, lambda: signals(ledger, season))
 
 
 def signals_said(found: Sequence[SignalView]) -> str:
@@ -27,6 +27,16 @@ def signals_said(found: Sequence[SignalView]) -> str:
     if strong := sum(signal.strength == "STRONG" for signal in found):
         return f"{strong} dấu hiệu nên kiểm tra trước"
     return f"{len(found)} dấu hiệu, đều ở mức yếu" if found else "Không thấy dấu hiệu nào"
+
+
+def grouped(
+    found: Sequence[SignalView], by: Callable[[SignalView], str]
+) -> dict[str, list[SignalView]]:
+    """Return signals in groups, each group in the place of its first signal."""
+    groups: dict[str, list[SignalView]] = {}
+    for signal in found:
+        groups.setdefault(by(signal), []).append(signal)
+    return groups
 
 
 def at_a_glance(found: Sequence[SignalView]) -> int:

@@ -1,6 +1,7 @@
 """The page of signals (dấu hiệu), and the pages that compare changes, clusters and reprimands."""
 
 from collections import Counter
+from operator import attrgetter
 from typing import Annotated
 
 from fastapi import APIRouter, Depends, Query
@@ -11,13 +12,12 @@ from api.asking import Asked, reader
 from api.pages.narrowing import NarrowedTo, page_of
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
-from api.pages.scrutiny.overview import at_a_glance, kept_signals, signals_said
+from api.pages.scrutiny.overview import at_a_glance, grouped, kept_signals, signals_said
 from api.pages.scrutiny.sketches import sketch_of
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.directory import names_in_season
 from ledger.refusals import Unknown
-from ledger.signals.catalogue import KINDS
 from ledger.signals.changes import points_of
 from ledger.signals.query import read_record
 from ledger.signals.record import SeasonRecord
@@ -42,10 +42,8 @@ def signals_page(
     """Return the first signals of a season, or a page of those of some kinds or of a cluster."""
     answer = kept_signals(ledger, season, *cut)
     names = names_in_season(ledger, season, *cut)
-    titles = {kind.code: kind.title for kind in KINDS}
+    titles = {signal.signal: signal.title for signal in answer.signals}
     kinds = [code for code in asked.kind.split(",") if code]
-    if not titles.keys() >= {*kinds}:
-        raise Unknown("không có loại dấu hiệu này; hãy chọn một loại ở trang «Dấu hiệu»")
     if cluster and cluster not in names:
         raise Unknown(f"không có cụm, khối {cluster}")
     of_kinds = [s for s in answer.signals if not kinds or s.signal in kinds]
@@ -64,8 +62,8 @@ def signals_page(
         ranks={signal.key: rank for rank, signal in enumerate(answer.signals, start=1)},
         titles=titles,
         chosen=kinds,
-        by_kind=Counter(s.signal for s in of_cluster),
-        by_cluster=Counter(s.cluster for s in of_kinds),
+        by_kind=grouped(of_cluster, attrgetter("signal")),
+        by_cluster=grouped(of_kinds, attrgetter("cluster")),
         found=found,
         sketch_of=sketch_of,
     )
