@@ -16,7 +16,7 @@ from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
 _PLACES = {
-    "Phát hiện": ("/findings",),
+    "Dấu hiệu": ("/signals", "/findings", "/changes", "/crossings", "/reprimands"),
     "Đơn vị": ("/units", "/clusters"),
     "Phiên họp": ("/disputes",),
     "Khen thưởng": ("/awards",),

@@ -15,7 +15,8 @@ pytestmark = pytest.mark.slow
 
 MOST_WORDS, MOST_PIXELS, MOST_PIXELS_OF_OTHERS = 450, 2_200, 4_000
 AT_A_GLANCE = re.compile(
-    r"/|/seasons/{season}(/findings|/awards|/duties)?|.*/(standings|scorecard|own-card|hearing|work)"
+    r"/|/seasons/{season}(/signals|/findings|/awards|/duties)?"
+    r"|.*/(standings|scorecard|own-card|hearing|work)"
 )
 """The routes of pages that are read at a glance; a filter makes a list of one."""
 

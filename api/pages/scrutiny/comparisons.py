@@ -7,6 +7,8 @@ from typing import NamedTuple
 
 from ledger.signals.changes import ScoreChange, UnitPaper, UnitRecord, points_of
 from ledger.signals.record import ClusterRecord, SeasonRecord
+from ledger.signals.scored_tables import scored_tables
+from ledger.signals.uneven import PricedPaper, priced_papers
 from ledger.signals.view import NO_POINTS, Stake
 
 _MUCH = 5
@@ -53,10 +55,9 @@ class UnitMoved(NamedTuple):
 
 
 class PaperCharged(NamedTuple):
-    """What a reprimand cost a unit; `is_unusual` if most of its kind cost something else."""
+    """What a reprimand cost a unit in all; `is_unusual` if not the usual price, or twice."""
 
-    unit: UnitRecord
-    paper: UnitPaper
+    priced: PricedPaper
     cost: Decimal
     is_unusual: bool
 
@@ -79,26 +80,24 @@ def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
     return sorted(rows, key=lambda row: row.lowered / row.units)
 
 
-def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
+def change_grid(record: SeasonRecord, cluster: str) -> list[ChangeRow]:
     """Return the criteria that were changed, in the order of the cards.
 
     Where cards give one code to different criteria, each has its row.
     """
-    rows: dict[tuple[str, str], dict[str, ChangeCell]] = {
-        (code, leaf.name): {} for unit in cluster.units for code, leaf in unit.card.leaves.items()
-    }
-    for unit in cluster.units:
-        by_line: dict[str, list[ScoreChange]] = defaultdict(list)
-        for change in unit.changes:
-            by_line[change.criterion].append(change)
-        for code, changes in by_line.items():
-            points = points_of(changes)
-            rows[code, unit.card.leaves[code].name][unit.code] = ChangeCell(
-                points,
-                tuple(change.position for change in changes),
-                abs(points) >= unit.scaled(_MUCH),
-                all(change.explained for change in changes),
-            )
+    rows: dict[tuple[str, str], dict[str, ChangeCell]] = {}
+    for criteria, units in scored_tables(record):
+        for criterion in criteria if units[0].cluster == cluster else ():
+            cells = rows.setdefault((criterion.code, criterion.name), {})
+            for unit in units:
+                if changes := [c for c in unit.changes if c.criterion == criterion.code]:
+                    points = points_of(changes)
+                    cells[unit.code] = ChangeCell(
+                        points,
+                        tuple(change.position for change in changes),
+                        abs(points) >= unit.scaled(_MUCH),
+                        all(change.explained for change in changes),
+                    )
     return [ChangeRow(code, name, cells) for (code, name), cells in rows.items() if cells]
 
 
@@ -113,15 +112,11 @@ def units_moved(record: SeasonRecord) -> list[UnitMoved]:
     return sorted(rows, key=lambda row: (not row.stake.is_award, row.points < 0, -abs(row.points)))
 
 
-def papers_charged(units: Sequence[UnitRecord]) -> list[PaperCharged]:
+def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
     """Return each reprimand of each unit with what it cost, the unusual ones first."""
-    costs = [
-        (unit, paper, sum((one.points for one in paper.deductions), NO_POINTS))
-        for unit in units
-        for paper in unit.papers
-    ]
-    of_kind = Counter(paper.kind for _, paper, _ in costs)
-    alike = Counter((paper.kind, cost) for _, paper, cost in costs)
-    usual = {kind: cost for (kind, cost), count in alike.items() if count * 2 > of_kind[kind]}
-    rows = [PaperCharged(*one, usual.get(one[1].kind, one[2]) != one[2]) for one in costs]
-    return sorted(rows, key=lambda row: (not row.is_unusual, row.paper.kind, -row.cost))
+    rows = []
+    for priced in priced_papers(record):
+        again = priced.paper.deductions[1:]
+        cost = priced.cost + sum(one.points for one in again)
+        rows.append(PaperCharged(priced, cost, priced.is_uneven or bool(again)))
+    return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost))

@@ -9,7 +9,7 @@ from ledger.questions.answer import Moment
 from ledger.signals.query import SignalsView, signals
 from ledger.signals.view import SignalView
 
-_MOST, _WORDS, _WORDS_AROUND = 5, 270, 12
+_MOST, _WORDS, _WORDS_AROUND = 5, 335, 14
 
 
 def kept_signals(

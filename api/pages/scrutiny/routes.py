@@ -14,6 +14,8 @@ from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
 from api.pages.scrutiny.overview import at_a_glance, grouped, kept_signals, signals_said
 from api.pages.scrutiny.sketches import sketch_of
+from ledger.aggregates.reprimand import ReprimandKind
+from ledger.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.directory import names_in_season
@@ -82,7 +84,7 @@ def changes_page(
             "scrutiny/grid.html",
             Page(f"Điểm đổi ở đâu: {chosen.name}, năm {season}", *cut),
             cluster=chosen,
-            rows=comparisons.change_grid(chosen),
+            rows=comparisons.change_grid(record, cluster),
             points_of=points_of,
             status=200,
             **given,
@@ -137,14 +139,15 @@ def reprimands_page(
 ) -> Response:
     """Return the reprimands that stand, each with what it cost."""
     record, given = _read(ledger, season, cut, cluster)
-    units = [unit for unit in record.units.values() if cluster in {"", unit.cluster}]
-    rows = comparisons.papers_charged(units)
+    charged = comparisons.papers_charged(record)
+    rows = [row for row in charged if cluster in {"", row.priced.unit.cluster}]
     return render(
         request,
         "scrutiny/reprimands.html",
         Page(f"Văn bản phê bình, nhắc nhở, năm {season}", *cut),
         rows=rows,
         shown=page_of(rows, asked._replace(cluster=cluster), {}),
+        kinds=names_of(ReprimandKind),
         status=200,
         **given,
     )

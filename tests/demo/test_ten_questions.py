@@ -1,0 +1,184 @@
+"""An inspector's ten questions on the demo, each answered by clicks from the start page."""
+
+import re
+import sys
+from io import BytesIO
+
+import openpyxl
+import pytest
+from starlette.testclient import TestClient
+
+from api.pages.rendering import ENVIRONMENT
+from ledger.questions.event_list import Wanted, whole_list
+from ledger.signals.catalogue import FINDERS
+from ledger.signals.query import signals
+from ledger.signals.view import SignalKind
+from tests.demo.whole import demo_application, whole_demo
+from tests.pages.conftest import Visit
+from tests.pages.test_event_list import listed, pages_from
+
+pytestmark = pytest.mark.slow
+
+MOST_CLICKS = 3
+RUNNING = "/seasons/NAM-NAY"
+
+
+@pytest.fixture(scope="module")
+def ledger(postgres, template):
+    with whole_demo(postgres, template) as known:
+        yield known
+
+
+@pytest.fixture(scope="module")
+def app(ledger):
+    return demo_application(ledger)
+
+
+@pytest.fixture(scope="module")
+def inspector(ledger, app):
+    visit = Visit(ledger, app, TestClient(app))
+    visit.sign_in("p-giam-sat")
+    return visit
+
+
+def clicked(visit, *words):
+    """Return the page after clicks on links that begin with these words; none may be folded."""
+    assert len(words) <= MOST_CLICKS
+    page = visit.read("/")
+    for begins in words:
+        folds = [fold for fold in page.main.all("details") if "open" not in fold.attributes]
+        folded = {id(link) for fold in folds for link in fold.all("a")}
+        link = next(
+            a for a in page.main.all("a") if a.text.startswith(begins) and id(a) not in folded
+        )
+        page = visit.read(link.attributes["href"])
+    return page
+
+
+def heading(page) -> str:
+    return page.main.one("h1").text
+
+
+def rows(page) -> list[str]:
+    return [row.text for row in page.main.one("tbody").all("tr")]
+
+
+def said(page) -> list[str]:
+    return [signal.text for card in page.main.all(class_="signs") for signal in card.all("li")]
+
+
+def test_the_start_page_leads_with_the_signals_and_asks_ten_questions(inspector):
+    start = inspector.read("/")
+    assert heading(start) == heading(clicked(inspector, "Xem cả"))
+    assert heading(start).endswith("dấu hiệu nên kiểm tra trước")
+    assert len(start.main.all(class_="ready")[0].all("a")) == 10
+
+
+def test_the_questions_ask_for_kinds_of_signals_that_exist():
+    modules = [vars(sys.modules[finder.__module__]).values() for finder in FINDERS]
+    known = {kind.code for module in modules for kind in module if isinstance(kind, SignalKind)}
+    questions = ENVIRONMENT.get_template("questions.html").module.OF_SEASON
+    asked = {code for one in questions for code in one["asked"].get("kind", "").split(",") if code}
+    assert asked
+    assert asked <= known
+
+
+def test_1_the_head_s_own_unit_was_treated_better(inspector):
+    (signal,) = said(clicked(inspector, "Người rà soát có ưu ái"))
+    assert "Phòng Mẫu 12 (khối trưởng) được cộng 13,00 điểm" in signal
+    assert "Cần loại trừ" in signal
+    grid = clicked(inspector, "Người rà soát có ưu ái", "So đơn vị rà soát", "Phòng, ban")
+    own = [cell.text for cell in grid.main.all("td", class_="leads") if cell.text]
+    assert {"+8", "+6"} <= set(own)
+
+
+def test_2_who_crossed_a_threshold(inspector):
+    crossed = rows(clicked(inspector, "Ai qua mốc"))
+    assert any("Phòng Mẫu 04" in row and "Đạt mốc 930" in row for row in crossed)
+    assert any("Phòng Mẫu 12" in row and "Đạt mốc 880" in row for row in crossed)
+
+
+def test_3_one_reprimand_cost_four_units_three_prices(inspector):
+    page = clicked(inspector, "Phê bình có bị trừ")
+    assert heading(page).startswith("2 trong 4 lần")
+    costs = [re.search(r"Mẫu (\d+) .*(chưa trừ|trừ \d+) điểm", row).groups() for row in rows(page)]
+    assert costs == [("07", "trừ 10"), ("11", "chưa trừ"), ("02", "trừ 5"), ("05", "trừ 5")]
+
+
+def test_4_what_was_recorded_long_after_its_day_comes_first(inspector, ledger):
+    events = whole_list(ledger, "NAM-NAY", Wanted()).events
+    late = {event.position: event.days_late for event in events}
+    days = [late[position] for position in listed(clicked(inspector, "Việc nào vào sổ muộn"))]
+    assert days == sorted(filter(None, late.values()), reverse=True)[: len(days)]
+    assert days[0] >= 3
+
+
+def test_5_two_units_used_one_file_and_its_document_names_both(inspector):
+    page = clicked(inspector, "Có hai đơn vị dùng chung")
+    (signal,) = said(page)
+    assert "Phòng Mẫu 06" in signal
+    assert "Phòng Mẫu 08" in signal
+    event = inspector.read(page.main.one(class_="opens").all("a")[0].attributes["href"])
+    papers = [inspector.read(link) for link in {*event.links} if link.startswith("/documents/")]
+    citing = [card.text for paper in papers for card in paper.main.all(class_="citing")]
+    assert any("Phòng Mẫu 08 dẫn dưới tên khác" in text for text in citing)
+
+
+def test_6_changes_without_reason_or_paper(inspector, ledger):
+    changes = whole_list(ledger, "NAM-NAY", Wanted(change="ANY")).events
+    bare = [e.position for e in changes if not (e.reason or e.erased or e.documents)]
+    assert 0 < len(bare) < len(changes)
+    assert listed(clicked(inspector, "Lần đổi điểm nào")) == bare
+    asked = f"/v1{RUNNING}/events?unexplained=true"
+    assert [e["position"] for e in inspector.client.get(asked).json()["events"]] == bare
+    assert inspector.client.get(f"{asked}&as_of={bare[-1] - 1}").json()["total"] == 0
+
+
+def test_7_no_cluster_is_lenient_and_all_stand_side_by_side(inspector):
+    page = clicked(inspector, "Cụm, khối nào chấm nhẹ")
+    assert heading(page).startswith("Chưa thấy cụm, khối nào")
+    shares = [re.search(r"(\d+) trong (\d+)", row).groups() for row in rows(page)]
+    assert len(shares) >= 3
+    assert shares == sorted(shares, key=lambda share: int(share[0]) / int(share[1]))
+
+
+@pytest.mark.parametrize(
+    ("question", "in_2024"),
+    [("Điểm nào trái", "UBND phường Mẫu E"), ("Khen thưởng nào trái", "UBND phường Mẫu 02")],
+)
+def test_8_and_9_none_is_an_answer_and_the_earlier_season_has_some(inspector, question, in_2024):
+    page = clicked(inspector, question)
+    assert heading(page) == "Không thấy dấu hiệu nào"
+    assert page.main.one(class_="lead").text.startswith(question)
+    earlier = inspector.read(str(page.response.url).replace("NAM-NAY", "2024"))
+    assert any(in_2024 in signal for signal in said(earlier))
+
+
+def test_10_notes_and_reports_are_in_the_inspector_s_cases_and_nobody_else_is_led_there(
+    inspector, ledger, app
+):
+    assert "hồ sơ kiểm tra" in heading(clicked(inspector, "Ghi chú, báo cáo"))
+    assert inspector.read(f"{RUNNING}/signals").main.all("form", class_="pin")
+    head = Visit(ledger, app, TestClient(app))
+    head.sign_in("p-pc")
+    page = head.read(f"{RUNNING}/signals")
+    assert said(page)
+    assert "/cases" not in page.response.text
+
+
+def test_the_pages_and_the_workbook_hold_every_signal_in_its_rank(inspector, ledger):
+    found = signals(ledger, "2024").signals
+    first = inspector.read("/seasons/2024/signals")
+    onward = first.main.one("a", rel="next").attributes["href"]
+    shown = [text for page in (first, *pages_from(inspector, onward)) for text in said(page)]
+    assert [int(text.split()[0]) for text in shown] == [*range(1, len(found) + 1)]
+    book = openpyxl.load_workbook(BytesIO(inspector.client.get("/seasons/2024/results.xlsx").content))
+    head, *table = book["Dấu hiệu"].iter_rows(min_row=4, values_only=True)
+    assert [row[head.index("Nội dung")] for row in table] == [signal.says for signal in found]
+
+
+@pytest.mark.parametrize("leaf", ["signals", "changes", "crossings", "reprimands"])
+def test_each_page_answers_for_a_day_before_any_score_and_refuses_an_unknown_cluster(inspector, leaf):
+    early = inspector.read(f"/seasons/2024/{leaf}?valid_on=2024-02-01&cluster=CUM-06")
+    assert heading(early).startswith(("Không", "Chưa"))
+    inspector.read(f"/seasons/2024/{leaf}?cluster=CUM-99", 404)
