@@ -137,7 +137,7 @@ def test_6_changes_without_reason_or_paper(inspector, ledger):
 def test_7_no_cluster_is_lenient_and_all_stand_side_by_side(inspector):
     page = clicked(inspector, "Cụm, khối nào chấm nhẹ")
     assert heading(page).startswith("Chưa thấy cụm, khối nào")
-    shares = [re.search(r"(\d+) trong (\d+)", row).groups() for row in rows(page)]
+    shares = re.findall(r"(\d+) trong (\d+) đã", " ".join(rows(page)))
     assert len(shares) >= 3
     assert shares == sorted(shares, key=lambda share: int(share[0]) / int(share[1]))
 
@@ -172,13 +172,17 @@ def test_the_pages_and_the_workbook_hold_every_signal_in_its_rank(inspector, led
     onward = first.main.one("a", rel="next").attributes["href"]
     shown = [text for page in (first, *pages_from(inspector, onward)) for text in said(page)]
     assert [int(text.split()[0]) for text in shown] == [*range(1, len(found) + 1)]
-    book = openpyxl.load_workbook(BytesIO(inspector.client.get("/seasons/2024/results.xlsx").content))
+    book = openpyxl.load_workbook(
+        BytesIO(inspector.client.get("/seasons/2024/results.xlsx").content)
+    )
     head, *table = book["Dấu hiệu"].iter_rows(min_row=4, values_only=True)
     assert [row[head.index("Nội dung")] for row in table] == [signal.says for signal in found]
 
 
 @pytest.mark.parametrize("leaf", ["signals", "changes", "crossings", "reprimands"])
-def test_each_page_answers_for_a_day_before_any_score_and_refuses_an_unknown_cluster(inspector, leaf):
+def test_each_page_answers_for_a_day_before_any_score_and_refuses_an_unknown_cluster(
+    inspector, leaf
+):
     early = inspector.read(f"/seasons/2024/{leaf}?valid_on=2024-02-01&cluster=CUM-06")
     assert heading(early).startswith(("Không", "Chưa"))
     inspector.read(f"/seasons/2024/{leaf}?cluster=CUM-99", 404)

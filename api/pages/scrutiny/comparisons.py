@@ -1,15 +1,15 @@
 """Tables that compare what was done to the units of a season, from the record of its signals."""
 
-from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.signals.changes import ScoreChange, UnitPaper, UnitRecord, points_of
-from ledger.signals.record import ClusterRecord, SeasonRecord
+from ledger.signals.changes import UnitRecord, points_of
+from ledger.signals.lenient import cluster_cuts
+from ledger.signals.record import SeasonRecord
 from ledger.signals.scored_tables import scored_tables
 from ledger.signals.uneven import PricedPaper, priced_papers
-from ledger.signals.view import NO_POINTS, Stake
+from ledger.signals.view import Stake
 
 _MUCH = 5
 """From so many points of 1000 on, a cell of the grid is drawn dark."""
@@ -19,7 +19,8 @@ class ClusterCompared(NamedTuple):
     """How a cluster's reviewers treated its units: by the sum of each unit's judged changes."""
 
     code: str
-    units: int
+    reviewed: int
+    """How many units are past their review; `lowered` and `raised` are among these."""
     lowered: int
     raised: int
     head: Decimal | None
@@ -67,17 +68,17 @@ def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
     rows = [
         ClusterCompared(
             cluster.code,
-            len(cluster.units),
-            sum(unit.net < 0 for unit in cluster.units),
-            sum(unit.net > 0 for unit in cluster.units),
+            len(cuts.reviewed),
+            cuts.cut,
+            sum(unit.net > 0 for unit in cuts.reviewed),
             next((unit.net for unit in cluster.units if unit.code == cluster.head), None),
             tuple(sorted(unit.net for unit in cluster.units if unit.code != cluster.head)),
             sum(not change.explained for unit in cluster.units for change in unit.changes),
         )
-        for cluster in record.clusters.values()
-        if cluster.units
+        for cuts in cluster_cuts(record)
+        if (cluster := cuts.cluster).units
     ]
-    return sorted(rows, key=lambda row: row.lowered / row.units)
+    return sorted(rows, key=lambda row: (not row.reviewed, row.lowered / (row.reviewed or 1)))
 
 
 def change_grid(record: SeasonRecord, cluster: str) -> list[ChangeRow]:
