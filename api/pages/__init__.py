@@ -34,6 +34,7 @@ from api.pages import (
 )
 from api.pages.asked_cut import asked_cut
 from api.pages.rendering import Page, render
+from api.pages.scrutiny import routes as scrutiny
 from api.problems import Problem
 
 __all__ = ["join"]
@@ -45,7 +46,7 @@ def join(app: FastAPI) -> None:
         start.router, seasons.router, calendars.router, awards.router, results.router,
         changed_awards.router, duties.router, event_list.router, comparing.router, events.router,
         disputes.router, log.router, search.router, suppositions.router, proving.router,
-        regulations.router, guide.router, units.router,
+        regulations.router, guide.router, units.router, scrutiny.router,
     ):  # fmt: skip
         app.router.routes += router.routes
     app.mount("/static", _Static(directory=str(files(__name__) / "static")), name="static")

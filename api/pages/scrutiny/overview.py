@@ -9,7 +9,7 @@ from ledger.questions.answer import Moment
 from ledger.signals.query import SignalsView, signals
 from ledger.signals.view import SignalView
 
-_MOST, _WORDS, _WORDS_AROUND = 5, 335, 14
+_MOST, _WORDS, _WORDS_AROUND = 5, 345, 17
 
 
 def kept_signals(
