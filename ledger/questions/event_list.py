@@ -13,6 +13,7 @@ from typing import Any, Literal, NamedTuple
 from psycopg import Connection
 
 from ledger.actors import Role
+from ledger.aggregates.inquiry import ReasonVolunteered
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.code_names import name_codes
@@ -278,6 +279,7 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     """Return the positions of changes with neither reason nor document.
 
     Only a criterion's first scoring can be one. Reasons are erasable, so no read model has them.
+    A reason that was given in the same command, on being warned of a signal, counts.
     """
     query = (
         "select at_position from reading.event where season = %s and topic = %s"
@@ -286,7 +288,11 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     with ledger.glancing() as connection:
         rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
     scored = ledger.journal.chosen([at for (at,) in rows])
-    return [r.position for r in scored if not (r.facts.reason or r.erased)]
+    said = ledger.journal.below(f"inquiry/{season}/", until=cut).values()
+    reasoned = {
+        r.command for of in said for r in standing(of) if type(r.facts) is ReasonVolunteered
+    } - {None}
+    return [r.position for r in scored if not (r.facts.reason or r.erased or r.command in reasoned)]
 
 
 def _found(

@@ -150,7 +150,7 @@ def test_8_and_9_none_is_an_answer_and_the_earlier_season_has_some(inspector, qu
     page = clicked(inspector, question)
     assert heading(page) == "Không thấy dấu hiệu nào"
     assert page.main.one(class_="lead").text.startswith(question)
-    earlier = inspector.read(str(page.response.url).replace("NAM-NAY", "2024"))
+    earlier = clicked(inspector, question, "Hỏi cho năm 2024")
     assert any(in_2024 in signal for signal in said(earlier))
 
 

@@ -21,7 +21,7 @@ def test_an_arrow_runs_from_the_total_before_across_the_threshold():
     assert 0 < arrow.end < arrow.mark_x < arrow.start < 100
 
 
-@pytest.mark.parametrize("peers", [["0"], ["-6", "0", "1"], [str(-n) for n in range(60)]])
+@pytest.mark.parametrize("peers", [["0", "0"], ["-6", "0", "1"], [str(-n) for n in range(60)]])
 @pytest.mark.parametrize("own", ["0", "14", "-70"])
 def test_bars_ascend_inside_the_frame_and_name_the_unit_s_own_figure(own, peers):
     sketch = sketch_of(figures(OWN=[own], PEER=peers))

@@ -9,7 +9,7 @@ from ledger.questions.answer import Moment
 from ledger.signals.query import SignalsView, signals
 from ledger.signals.view import SignalView
 
-_MOST, _WORDS, _WORDS_AROUND = 5, 345, 17
+_MOST, _WORDS, _WORDS_AROUND = 5, 362, 15
 
 
 def kept_signals(

@@ -18,7 +18,7 @@ from ledger.aggregates.reprimand import ReprimandKind
 from ledger.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
-from ledger.questions.directory import names_in_season
+from ledger.questions.directory import directory, names_in_season
 from ledger.refusals import Unknown
 from ledger.signals.changes import points_of
 from ledger.signals.query import read_record
@@ -28,7 +28,7 @@ from ledger.values import Code
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 
 OfCluster = Annotated[str, Query(max_length=64)]
-_ROWS = 10
+_ROWS, _OTHER_SEASONS = 10, 2
 
 
 @router.get("/seasons/{season}/signals")
@@ -51,6 +51,7 @@ def signals_page(
     of_kinds = [s for s in answer.signals if not kinds or s.signal in kinds]
     of_cluster = [s for s in answer.signals if cluster in {"", s.cluster}]
     found = [s for s in of_kinds if cluster in {"", s.cluster}]
+    listed = directory(ledger).seasons if kinds and cut == (None, None) else ()
     size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found)
     return render(
         request,
@@ -67,6 +68,7 @@ def signals_page(
         by_kind=grouped(of_cluster, attrgetter("signal")),
         by_cluster=grouped(of_kinds, attrgetter("cluster")),
         found=found,
+        other_seasons=[s.season for s in listed if s.season != season][:_OTHER_SEASONS],
         sketch_of=sketch_of,
     )
 

@@ -41,31 +41,14 @@ class BarsSketch(NamedTuple):
     zero: float
 
 
-class GaugeSketch(NamedTuple):
-    """A figure against the one that was needed."""
-
-    value: Decimal
-    mark: Decimal
-    end: float
-    mark_x: float
-
-
-def sketch_of(figures: Sequence[SignalFigure]) -> ArrowSketch | BarsSketch | GaugeSketch | None:
-    """Return the graphic that shows most of some figures; None if they make none."""
+def sketch_of(figures: Sequence[SignalFigure]) -> ArrowSketch | BarsSketch | None:
+    """Return bars where a unit is compared with several, else the arrow of its total, if any."""
     value = {figure.part: figure.value for figure in figures}
-    if "OWN" in value and "PEER" in value:
+    if "OWN" in value and sum(figure.part == "PEER" for figure in figures) > 1:
         return _bars([figure for figure in figures if figure.part in {"OWN", "PEER"}])
     if "BEFORE" in value and "AFTER" in value and value["BEFORE"] != value["AFTER"]:
         return _arrow(value["BEFORE"], value["AFTER"], value.get("MARK"))
-    if "OWN" in value and value.get("MARK", 0) > 0:
-        own, mark = value["OWN"], value["MARK"]
-        most = max(own, mark)
-        return GaugeSketch(own, mark, _share(max(own, Decimal(0)), most), _share(mark, most))
     return None
-
-
-def _share(value: Decimal, most: Decimal) -> float:
-    return round(float(value / most) * _RIGHT, 1)
 
 
 def _arrow(before: Decimal, after: Decimal, mark: Decimal | None) -> ArrowSketch:
@@ -83,7 +66,7 @@ def _bars(figures: Sequence[SignalFigure]) -> BarsSketch:
     low, high = min(ordered[0].value, Decimal(0)), max(ordered[-1].value, Decimal(0))
     per_point = _HEIGHT / float(high - low or 1)
     zero = _TOP + float(high) * per_point
-    step = (_RIGHT - _LEFT + _WIDEST) / max(len(ordered), 3)
+    step = (_RIGHT - _LEFT + _WIDEST) / len(ordered)
     own = next(n for n, figure in enumerate(ordered) if figure.part == "OWN")
     farthest = 0 if own >= len(ordered) / 2 else len(ordered) - 1
     bars = tuple(
