@@ -72,7 +72,7 @@ class CaseForm(NamedTuple):
 _UNSENT = CaseForm({}, {})
 
 
-def _form(sent: SentForm) -> CaseForm:
+async def _form(sent: SentForm) -> CaseForm:
     return CaseForm({**dict(sent.typed), **sent.own}, {})
 
 

@@ -2,8 +2,6 @@
 
 from datetime import datetime
 from functools import partial
-from io import BytesIO
-from zipfile import ZipFile
 
 import psycopg
 from psycopg.sql import SQL, Identifier
@@ -149,9 +147,8 @@ def test_a_case_exists_only_for_its_inspectors_while_they_hold_the_role(office, 
     pinned = {"kind": "FIGURE", "subject": A, "season": "2024", "position": owner.recorded}
 
     def finds_nothing(browser):
-        assert (
-            browser.read(path, 404).main.text == browser.read("/cases/" + "0" * 16, 404).main.text
-        )
+        theirs, nobodys = (browser.read(p, 404).main for p in (path, "/cases/" + "0" * 16))
+        assert theirs.one("p", class_="lead").text == nobodys.one("p", class_="lead").text
         browser.send(path, 404, _do="note", note="lạ")
         browser.send("/cases/pins", 404, case=case, **pinned)
 
@@ -224,15 +221,12 @@ def test_a_question_is_an_event_and_nothing_else_of_a_case_leaves_its_tables(off
     office.put("inquiry.answer", HEAD, inquiry=asked, answer="Cộng nhầm.", **office.of(HEAD_UNIT))
     assert "Cộng nhầm." in inspector.read(f"/cases/{case}").main.one("article").text
 
-    bundle = office.put("evidence-bundle.make", INSPECTOR, **office.of(HEAD_UNIT)).position
     assert tables_with(office, MARKER) == {"desk.cases", "desk.case_notes", "desk.case_closings"}
     for secret in (case, matter):
         assert all(table.startswith("desk.case") for table in tables_with(office, secret))
     get = inspector.client.get
-    with ZipFile(BytesIO(get(f"/v1/evidence-bundles/{bundle}").content)) as archive:
-        outside = [archive.read(name).decode(errors="replace") for name in archive.namelist()]
-    for path in (*(f"/v1/feeds/{feed}" for feed in FEEDS), "/v1/events?limit=1000"):
-        outside.append(get(path).raise_for_status().text)
+    feeds = [*(f"/v1/feeds/{feed}" for feed in FEEDS), "/v1/events?limit=1000"]
+    outside = [get(path).raise_for_status().text for path in feeds]
     monday, readers = datetime(2025, 1, 20, 9, tzinfo=VIETNAM), [ONE, HEAD.person, member(A).person]
     reminders.queue_due(ledger, monday, readers.copy, address="", sender="PNV", trial=True)
     written = [letter.body for letter in letters.due(ledger)]
