@@ -17,17 +17,16 @@ from ledger.case_files.contents import CLOSED_AS, PinKind
 from ledger.case_files.reading import case_file
 from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
-from ledger.questions.cuts import day_written
 from ledger.questions.directory import directory, names_in_season, season_in_words, season_listed
 from ledger.questions.present_roles import at_work
 from ledger.refusals import Conflict, Invalid, LedgerError, Refused, Unknown
-from ledger.values import is_code, position_written
+from ledger.values import day, is_code, position_written
 
 router = APIRouter(prefix="/cases", include_in_schema=False)
 
 TITLE = "Hồ sơ kiểm tra"
 _TRAIL = ((TITLE, "/cases"),)
-_DAY = "hãy ghi ngày như 20/12/2024"
+_NOT_A_PIN = "không rõ cần ghim gì; hãy mở lại trang rồi bấm «Ghim vào hồ sơ»"
 
 
 def _inspector(ledger: Asked, caller: By) -> str:
@@ -52,16 +51,6 @@ class CaseForm(NamedTuple):
     def code(self, name: str) -> str:
         """Return the code in a field; nothing if it has something else."""
         return self.text(name) if is_code(self.text(name)) else ""
-
-    def day(self, name: str) -> date | None:
-        """Return the day in a field; None if it is empty. Refused: it is no day."""
-        try:
-            day = day_written(self.text(name).strip())
-        except ValueError:
-            day = None
-        if day is None and self.text(name).strip():
-            raise Refused(_DAY, field=name)
-        return day
 
     def refused(self, error: LedgerError) -> "CaseForm":
         """Return the form with the faults of a refusal."""
@@ -103,9 +92,13 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
     """Pin to the reader's case of that season: open the first, and ask if there are several."""
     position = position_written(form.text("position"))
     if position is None or form.text("kind") not in get_args(PinKind):
-        raise NotServed(422, "không rõ cần ghim gì; hãy mở lại trang rồi bấm «Ghim vào hồ sơ»")
+        raise NotServed(422, _NOT_A_PIN)
+    try:
+        valid_on = day(date.fromisoformat(on)) if (on := form.text("valid_on")) else None
+    except ValueError:
+        raise NotServed(422, _NOT_A_PIN) from None
     kind = cast("PinKind", form.text("kind"))
-    what = pinning.ToPin(kind, form.text("subject"), position, form.day("valid_on"))
+    what = pinning.ToPin(kind, form.text("subject"), position, valid_on)
     season = _season_of(ledger, what) if kind == "EVENT" else form.code("season")
     fitting = [case for case in cases.cases_of(ledger, person) if season in {case.season, None}]
     if case := form.text("case"):
@@ -187,7 +180,7 @@ def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
 def _asked(form: CaseForm) -> questioning.MatterQuestion:
     unit, _, head = form.text("whom").partition(":")
     matter, text = form.code("matter"), form.text("question")
-    return questioning.MatterQuestion(matter, unit, text, bool(head), form.day("due"))
+    return questioning.MatterQuestion(matter, unit, text, bool(head), form.text("due"))
 
 
 def _question(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:

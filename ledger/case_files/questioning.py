@@ -1,7 +1,7 @@
 """Asking about a matter: the question is an event that names no case; the case keeps the link."""
 
 from collections.abc import Sequence
-from datetime import date
+from contextlib import suppress
 from typing import NamedTuple
 
 from pydantic import BaseModel
@@ -12,7 +12,9 @@ from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.case_files.cases import checked_text, inspecting_as, writing_in
 from ledger.case_files.reading import case_file
 from ledger.ledger import Ledger
-from ledger.refusals import Faults, Refused
+from ledger.questions.cuts import day_written
+from ledger.refusals import Faults, Invalid, Refused
+from ledger.values import day
 
 _ASK = "inquiry.ask"
 _GONE = "hồ sơ không có nội dung này; có thể người khác vừa gỡ"
@@ -31,7 +33,8 @@ class MatterQuestion(NamedTuple):
     unit: str
     text: str
     of_head: bool = False
-    due: date | None = None
+    due: str = ""
+    """The day for the answer, as it was typed."""
 
 
 def rehearse_question(ledger: Ledger, case: str, person: str, asked: MatterQuestion) -> Rehearsal:
@@ -75,8 +78,13 @@ def _act(
     faults = Faults()
     faults.check(asked.unit in matter.units, "hãy chọn người cần giải trình", field="whom")
     text = checked_text(faults, asked.text, field="question", missing="hãy nêu điều cần giải trình")
+    due = None
+    if asked.due.strip():
+        with suppress(ValueError, Invalid):
+            due = (written := day_written(asked.due.strip())) and day(written)
+        faults.check(due, "hãy ghi hạn trả lời như 20/12/2024", field="due")
     faults.refuse()
     events = [event.position for event in matter.events]
-    body = {"question": text, "of_head": asked.of_head, "due": asked.due, "events": events}
+    body = {"question": text, "of_head": asked.of_head, "due": due, "events": events}
     path = {"season": whole.season, "unit": asked.unit}
     return path, ACTIONS[_ASK].body.model_validate(body), inspecting_as(ledger, person)[0]

@@ -15,7 +15,9 @@ INSPECTOR = "p-giam-sat"
 MARKER = "hoaquynh"
 
 
-def test_a_case_comes_back_whole_and_is_in_no_bundle(stored, elsewhere, thidua, tmp_path):
+def test_a_case_comes_back_whole_and_is_in_no_bundle(
+    stored, elsewhere, thidua, log_round, tmp_path
+):
     assert thidua(stored, "migrate")[0] == 0
     with closing(bootstrap.open_ledger(stored.owner, None, pool=1)) as ledger:
         now = ledger.journal.head()[0]
@@ -37,8 +39,10 @@ def test_a_case_comes_back_whole_and_is_in_no_bundle(stored, elsewhere, thidua, 
             assert case_file(restored, whole.id, INSPECTOR) == whole
 
     file, by = tmp_path / "goi.zip", f"{INSPECTOR}:TTQ:INSPECTOR"
-    made = ("bundle", "2024", "PA", "--as", by, "--reason", "kiểm tra", "--out", file)
-    status, _, complained = thidua(stored, *made)
+    made = ("bundle", "2024", "PA", "--as", by, "--reason", "kiểm tra", "--wait", "0")
+    thidua(stored, *made, "--out", tmp_path / "not-signed-yet.zip")
+    log_round(stored)
+    status, _, complained = thidua(stored, "bundle", "2024", "--made", now + 1, "--out", file)
     assert status == 0, complained
     with ZipFile(file) as bundle:
         inside = b"".join(map(bundle.read, bundle.namelist()))

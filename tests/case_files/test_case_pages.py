@@ -211,6 +211,11 @@ def test_a_question_is_an_event_and_nothing_else_of_a_case_leaves_its_tables(off
     typed = {"whom": f"{HEAD_UNIT}:HEAD", "question": "Vì sao\r\ncộng điểm?"}
     wrong = press(inspector, page, "Xem trước khi ghi", 422, due="mai", **typed)
     assert wrong.main.one("textarea", name="question").text == "Vì sao cộng điểm?"
+    for due in ("31/02/2025", "01/01/9999"):
+        both = press(inspector, page, "Xem trước khi ghi", 422, whom=HEAD_UNIT, due=due)
+        assert len(both.main.one("section", role="alert").all("li")) == 2
+    press(inspector, page, "Xem trước khi ghi", 422, due="01/01/2024", **typed)
+    typed["due"] = f"{ledger.today():%d/%m/%Y}"
     check = press(inspector, page, "Xem trước khi ghi", **typed)
     assert press(inspector, check, "Sửa lại").main.one("textarea", name="question").text
     assert inspector.recorded == raised
