@@ -94,7 +94,7 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
     if position is None or form.text("kind") not in get_args(PinKind):
         raise NotServed(422, _NOT_A_PIN)
     try:
-        valid_on = day(date.fromisoformat(on)) if (on := form.text("valid_on")) else None
+        valid_on = day(date.fromisoformat(on)) if (on := form.text("until")) else None
     except ValueError:
         raise NotServed(422, _NOT_A_PIN) from None
     kind = cast("PinKind", form.text("kind"))

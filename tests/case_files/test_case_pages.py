@@ -127,8 +127,9 @@ def test_what_does_not_exist_is_not_pinned_and_opens_no_case(office, at_desk):
     now = inspector.recorded
     for status, kind, subject, other in (
         (404, "FIGURE", A, {"position": now - 1}), (422, "FIGURE", A, {"position": now + 1}),
-        (404, "FIGURE", f"{A}/I", {}), (404, "FIGURE", "?", {}), (422, "FIGURE", A, {"valid_on": "x"}),
+        (404, "FIGURE", f"{A}/I", {}), (404, "FIGURE", "?", {}), (422, "FIGURE", A, {"until": "x"}),
         (404, "FIGURE", A, {"season": ""}), (404, "SIGNAL", "CROSSED~X", {}), (422, "TEXT", A, {}),
+        (404, "FIGURE", A, {"until": "2024-01-02"}),
         (404, "EVENT", str(now), {"position": now - 1}), (404, "EVENT", "x", {}),
     ):  # fmt: skip
         sent = {"kind": kind, "subject": subject, "season": "2024", "position": now, **other}
