@@ -7,7 +7,6 @@ from typing import NamedTuple
 
 from api.pages.tours import RESTS_ON, TOURS, Cast, Tour, cast_for, steps_of
 from ledger.ledger import Ledger
-from ledger.questions.clauses import rules_at_hand
 from ledger.questions.directory import SeasonListed, directory, people
 from ledger.questions.dispute_list import disputes
 from ledger.questions.explanation import Explanation, FigureStep, explanation
@@ -90,15 +89,12 @@ def _disagreed(ledger: Ledger, cast: Cast) -> int:
 
 
 def _figures(ledger: Ledger, cast: Cast) -> list[Decimal]:
-    """Return both sides' points, a fall and the threshold that it crossed, or a card's totals."""
+    """Return both sides' points, a move and the threshold that it crossed, or a card's totals."""
     season = cast["season"]
     if "dispute" in cast:
         (row,) = disputes(ledger, season, code=cast["dispute"]).disputes
         return sorted(points for points in (row.figure, row.claimed) if points is not None)
+    if "event" in cast:
+        return [Decimal(cast[part]) for part in ("before", "after", "mark") if part in cast]
     first, *moves = explanation(ledger, season, cast["unit"]).way
-    if "event" not in cast:
-        return [first.total, *(move.total for move in moves if move.delta)]
-    (loss,) = (move for move in moves if str(move.position) == cast["event"])
-    before, after = loss.total - loss.delta, loss.total
-    marks = (award.threshold for award in rules_at_hand(ledger, season).awards)
-    return [before, after, *(mark for mark in marks if mark and after < mark <= before)][:3]
+    return [first.total, *(move.total for move in moves if move.delta)]

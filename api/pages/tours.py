@@ -17,11 +17,12 @@ from ledger.questions.dispute_list import disputes
 from ledger.questions.explanation import Explanation, TotalStep, explanation
 from ledger.questions.present_roles import PresentRole, at_work
 from ledger.questions.turns import turns
+from ledger.signals.query import signals
 from ledger.values import viet
 
 COOKIE = "thidua_tour"
 RESTS_ON = frozenset(
-    {"scorecard", "criteria", "dispute", "award", "role", "season", "cluster", "unit"}
+    {"scorecard", "criteria", "dispute", "award", "role", "season", "cluster", "unit", "reprimand"}
 )
 """The kinds of streams from which it follows what the tours are about."""
 
@@ -63,18 +64,15 @@ def _last_loss(card: Explanation) -> TotalStep | None:
     return next((step for step in reversed(card.way[1:]) if step.delta < 0), None)
 
 
-def _doubtful_award(ledger: Ledger, by: Actor, _: PresentRole) -> Cast | None:
-    """Return the earliest season's unit that lost points after it was granted an award."""
-    for season in reversed(directory(ledger).seasons):
-        council = Actor(person=by.person, body=season.council, role=Role.COUNCIL)
-        for unit in (
-            u for t in turns(ledger, season.season, council) if t.reviews for u in t.units
-        ):
-            if loss := _last_loss(explanation(ledger, season.season, unit)):
-                return {
-                    "season": season.season, "unit": unit, "name": names_now(ledger)[unit],
-                    "event": str(loss.position), "before": viet(loss.total - loss.delta),
-                    "after": viet(loss.total),
+def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
+    """Return the latest season's first signal about a unit's total, with its figures by part."""
+    for season in directory(ledger).seasons:
+        for signal in signals(ledger, season.season).signals:
+            parts = {figure.part.lower(): str(figure.value) for figure in signal.figures}
+            if {"before", "after"} <= parts.keys() and parts["before"] != parts["after"]:
+                return parts | {
+                    "season": season.season, "cluster": signal.cluster, "title": signal.title,
+                    "name": names_now(ledger)[signal.units[0]], "event": str(signal.positions[-1]),
                 }  # fmt: skip
     return None
 
@@ -110,21 +108,27 @@ _CHECK = TourStep(
     "Kiểm tra rồi ghi vào sổ", "Đọc lại điều sẽ ghi, rồi bấm «Ghi vào sổ».", template="check.html"
 )
 TOURS: Mapping[str, Tour] = {
-    "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _doubtful_award, (
+    "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _first_signal, (
         TourStep(
-            "Xem kết quả cả năm", "Đơn vị nào tụt xuống dưới mốc khen thưởng?", "/seasons/{season}"
+            "Xem các dấu hiệu", "Sổ xếp lên đầu những điều đáng xem nhất, như ở {name}.",
+            "/seasons/{season}/signals",
         ),
         TourStep(
-            "Tìm khen thưởng có vấn đề", "{name} đã được khen thưởng, sau đó điểm thay đổi.",
-            "/seasons/{season}/awards/changed",
-        ),
-        TourStep(
-            "Lần theo từng lần đổi điểm", "Tìm lần điểm giảm từ {before} xuống {after}.",
-            "/seasons/{season}/units/{unit}/history",
-        ),
-        TourStep(
-            "Đã tìm ra", "Đây là lần trừ điểm đó: ai quyết định, ngày nào, theo văn bản nào.",
+            "Lần đến sự kiện", "Một lần đổi điểm của {name}: ai ghi, ngày nào, theo văn bản nào?",
             "/events/{event}",
+        ),
+        TourStep(
+            "Ghim dấu hiệu", "Bấm «Ghim vào hồ sơ» ở dấu hiệu «{title}» của {name}.",
+            "/seasons/{season}/signals?cluster={cluster}",
+        ),
+        TourStep(
+            "Ghi hồ sơ, lập báo cáo",
+            "Ở đây viết ghi chú, yêu cầu giải trình và kết luận. Xong thì bấm «Báo cáo».",
+            template="case.html",
+        ),
+        TourStep(
+            "Nhận báo cáo", "Tải bản Word hoặc PDF; bộ chứng cứ chứng minh từng số liệu đã ghi.",
+            template="case_report.html",
         ),
     )),
     "council": Tour("Hội đồng", Role.COUNCIL, "Quyết định mức điểm nào?", _waiting_matter, (
@@ -188,10 +192,12 @@ def strip(request: Request, template: str, form: object) -> Strip | None:
     if cast is None:
         return None
     steps, ours = steps_of(name, cast), getattr(form, "act", _ACTS).startswith(_ACTS)
-    here = (
+    path, query = request.scope["path"], request.scope["query_string"].decode("latin-1")
+    here = [
         at
         for at, step in enumerate(steps, 1)
-        if step.path.partition("?")[0] == request.scope["path"]
+        if step.path.partition("?")[0] == path
         or (ours and step.template == template.rpartition("/")[2])
-    )
-    return Strip(name, next(here, 0), steps)
+    ]
+    exactly = [at for at in here if steps[at - 1].path == f"{path}?{query}"]
+    return Strip(name, next(iter(exactly or here), 0), steps)

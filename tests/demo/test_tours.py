@@ -2,6 +2,7 @@
 
 import re
 
+import docx
 import pytest
 
 from ledger.demo.places import RUNNING
@@ -60,13 +61,27 @@ def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page
     assert "Đang chờ Hội đồng quyết định" in page.inner_text("main")
 
 
-def test_the_inspector_finds_who_lowered_the_points_of_a_unit_with_an_award(open_page):
+def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
     page = begin(open_page, "inspector")
-    for at, sees in ((2, "Mẫu 02"), (3, "899,00"), (4, "Hội đồng")):
-        page.click(".tour >> text=Bước tiếp")
-        assert step(page) == at
-        assert sees in page.inner_text("main")
-    assert "/events/" in page.url
+    assert f"/seasons/{RUNNING}/signals" in page.url
+    page.click(".tour >> text=Bước tiếp")
+    assert (step(page), "/events/" in page.url) == (2, True)
+    name = re.search(r"Phòng Mẫu \d+", page.inner_text(".tour"))[0]
+    assert name in page.inner_text("main")
+    page.click(".tour >> text=Bước tiếp")
+    assert step(page) == 3
+    page.locator("main button:text-is('Ghim vào hồ sơ')").first.click()
+    assert (step(page), name in page.inner_text("main")) == (4, True)
+    page.click("summary:text-is('Viết ghi chú')")
+    page.locator("main textarea:visible").fill("Đã xem biên bản gốc")
+    page.click("button:text-is('Lưu ghi chú')")
+    page.click("main a:text-is('Báo cáo')")
+    assert step(page) == 5
+    page.check("[name=note]")
+    with page.expect_download() as saved:
+        page.click("text=Tải bản Word")
+    text = " ".join(paragraph.text for paragraph in docx.Document(saved.value.path()).paragraphs)
+    assert (name in text, "Đã xem biên bản gốc" in text) == (True, True)
     page.click(".tour >> text=Thử vai khác")
     assert page.locator(".door").count() == 3
 
