@@ -7,6 +7,7 @@ name are left to be filled in.
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import date, datetime
 
+from ledger.aggregates.body import BodyKind
 from ledger.case_files.contents import CLOSED_AS, CaseFile, CaseNote, PinnedMatter
 from ledger.case_reports.sections import ReportSection, report_sections
 from ledger.documents.office import Letterhead, OfficeSettings, Particulars
@@ -24,9 +25,10 @@ from ledger.documents.scores import sentence
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView
 from ledger.questions.clauses import event_clause, rules_at_hand
-from ledger.questions.directory import names_in_season, season_called
+from ledger.questions.directory import bodies_of_kinds, names_in_season, season_called
 from ledger.questions.log_root import made_from
 from ledger.questions.plain_words import for_officials, role_at, with_titles
+from ledger.rulebook.regulation import Regulation
 from ledger.values import VIETNAM, viet, viet_day
 
 _ROOM = Paragraph("…" * 33)
@@ -42,7 +44,7 @@ def report_paper(
     words, sections = _Wording(ledger, case.season, notes), report_sections(ledger, case)
     issuer, at = words.names.get(office, office), case.as_of
     settings = OfficeSettings(
-        over=rules.names.get("DISTRICT") if not rules.is_shipped else None,
+        over=_body_above(ledger, rules),
         name=issuer,
         signs_as=("Người kiểm tra",),
         receivers=("Lưu: VT, hồ sơ kiểm tra",),
@@ -68,6 +70,14 @@ def report_paper(
             letter.closing(f"Trên đây là báo cáo kết quả kiểm tra của {issuer}", ()),
         ),
     )
+
+
+def _body_above(ledger: Ledger, rules: Regulation) -> str | None:
+    """Return the body that organises the emulation: as its regulation names it, or the only one."""
+    if not rules.is_shipped and (named := rules.names.get("DISTRICT")):
+        return named
+    registered = [*bodies_of_kinds(ledger, [BodyKind.DISTRICT]).values()]
+    return registered[0] if len(registered) == 1 else None
 
 
 def _examined(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
