@@ -29,12 +29,14 @@ _MAKE = "evidence-bundle.make"
 
 
 class ProofPlan(NamedTuple):
-    """Which bundle shows each event of a report. One that no bundle can show is in neither."""
+    """Which bundle shows each event of a report."""
 
     shown: dict[int, int]
     """By the event's position, that of the bundle's event."""
     lacking: dict[str, list[int]]
     """The events for which a bundle is still to be made, by the unit that it will be about."""
+    outside: set[int]
+    """Those that are not of the season, so that no bundle can be made for them."""
 
     def is_covered(self, ledger: Ledger) -> bool:
         """Tell whether a published checkpoint covers all the bundles."""
@@ -57,6 +59,7 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     cards = {s: s.rpartition("/")[2] for s in ledger.journal.streams(f"scorecard/{season}/")}
     shown: dict[int, int] = {}
     lacking: defaultdict[str, list[int]] = defaultdict(list)
+    outside = set()
     for section in sections:
         scored = (unit for unit in section.matter.units if unit in cards.values())
         host = next(scored, next(iter(cards.values()), None))
@@ -68,7 +71,9 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
                 shown[event.position] = showing[-1]
             elif is_of_season(event.stream, season) and (unit := cards.get(event.stream, host)):
                 lacking[unit].append(event.position)
-    return ProofPlan(shown, dict(lacking))
+            else:
+                outside.add(event.position)
+    return ProofPlan(shown, dict(lacking), outside)
 
 
 def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, by: Actor) -> None:

@@ -116,6 +116,13 @@ def test_nobody_else_gets_anything_of_it(ledger, case, person):
     assert other.post(f"/cases/{case}/evidence-bundles").status_code == 404
 
 
+def test_an_event_that_no_bundle_of_the_season_can_show_is_named(ledger):
+    other = open_case(ledger, ME, title="Việc giao vai trò", season=RUNNING)
+    pin(ledger, other, ME, ToPin("EVENT", "5", ledger.journal.head()[0]))
+    page = client(ledger).get(f"/cases/{other}/report")
+    assert "Không gói nào chứng minh sự kiện số 5" in page.text
+
+
 def test_every_recorded_figure_is_in_a_bundle_that_the_verifier_accepts(ledger, case, tmp_path):
     log, mine, at = (
         Log(SimpleNamespace(ledger=ledger), tmp_path / "log"),

@@ -79,7 +79,7 @@ def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
     assert step(page) == 5
     page.check("[name=note]")
     with page.expect_download() as saved:
-        page.click("text=Tải bản Word")
+        page.click("main button:has-text('Tải bản Word')")
     text = " ".join(paragraph.text for paragraph in docx.Document(saved.value.path()).paragraphs)
     assert (name in text, "Đã xem biên bản gốc" in text) == (True, True)
     page.click(".tour >> text=Thử vai khác")
