@@ -7,6 +7,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
+from ledger.questions.event_list import Wanted, event_list
 from ledger.questions.inquiries import inquiries
 from ledger.signals.query import signals, signals_raised
 from tests.acts.conftest import (
@@ -100,6 +101,8 @@ def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, 
     assert "không ghi lý do" in check.main.text
     confirm(head, check, _why=WHY)
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
+    assert event_list(head.ledger, "2024", Wanted(change="ANY")).total == 1
+    assert event_list(head.ledger, "2024", Wanted(unexplained=True)).total == 0
 
 
 def test_an_award_against_the_rules_is_told_and_its_reason_outlasts_a_forgotten_tick(

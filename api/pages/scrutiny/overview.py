@@ -10,6 +10,7 @@ from ledger.signals.query import SignalsView, signals
 from ledger.signals.view import SignalView
 
 _MOST, _WORDS, _WORDS_AROUND = 5, 362, 15
+_WORDS_OF_THE_PAST = 30
 
 
 def kept_signals(
@@ -39,9 +40,12 @@ def grouped(
     return groups
 
 
-def at_a_glance(found: Sequence[SignalView]) -> int:
-    """Return how many of the first signals can be read at a glance; the first always can."""
-    words = 0
+def at_a_glance(found: Sequence[SignalView], *, is_past: bool) -> int:
+    """Return how many of the first signals can be read at a glance; the first always can.
+
+    A page of the past has less room, because it says that it is not the present.
+    """
+    words = _WORDS_OF_THE_PAST if is_past else 0
     for count, signal in enumerate(found[:_MOST]):
         words += _WORDS_AROUND + len(f"{signal.says} {signal.at_stake} {signal.rule_out}".split())
         if words > _WORDS:

@@ -51,8 +51,9 @@ def signals_page(
     of_kinds = [s for s in answer.signals if not kinds or s.signal in kinds]
     of_cluster = [s for s in answer.signals if cluster in {"", s.cluster}]
     found = [s for s in of_kinds if cluster in {"", s.cluster}]
-    listed = directory(ledger).seasons if kinds and cut == (None, None) else ()
-    size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found)
+    is_past = cut != (None, None)
+    listed = directory(ledger).seasons if kinds and not is_past else ()
+    size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found, is_past=is_past)
     return render(
         request,
         "scrutiny/signals.html",
