@@ -15,6 +15,7 @@ from tests.regulations.test_own_words import OF_HA_DONG
 
 YEAR = "/seasons/2024"
 CARD = f"{YEAR}/units/PA/scorecard"
+SIGNALS = f"{YEAR}/signals"
 WORK = {
     "unit": (13, {"p-pa": ("PA:MEMBER",)}),
     "head": (13, {"p-pc": (
@@ -27,13 +28,13 @@ WORK = {
     }),
     "standing-body": (23, {
         "p-noi-vu": (
-            "PNV:STANDING_BODY", "/regulations", f"{YEAR}/awards",
+            "PNV:STANDING_BODY", "/regulations", f"{YEAR}/awards", SIGNALS,
             f"/desk/PNV:STANDING_BODY{YEAR}/papers/award-proposal/HDTDKT",
         ),
         "p-quan-tri": ("PNV:ADMIN",),
     }),
-    "council": (23, {"p-hoi-dong": ("HDTDKT:COUNCIL", f"{YEAR}/disputes/YK-01/hearing")}),
-    "inspector": (23, {"p-giam-sat": (None, CARD, f"{YEAR}/units/PA/evidence")}),
+    "council": (23, {"p-hoi-dong": ("HDTDKT:COUNCIL", SIGNALS, f"{YEAR}/disputes/YK-01/hearing")}),
+    "inspector": (23, {"p-giam-sat": (None, CARD, SIGNALS, f"{YEAR}/units/PA/evidence")}),
 }  # fmt: skip
 """For each page of the guide: a day of December, and its readers with their desk and further pages."""
 NAMED = {"a", "button", "summary", "h1", "h2"}
