@@ -36,6 +36,7 @@ PAGES = [
     "/seasons/2024/events", "/seasons/2024/events?change=ANY&since=xx",
     "/seasons/2024/duties", "/seasons/2024/awards", "/seasons/2024/awards/changed",
     "/seasons/2024/papers", "/seasons/2024/clusters/C1/papers",
+    "/seasons/2024/signals", "/seasons/2024/changes?cluster=C1", "/seasons/2024/reprimands",
     "/seasons/2024/disputes", "/seasons/2024/units/PA/compare?with=PB",
     "/regulations", "/regulations/ha-dong-2024", "/regulations/ha-dong-2024/compare",
     "/guide/unit",
@@ -138,6 +139,7 @@ def test_the_day_s_link_asks_for_a_cut_and_leads_back_to_today(open_page):
 def test_an_inspector_asks_narrows_sorts_and_takes_a_list_home_without_scripts(open_page):
     page = open_page()
     page.goto("/seasons/2024/findings")
+    page.click("summary:has-text('Câu hỏi khác')")
     page.click("text=làm giảm điểm")
     assert "84,25" in page.inner_text("main")
     page.click("summary:has-text('Lọc danh sách')")
