@@ -102,13 +102,19 @@ def journal(of: Ground, entries: SignedEntries | None = None) -> Iterator[Journa
     promised = SignedEntries(KEYS.app, Promises(of.directory / "promises"))
     step = ReadModelsInStep(PROJECTIONS)
     recorder = LedgerRecorder(LedgerDatastore(of.service), step, entries or promised)
+    with collecting_rarely(), contextlib.closing(recorder):
+        yield Journal(recorder)
+
+
+@contextlib.contextmanager
+def collecting_rarely() -> Iterator[None]:
+    """Collect unused objects as rarely as the service does."""
     usual = gc.get_threshold()
     gc.set_threshold(*COLLECTING)
     try:
-        yield Journal(recorder)
+        yield
     finally:
         gc.set_threshold(*usual)
-        recorder.close()
 
 
 def flushes_per_second(of: Ground, *, seconds: float = 1.0) -> float:

@@ -1,21 +1,23 @@
 """Signals: those of a season against its findings, and against a tenth of the units.
 
-The seasons are invented ones with planted cases, each in a ledger of its own. Nothing is cached:
-only a request of the service uses the ledger's cache.
+The seasons are invented ones with planted cases, each in a ledger of its own. Every question
+reads, decodes and folds anew: a small season would fit into the process's caches, a large one not.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from random import Random
 
 from bench.figures import Figure, in_turns
-from bench.ground import Ground, another
+from bench.ground import Ground, another, collecting_rarely
 from bench.history import settle
 from bench.invented.cases import plant
 from bench.invented.honest import honest
 from bench.invented.playing import SEASON, found, play
 from bench.signing import KEYS
 from ledger.bootstrap import open_ledger
+from ledger.events import _FOLDED
+from ledger.journal.event_rows import decode_known
 from ledger.ledger import Ledger
 from ledger.questions.calendar import findings_of_season
 from ledger.signals.query import signals
@@ -29,13 +31,14 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
     """Measure on a season with clusters of these sizes, and on one with ten times as many."""
     units = sum(sizes)
     asked = [[SEASON] * _EACH] * rounds
-    with _season(on, sizes, 1, rng) as small, _season(on, sizes, _TIMES, rng) as large:
-        findings_of_season(small, SEASON)
-        turns = in_turns(
-            lambda season: signals(small, season),
-            lambda season: findings_of_season(small, season),
-            asked,
-        )
+    with (
+        _season(on, sizes, 1, rng) as small,
+        _season(on, sizes, _TIMES, rng) as large,
+        collecting_rarely(),
+    ):
+        of_small, of_large = _uncached(signals, small), _uncached(signals, large)
+        findings = _uncached(findings_of_season, small)
+        turns = in_turns(of_small, findings, asked)
         yield Figure(
             name=NAMES[0],
             says=f"dấu hiệu của một năm {units} đơn vị, so với phát hiện",
@@ -43,9 +46,7 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
             bound=3.0,
             beside=turns.milliseconds(),
         )
-        turns = in_turns(
-            lambda season: signals(large, season), lambda season: signals(small, season), asked
-        )
+        turns = in_turns(of_large, of_small, asked)
         yield Figure(
             name=NAMES[1],
             says=f"dấu hiệu của {_TIMES * units} đơn vị, so với {units} đơn vị",
@@ -55,9 +56,21 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
         )
 
 
+def _uncached(question: Callable[[Ledger, str], object], ledger: Ledger) -> Callable[[str], None]:
+    """Return a question that leaves no event and no fold in memory; it has been asked once."""
+
+    def ask(season: str) -> None:
+        question(ledger, season)
+        decode_known.cache_clear()
+        _FOLDED.clear()
+
+    ask(SEASON)
+    return ask
+
+
 @contextmanager
 def _season(on: Ground, sizes: Sequence[int], times: int, rng: Random) -> Iterator[Ledger]:
-    """Yield a ledger with so many times the clusters and the cases, asked once already."""
+    """Yield a ledger with so many times the clusters and the cases."""
     clusters = [*sizes] * times
     stories = honest(clusters, rng)
     for _ in range(times):
@@ -68,5 +81,4 @@ def _season(on: Ground, sizes: Sequence[int], times: int, rng: Random) -> Iterat
             play(owner, stories)
         settle(own.owner)
         with closing(open_ledger(own.service, KEYS)) as ledger:
-            signals(ledger, SEASON)
             yield ledger

@@ -99,7 +99,7 @@ def _review(ledger: Ledger, stories: Sequence[Story]) -> None:
     standing = {story.unit: dict(story.claimed) for story in stories}
     minutes = {"printed": f"Biên bản rà soát mẫu của {cluster}"}
 
-    def act(day: str, name: str, by: Actor = head, **body: object) -> None:
+    def act(day: str, name: str, by: Actor = head, /, **body: object) -> None:
         _put(ledger, day, by, name, SEASON, cluster, **body)
 
     def moved(step: Step) -> list[dict[str, object]]:
