@@ -12,7 +12,7 @@ VERIFY_LEDGERS ?= 0
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run start test check slow seeds bench regold pictures verify lock
+.PHONY: help setup run start test check slow seeds signals bench regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -42,6 +42,9 @@ slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 -m seeded
+
+signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; in số liệu
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/signals/test_planted.py -k twenty
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
 	$(PYTHON) -m bench
