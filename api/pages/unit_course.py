@@ -29,7 +29,7 @@ T = TypeVar("T")
 _BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
 Drawn = Callable[[str, Callable[[], str]], str]
 
-_MOST_PARTS = 128
+_MOST_PARTS = 64
 _AGAINST = frozenset({"EXCLUDES", "UNMET", "DEFERS", "LOWERS"})
 
 
@@ -61,22 +61,28 @@ def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T
     return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
 
 
-def drawn_once(ledger: Ledger, card: Explanation, reader: Hashable, cut: PageCut) -> Drawn:
+def drawn_once(
+    ledger: Ledger, card: Explanation, reader: Hashable, cut: PageCut, events: object = ()
+) -> Drawn:
     """Return what a template calls to draw a named part of a unit's page once for like readers.
 
     Most of such a page is folded, and drawing it takes longer than reading the card. Only parts
-    about the present are kept, until the next event.
+    about the present are kept, until the next event or until the card or its `events` read
+    otherwise: what somebody removed behind the ledger's back must not go on being shown.
     """
-    parts: dict[Hashable, str] = {}
+    read = (card.lines, card.way, card.other, events)
+    parts: dict[Hashable, tuple[object, str]] = {}
     if cut == (None, None):
         parts = ledger.kept.answer(KINDS.keys(), "drawn parts", dict, at=card.as_of.position)
 
     def part(name: str, caller: Callable[[], str]) -> str:
         key = (name, card.season, card.unit, reader, ledger.today())
-        if (drawn := parts.get(key)) is None:
+        source, drawn = parts.get(key, (None, ""))
+        if source != read:
             if len(parts) >= _MOST_PARTS:
                 parts.clear()
-            drawn = parts[key] = caller()
+            drawn = caller()
+            parts[key] = read, drawn
         return drawn
 
     return part

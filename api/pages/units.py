@@ -142,13 +142,13 @@ def history_page(
     as_of = whole.explained.as_of.position if whole else cut.as_of
     answer = history(ledger, season, unit, as_of=as_of, valid_on=cut.valid_on, to=to)
     names = whole.names if whole else names_in_season(ledger, season, **cut._asdict())
-    once = drawn_once(ledger, whole.explained, to, cut) if whole else lambda _, caller: caller()
     page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
     events = answer.entries
     course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
+    once = drawn_once(ledger, whole.explained, to, cut, events) if whole else None
     return render(
         request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
-        whole=whole, course=course, once=once,
+        whole=whole, course=course, once=once or (lambda _, caller: caller()),
     )  # fmt: skip
 
 
