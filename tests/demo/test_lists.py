@@ -57,7 +57,7 @@ def test_which_units_were_changed_after_their_notice(inspector, every):  # noqa:
     for r in every:
         if isinstance(r.facts, ResultNotified):
             noticed.setdefault(r.stream, r.position)
-        elif moves(r) and r.stream in noticed:
+        elif moves(r) and r.stream in noticed and r.stream.startswith("scorecard/2024/"):
             wanted.add(r.position)
     page = ask(inspector, OF_SEASON, "Đơn vị nào bị đổi điểm sau khi")
     assert wanted
