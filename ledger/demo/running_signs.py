@@ -16,7 +16,12 @@ from ledger.values import DocumentRef, viet_day
 
 HEAD = lead(OFFICES.head)
 CHARGED, CHARGED_TWICE, SPARED = ("PB-02", "PB-05", "PB-07"), "PB-07", OFFICES.deputy
-_BATCH, _NUMBER, _ISSUED_AGO, _PRICE = "DOT-01", "518", 45, 5
+_NUMBER, _ISSUED_AGO, _PRICE = "518", 45, 5
+
+
+def _month(t: DemoSeeder) -> str:
+    """Return the month of the reprimand, which is also the code of its batch."""
+    return f"{t.loaded_on - timedelta(_ISSUED_AGO):%Y-%m}"
 
 
 def _reprimand(t: DemoSeeder) -> DocumentRef:
@@ -34,7 +39,7 @@ def reprimand(t: DemoSeeder) -> None:
         code=_NUMBER, document=_reprimand(t), kind="PHE_BINH", units=(*CHARGED, SPARED)
     )
     t.put(
-        "reprimand.forward", f"{RUNNING}/{_BATCH}", OFFICER.actor(), month=f"{t.on:%Y-%m}",
+        "reprimand.forward", f"{RUNNING}/{_month(t)}", OFFICER.actor(), month=_month(t),
         documents=(named,),
     )  # fmt: skip
 
@@ -44,8 +49,8 @@ def deductions(t: DemoSeeder) -> None:
     """Deduct for the paper from three of the four, and from one of them twice."""
     for unit in CHARGED:
         t.put(
-            "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_BATCH, document=_NUMBER,
-            criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
+            "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_month(t),
+            document=_NUMBER, criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
         )  # fmt: skip
     _move(t, CHARGED_TWICE, "I.1", -_PRICE, "Chậm báo cáo chương trình công tác", _reprimand(t))
 
