@@ -26,7 +26,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.year.terms import VIET_DUTY
 from ledger.code_names import names_of
@@ -578,7 +578,7 @@ class Choices(KnownPlace):
             batch = ReprimandBatch.folded(stream, history)
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
-                found.append(ChoiceGroup(f"Đợt {batch.code(2)}", papers))
+                found.append(ChoiceGroup(f"Đợt {batch_named(batch.code(2))}", papers))
         return found
 
     def _conditions(self) -> Names:
