@@ -1,4 +1,4 @@
-"""The inspector's lists over a whole season: events, late duties, awards on changed figures."""
+"""The inspector's lists over a whole season: events, late duties, changed awards, questions."""
 
 from datetime import date
 from typing import Annotated, NamedTuple
@@ -17,6 +17,7 @@ from ledger.questions import side_by_side as cards
 from ledger.questions.changed_awards import ChangedAwards
 from ledger.questions.cuts import IsoDay
 from ledger.questions.event_list import Change, EventList, Kind, Order, Sorting, Wanted
+from ledger.questions.inquiries import InquiryList, inquiries
 from ledger.questions.season_duties import SeasonDuties
 from ledger.questions.side_by_side import SideBySide
 from ledger.values import Code, Text
@@ -130,6 +131,19 @@ def late(
 def changed(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> ChangedAwards:
     """Return the awards whose points are not those that the last act on them went by."""
     return marked(response, awards.changed_awards(ledger, season, **cut._asdict()))
+
+
+@router.get(
+    "/inquiries",
+    operation_id="inquiries",
+    summary="Các yêu cầu giải trình của thanh tra, kèm câu trả lời nếu đã có",
+    responses=READ,
+)
+def asked_to_explain(
+    ledger: Asked, response: Response, season: Season, cut: AskedFor
+) -> InquiryList:
+    """Return what inspectors asked, and the reasons given unasked. An open one has no `answers`."""
+    return marked(response, inquiries(ledger, season, **cut._asdict()))
 
 
 @router.get(

@@ -150,6 +150,9 @@ def test_a_case_exists_only_for_its_inspectors_while_they_hold_the_role(office, 
     def finds_nothing(browser):
         theirs, nobodys = (browser.read(p, 404).main for p in (path, "/cases/" + "0" * 16))
         assert theirs.one("p", class_="lead").text == nobodys.one("p", class_="lead").text
+        for leaf in ("report", "report.pdf", "report.docx", "evidence.zip"):
+            assert browser.client.get(f"{path}/{leaf}").status_code == 404
+        browser.send(f"{path}/evidence-bundles", 404)
         browser.send(path, 404, _do="note", note="lạ")
         browser.send("/cases/pins", 404, case=case, **pinned)
 

@@ -21,6 +21,7 @@ from tests.acts.conftest import (
     HEAD_UNIT,
     PAPER,
     STANDING,
+    UNITS,
     A,
     actor,
     lines,
@@ -103,6 +104,44 @@ def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, 
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
     assert event_list(head.ledger, "2024", Wanted(change="ANY")).total == 1
     assert event_list(head.ledger, "2024", Wanted(unexplained=True)).total == 0
+
+
+def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(office, at_desk):
+    table = [{**one, "scored_by": "HEAD"} if one["code"] == "I.1" else one for one in CRITERIA]
+    office.put(
+        "criteria.issue", HEAD, season="2024", cluster="C1", group="CHUNG", criteria=table,
+        bonus_inside=True, document=PAPER, reason="giao cụm trưởng chấm",
+    )  # fmt: skip
+    other = next(unit for unit in UNITS if unit not in {A, HEAD_UNIT, DEPUTY_UNIT})
+    for unit, own in ((HEAD_UNIT, "370"), (A, "368"), (other, "372")):
+        office.reviewing(unit, I_1=own)
+    for unit, points in ((HEAD_UNIT, "380"), (A, "378")):
+        office.put("scorecard.score", HEAD, criterion="I.1", points=points, reason="đủ", **office.of(unit))
+    head = at_desk(HEAD.person)
+    assert not strong(head)
+    check = adjusting(head, A, "378", "368")
+    assert warned(check)
+    confirm(head, check, _why=WHY)
+    (signal,) = strong(head)
+    assert (signal.signal, signal.says in check.main.text) == ("OWN_UNIT", True)
+
+    place = {"o.season": "2024", "o.unit": other}
+    path = f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.score"
+    check = head.send(path, criterion="I.1", points="371", **place)
+    assert warned(check)  # the signal grows, though none of its events is new
+    confirm(head, check, _why=WHY)
+    assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
+    assert head.client.get("/v1/seasons/2024/events?unexplained=1").json()["total"] == 0
+
+
+def test_a_head_who_cuts_the_unit_just_above_its_own_is_told(office, at_desk):
+    for unit, own in ((HEAD_UNIT, "335"), (A, "338"), (DEPUTY_UNIT, "200")):
+        office.reviewing(unit, I_1=own)
+    head = at_desk(HEAD.person)
+    check = adjusting(head, A, "338", "318")
+    confirm(head, check, _why=WHY)
+    (signal,) = strong(head)
+    assert (signal.signal, signal.says in check.main.text) == ("RIVAL", True)
 
 
 def test_an_award_against_the_rules_is_told_and_its_reason_outlasts_a_forgotten_tick(

@@ -31,6 +31,9 @@ def test_a_head_answers_late_about_a_closed_season_while_the_next_one_runs(offic
     asked = inspector.recorded
 
     head = at_desk(HEAD.person)
+    (open_one,) = head.client.get("/v1/seasons/2024/inquiries").json()["inquiries"]
+    assert (open_one["question"]["reason"], open_one["answers"]) == (QUESTION, [])
+    assert head.client.get("/v1/seasons/1999/inquiries").status_code == 404
     (path,) = waiting(head.read("/"))
     assert waiting(head.read(f"/desk/{HEAD_UNIT}:HEAD/seasons/2024/work")) == [path]
     assert waiting(at_desk(member(A).person).read("/")) == []
