@@ -114,7 +114,7 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
         season_listed(ledger, season)
         pinning.snapshot_of(ledger, season, what)  # no case is opened for what does not exist
         title = f"Kiểm tra {season_in_words(ledger, season, 'năm thi đua')}"
-        case = cases.open_case(ledger, person, title=title, season=season, once="first")
+        case = cases.open_case(ledger, person, title=title, season=season, once=str(position))
     return RedirectResponse(f"/cases/{case}#m-{pinning.pin(ledger, case, person, what)}", 303)
 
 
@@ -161,7 +161,8 @@ def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
                 position=position_written(form.text("position")) or 0, once=once,
             )  # fmt: skip
         case "put":
-            command, marks = f"desk-{once or cases.random_id()}", form.text("_marks").split()
+            # Every role reads the command's id, so it looks like that of any form of the desk.
+            command, marks = f"desk-{once or cases.random_id()}-1", form.text("_marks").split()
             questioning.put_question(*of, _asked(form), command=command, marks=marks)
         case "unpin":
             pinning.unpin(*of, matter)

@@ -4,8 +4,10 @@ The head and the styles are in `templates/letter.docx`, which can be changed in 
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import is_dataclass, replace
 from io import BytesIO
 from pathlib import Path
+from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 import docx
@@ -19,6 +21,7 @@ from docx.table import _Cell
 from docx.text.paragraph import Paragraph as WordParagraph
 from docxtpl.template import DocxTemplate
 
+from ledger.documents.lettering import MISSING
 from ledger.documents.parts import (
     Annex,
     BlankBallot,
@@ -40,6 +43,8 @@ _TEMPLATE = Path(__file__).parent / "templates" / "letter.docx"
 _WIDTH = 165.0
 """The width of the text, in millimetres."""
 _FIRST_MOMENT = (1980, 1, 1, 0, 0, 0)
+_NOT_IN_XML = dict.fromkeys((0xFFFE, 0xFFFF), MISSING)
+"""Code points that a text of the ledger may have, and XML may not."""
 _ALIGNED = {
     "left": WD_ALIGN_PARAGRAPH.LEFT,
     "center": WD_ALIGN_PARAGRAPH.CENTER,
@@ -49,7 +54,7 @@ _ALIGNED = {
 
 def written(paper: PrintedPaper) -> bytes:
     """Return a letter as a Word file. The same letter has the same bytes."""
-    template = DocxTemplate(str(_TEMPLATE))
+    paper, template = _writable(paper), DocxTemplate(str(_TEMPLATE))
     known = {
         "over": paper.over.upper(),
         "issuer": paper.issuer.upper(),
@@ -69,6 +74,16 @@ def written(paper: PrintedPaper) -> bytes:
     made = BytesIO()
     document.save(made)
     return _timeless(made)
+
+
+def _writable(part: Any) -> Any:  # noqa: ANN401 — a paper, or anything in it
+    if isinstance(part, str):
+        return part.translate(_NOT_IN_XML)
+    if isinstance(part, tuple | list):
+        return tuple(map(_writable, part))
+    if is_dataclass(part) and not isinstance(part, type):
+        return replace(part, **{name: _writable(value) for name, value in vars(part).items()})
+    return part
 
 
 def _add(document: Document, part: Part) -> None:

@@ -12,8 +12,9 @@ from ledger.aggregates.inquiry import (
     days_late,
 )
 from ledger.events import AnyRecorded, standing
+from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
 from ledger.values import VIETNAM
 
 
@@ -52,9 +53,14 @@ class InquiryList(Answer):
 def inquiries(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> InquiryList:
-    """Return the questions of a season with their answers; there may be none."""
+    """Return the questions of a season with their answers; there may be none.
+
+    Unknown: there was no such season by then.
+    """
     streams = ledger.journal.streams(f"inquiry/{season}/")
     histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
+    if not ledger.journal.history(f"season/{season}", Cut(at.position)):
+        raise unknown_season(ledger, season)
     valid = sorted((r for h in histories.values() for r in standing(h)), key=lambda r: r.position)
     answers: dict[int, list[AnyRecorded]] = {}
     for recorded in valid:

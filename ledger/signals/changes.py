@@ -1,13 +1,12 @@
 """A unit's record: its self-score, each change of its points, and what reprimands cost it."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.actors import Role
-from ledger.aggregates.inquiry import ReasonVolunteered
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -154,13 +153,13 @@ def unit_record(
     left: bool,
     papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
     disputed: Mapping[str, int],
-    said: Sequence[AnyRecorded] = (),
+    reasoned: Collection[str | None] = (),
 ) -> UnitRecord:
     """Return the record of a card that has a self-score.
 
     `papers` are the reprimands that name the unit, each with its places in batches. `disputed` has
-    for a line the position of the unit's first disagreement on it. `said` are the valid events of
-    its inquiries, among them the reasons that were given on a check page.
+    for a line the position of the unit's first disagreement on it. `reasoned` are the commands
+    whose author gave a reason on the check page.
     """
     self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
@@ -173,7 +172,6 @@ def unit_record(
         if type(r.facts) is ExplanationGiven:
             spoke[r.facts.criterion] = min(r.position, spoke.get(r.facts.criterion, r.position))
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
-    reasoned = {r.command for r in said if type(r.facts) is ReasonVolunteered and r.command}
     changes = []
     for r, criterion, before, after in moves:
         facts = r.facts

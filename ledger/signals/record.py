@@ -12,7 +12,7 @@ from functools import cached_property
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.inquiry import inquiry_stream
+from ledger.aggregates.inquiry import ReasonVolunteered, inquiry_stream
 from ledger.aggregates.scorecard import Paper, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -118,6 +118,8 @@ def season_record(
     histories = read.histories([guidance, *streams])
     quotas = Guidance.folded(guidance, histories[guidance]).quotas
     papers, disputed = _papers(read, season, seasons), _disputed(read, season)
+    said = (r for unit in homes for r in standing(histories[inquiry_stream(season, unit)]))
+    reasoned = {r.command for r in said if type(r.facts) is ReasonVolunteered} - {None}
     units: dict[str, list[UnitRecord]] = {code: [] for code in sorted(wanted)}
     members: dict[str, int] = defaultdict(int)
     for unit, (code, left) in homes.items():
@@ -129,7 +131,7 @@ def season_record(
             units[code].append(
                 unit_record(
                     card, rules, name=name, cluster=code, left=left, papers=papers[unit],
-                    disputed=disputed[unit], said=standing(histories[inquiry_stream(season, unit)]),
+                    disputed=disputed[unit], reasoned=reasoned,
                 )
             )  # fmt: skip
 

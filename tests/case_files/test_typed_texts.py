@@ -13,6 +13,7 @@ from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, STANDING, UNITS
 from tests.case_files.test_case_pages import LAW, ONE, favoured, press, tables_with
 from tests.desk.test_forewarning import adjusting
 from tests.desk.test_recording import confirm
+from tests.pages.conftest import HTML
 
 MARKUP = '<b id="x">#panic()</b>{{7*7}}$a$&amp;'
 NOT_IN_XML = "\ufffe\uffff"
@@ -48,7 +49,9 @@ def test_a_typed_text_is_markup_in_no_page_report_or_workbook(office, at_desk):
     note = case_file(ledger, case, ONE).matters[0].notes[0].id
     word = docx.Document(file(f"/cases/{case}/report.docx", note=note))
     assert sum(MARKUP in paragraph.text for paragraph in word.paragraphs) == 5
-    assert file(f"/cases/{case}/report.pdf", note=note).read(5) == b"%PDF-"  # as code it would panic
+    assert (
+        file(f"/cases/{case}/report.pdf", note=note).read(5) == b"%PDF-"
+    )  # as code it would panic
     book = openpyxl.load_workbook(file("/seasons/2024/events.xlsx", kind="inquiry"))
     cells = {cell.value: cell.data_type for row in book.active.iter_rows() for cell in row}
     assert [cells.get(answer) for answer in answers] == ["s"] * 3
@@ -70,16 +73,17 @@ def test_what_no_page_sends_is_refused(office, at_desk):
         (case, {**closed, "position": raised + 9}), (case, {"_do": "note", "note": "a\0"}),
         (case, {"_do": "describe", "title": "Khác", "version": str(2**40)}),
     ):  # fmt: skip
-        assert inspector.client.post(f"/cases/{path}", data=sent).status_code in {404, 422}, sent
+        answer = inspector.client.post(f"/cases/{path}", data=sent, headers=HTML)
+        assert answer.status_code in {404, 422}, sent
     assert inspector.recorded == raised
 
 
 def test_erasure_reaches_a_question_its_answer_and_a_reason_from_the_check_page(office, at_desk):
     for unit in UNITS:
-        office.reviewing(unit)
+        office.reviewing(unit, I_1="375" if unit == HEAD_UNIT else "380")
     ledger, inspector, head = office.stand.ledger, at_desk(ONE), at_desk(HEAD.person)
     texts = why, question, answer = "Ông Cường đã dặn", "Ông Cường dặn gì", "Ông Cường quên rồi"
-    confirm(head, adjusting(head, HEAD_UNIT, "380", "395"), _why=why)
+    confirm(head, adjusting(head, HEAD_UNIT, "375", "395"), _why=why)
     warned = head.recorded
     case = cases.open_case(ledger, ONE, title="Cụm 1", season="2024", scope=f"Từ «{why}»")
     pin(ledger, case, ONE, ToPin("SIGNAL", f"OWN_UNIT~{HEAD_UNIT}", warned))
@@ -89,10 +93,12 @@ def test_erasure_reaches_a_question_its_answer_and_a_reason_from_the_check_page(
     confirm(head, head.send(path, inquiry=str(asked), answer=answer, **place))
     page = press(inspector, inspector.read(f"/cases/{case}"), "Lưu ghi chú", note=question)
     page = press(inspector, page, "Lưu kết luận", outcome="UPHELD", reason=answer)
-    assert [page.main.text.count(text) for text in texts] == [2, 2, 2]
+    assert [page.main.text.count(text) for text in texts] == [3, 2, 2]
 
     positions, approver = [warned, asked, head.recorded], STANDING.model_dump(mode="json")
-    office.put("erasure.order", COUNCIL, council="HD", positions=positions, approver=approver, **LAW)
+    office.put(
+        "erasure.order", COUNCIL, council="HD", positions=positions, approver=approver, **LAW
+    )
     assert tables_with(office, "Cường") == set()
     for shown in (f"/cases/{case}", "/v1/seasons/2024/inquiries", "/seasons/2024/signals"):
         assert "Cường" not in inspector.client.get(shown).raise_for_status().text

@@ -116,7 +116,9 @@ def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(of
     for unit, own in ((HEAD_UNIT, "370"), (A, "368"), (other, "372")):
         office.reviewing(unit, I_1=own)
     for unit, points in ((HEAD_UNIT, "380"), (A, "378")):
-        office.put("scorecard.score", HEAD, criterion="I.1", points=points, reason="đủ", **office.of(unit))
+        office.put(
+            "scorecard.score", HEAD, criterion="I.1", points=points, reason="đủ", **office.of(unit)
+        )
     head = at_desk(HEAD.person)
     assert not strong(head)
     check = adjusting(head, A, "378", "368")
