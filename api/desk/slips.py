@@ -152,7 +152,10 @@ def _to_answer(ledger: Ledger, form: Form, filled: Filled) -> list[InquiryView]:
     """Return for an answer's form the question that it names, or else those that are open."""
     if form.act != "inquiry.answer":
         return []
-    asked = inquiries(ledger, form.place["season"]).inquiries
+    try:
+        asked = inquiries(ledger, form.place["season"]).inquiries
+    except Unknown:  # the form says so itself
+        return []
     own = [one for one in asked if one.asked_of == form.place["unit"]]
     named = [one for one in own if str(one.question.position) == filled.value("inquiry")]
     return named or [one for one in own if not one.answers]

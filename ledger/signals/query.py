@@ -76,10 +76,8 @@ def read_record(
 def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
     """Return the strong signals that the events of a rehearsal would raise, or make larger.
 
-    One grows by them if it names one of them, or the unit of their author: a head who cuts the
-    others gains on them. Only the clusters of the units whose scores or awards they concern are
-    read, and of those that cite the same files; other comparisons with the rest of the season are
-    missing.
+    Only the clusters of the units whose scores or awards they concern are read, and of those that
+    cite the same files; other comparisons with the rest of the season are missing.
     """
     own = [event for event in events if event.stream.startswith(("scorecard/", "award/"))]
     if not own:
@@ -97,12 +95,11 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
 
     after = strong(events)
     before = {signal.key: _size(signal) for signal in strong(())} if after else {}
-    author = own[0].on_behalf_of or own[0].by.body
-    theirs = {s.key for s in after if s.positions[-1] > cut.position or author in s.units}
     return tuple(
         signal
         for signal in after
-        if signal.key not in before or (signal.key in theirs and _size(signal) > before[signal.key])
+        if signal.key not in before
+        or (_size(signal) > before[signal.key] and signal.positions[-1] > cut.position)
     )
 
 

@@ -21,7 +21,6 @@ from tests.acts.conftest import (
     HEAD_UNIT,
     PAPER,
     STANDING,
-    UNITS,
     A,
     actor,
     lines,
@@ -112,26 +111,17 @@ def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(of
         "criteria.issue", HEAD, season="2024", cluster="C1", group="CHUNG", criteria=table,
         bonus_inside=True, document=PAPER, reason="giao cụm trưởng chấm",
     )  # fmt: skip
-    other = next(unit for unit in UNITS if unit not in {A, HEAD_UNIT, DEPUTY_UNIT})
-    for unit, own in ((HEAD_UNIT, "370"), (A, "368"), (other, "372")):
+    for unit, own in ((HEAD_UNIT, "370"), (DEPUTY_UNIT, "370"), (A, "385")):
         office.reviewing(unit, I_1=own)
-    for unit, points in ((HEAD_UNIT, "380"), (A, "378")):
-        office.put(
-            "scorecard.score", HEAD, criterion="I.1", points=points, reason="đủ", **office.of(unit)
-        )
-    head = at_desk(HEAD.person)
+    own = {"criterion": "I.1", "points": "380", "reason": "đủ", **office.of(HEAD_UNIT)}
+    office.put("scorecard.score", HEAD, **own)
+    head, place = at_desk(HEAD.person), {"o.season": "2024", "o.unit": A}
     assert not strong(head)
-    check = adjusting(head, A, "378", "368")
-    assert warned(check)
+    path = f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.score"
+    check = head.send(path, criterion="I.1", points="378", **place)
     confirm(head, check, _why=WHY)
     (signal,) = strong(head)
     assert (signal.signal, signal.says in check.main.text) == ("OWN_UNIT", True)
-
-    place = {"o.season": "2024", "o.unit": other}
-    path = f"/desk/{HEAD_UNIT}:HEAD/acts/scorecard.score"
-    check = head.send(path, criterion="I.1", points="371", **place)
-    assert warned(check)  # the signal grows, though none of its events is new
-    confirm(head, check, _why=WHY)
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
     assert head.client.get("/v1/seasons/2024/events?unexplained=1").json()["total"] == 0
 

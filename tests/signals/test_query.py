@@ -8,7 +8,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.public import Unknown, signals
 from ledger.signals.query import signals_raised
-from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, A, office, template  # noqa: F401 — fixtures
+from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, STANDING, A, office, template  # noqa: F401 — fixtures
 
 
 def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  # noqa: F811
@@ -32,6 +32,7 @@ def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  
         "documents": [PAPER],
     }
     (foreseen,) = raised(HEAD_UNIT, **change)
+    before = signals(ledger, "2024")
     office.put("scorecard.adjust", HEAD, date(2024, 12, 20), **office.of(HEAD_UNIT), **change)
     (at,) = foreseen.positions
     assert (foreseen.signal, foreseen.strength, foreseen.units) == (
@@ -45,6 +46,17 @@ def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  
         return [signal.key for signal in signals(ledger, "2024", **asked).signals]
 
     assert signals(ledger, "2024").signals[0] == foreseen
+    office.put(
+        "unit.rename",
+        STANDING,
+        unit=HEAD_UNIT,
+        name="Phường Mới",
+        from_day=date(2024, 6, 1),
+        document=PAPER,
+    )
+    then = signals(ledger, "2024", as_of=at).signals[0]
+    assert (then, signals(ledger, "2024", as_of=at - 1)) == (foreseen, before)
+    assert "Phường Mới" in signals(ledger, "2024").signals[0].says
     assert foreseen.key in keys(as_of=at, cluster="C1")
     assert foreseen.key not in keys(as_of=at - 1) + keys(valid_on=date(2024, 12, 19))
     for season, cluster in ("2031", None), ("2024", "C9"):
