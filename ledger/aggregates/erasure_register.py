@@ -18,7 +18,9 @@ from ledger.refusals import Faults
 from ledger.terms import Document, LegalBasis, UnitCode
 from ledger.values import DocumentRef, Position
 
-_WITH_PERSONS = ("conduct.", "complaint.", "dispute.", "scorecard.", "year.", "name-register.")
+_WITH_PERSONS = (
+    "conduct.", "complaint.", "dispute.", "scorecard.", "year.", "name-register.", "inquiry.",
+)  # fmt: skip
 """Begin the topics of events in which somebody may be named."""
 ErasedAt = Annotated[
     tuple[Position, ...],
