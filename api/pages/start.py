@@ -17,7 +17,7 @@ from api.bodies import Route
 from api.pages.places import places
 from api.pages.preparations import preparations
 from api.pages.rendering import Page, address, render
-from api.pages.scrutiny.overview import kept_signals, signals_said
+from api.pages.scrutiny.overview import kept_signals, signals_said, still_open
 from api.pages.showcase import showcase
 from api.pages.tasks import agenda, of_inquiries
 from api.pages.tours import COOKIE, TOURS
@@ -29,6 +29,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_in
 from ledger.backup.last_backup import last_backup
+from ledger.case_files.cases import INSPECTING
+from ledger.case_files.reading import concluded_signals
 from ledger.desk import shared
 from ledger.first_start.address import is_awaited
 from ledger.ledger import Ledger
@@ -101,8 +103,11 @@ def start(request: Request, ledger: Asked) -> Response:
     for unit in dict.fromkeys(role.body for role in at.roles if role.role is Role.MEMBER):
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
-    inspected = next((p.season for p in own if p.role.role is Role.INSPECTOR and p.season), None)
+    inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
     signals = kept_signals(ledger, inspected).signals if inspected else ()
+    concluded = (
+        concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
+    )
     presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
@@ -122,7 +127,9 @@ def start(request: Request, ledger: Asked) -> Response:
         places=own,
         inspected=inspected,
         signals=signals,
-        signals_said=signals_said(signals),
+        open_signals=still_open(signals, concluded),
+        concluded=concluded,
+        signals_said=signals_said(signals, concluded),
         agenda=agenda(tasks, ledger.today(), presented, bygone),
         waiting=waiting,
         disagreements=[

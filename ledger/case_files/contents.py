@@ -54,6 +54,20 @@ class SignalClosing:
 
 
 @dataclass(frozen=True, kw_only=True)
+class ConcludedSignal:
+    """Where a signal was last closed, and as what; as nothing if it has come back since."""
+
+    case: str
+    matter: str
+    outcome: ClosedAs | None
+
+    @property
+    def says(self) -> str:
+        """Return its state in words."""
+        return CLOSED_AS[self.outcome].capitalize() if self.outcome else "Cần xem lại"
+
+
+@dataclass(frozen=True, kw_only=True)
 class PinnedMatter:
     """A matter (nội dung kiểm tra): a signal, a figure or an event, as it stood at `position`."""
 
@@ -68,6 +82,8 @@ class PinnedMatter:
     units: tuple[str, ...]
     events: tuple[EventView, ...]
     """Those behind it, read from the journal: a reason that was erased since is gone."""
+    added: tuple[EventView, ...] = ()
+    """Those that its signal has gained since it was pinned."""
     signal: SignalView | None = None
     figure: PinnedFigure | None = None
     signal_now: SignalView | None = None

@@ -1,15 +1,17 @@
 """Query: a whole case file, with what has become of each matter since it was pinned."""
 
 from collections import defaultdict
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
 from typing import NamedTuple
 
-from ledger.case_files.cases import case_heading, inspecting_as
+from ledger.case_files.cases import case_heading, cases_of, inspecting_as
 from ledger.case_files.contents import (
     CaseFile,
     CaseNote,
+    ConcludedSignal,
     PinKind,
     PinnedFigure,
     PinnedMatter,
@@ -18,10 +20,11 @@ from ledger.case_files.contents import (
 from ledger.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.answer import cut_view, event_view, voiders
+from ledger.questions.answer import EventView, cut_view, event_view, voiders
 from ledger.questions.directory import names_now
 from ledger.questions.inquiries import inquiries
 from ledger.refusals import Unknown
+from ledger.signals.view import SignalView
 from ledger.values import viet
 
 _INSPECTORS = "select person from desk.case_inspectors where case_id = %s order by at"
@@ -37,6 +40,11 @@ _CLOSINGS = """
 _QUESTIONS = """
     select pin, q.position from desk.case_questions q join desk.case_pins p on p.id = pin
      where case_id = %s order by q.position
+"""
+_LAST_CLOSINGS = """
+    select distinct on (subject) subject, case_id, pin, outcome, positions
+      from desk.case_closings c join desk.case_pins p on p.id = pin
+     where case_id = any(%s) order by subject, c.at desc
 """
 
 
@@ -93,6 +101,9 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
             inquiries=tuple(put[position] for position in questions[one.id] if position in put),
             volunteered=tuple(v.event for v in asked.volunteered if v.signal == one.subject),
         )
+        if matter.signal and matter.signal_now:
+            gained = {*matter.signal_now.positions} - {*matter.signal.positions}
+            matter = replace(matter, added=_as_counted(ledger, gained, Cut(now.position, None)))
         if one.kind == "FIGURE":
             with suppress(Unknown):  # its self-score was entered in error
                 figure = figure_at(ledger, heading.season, one.subject, now.position)
@@ -107,15 +118,39 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     )
 
 
+def concluded_signals(
+    ledger: Ledger, person: str, season: str, present: Iterable[SignalView]
+) -> dict[str, ConcludedSignal]:
+    """Return by key the signals that were closed in a case of the season which a person sees."""
+    own = [case.id for case in cases_of(ledger, person) if case.season == season]
+    if not own:
+        return {}
+    now = {signal.key: [*signal.positions] for signal in present}
+    with ledger.glancing() as connection:
+        rows = connection.execute(_LAST_CLOSINGS, (own,)).fetchall()
+    return {
+        key: ConcludedSignal(case=case, matter=pin, outcome=outcome if then == now[key] else None)
+        for key, case, pin, outcome, then in rows
+        if key in now
+    }
+
+
+def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventView, ...]:
+    """Return events as they counted at a cut."""
+    if not positions:
+        return ()
+    recorded = ledger.journal.chosen(sorted(positions))
+    void = voiders(ledger.journal.errors(sorted({one.stream for one in recorded}), cut))
+    return tuple(event_view(one, void.get(one.position)) for one in recorded)
+
+
 def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
     """Return a matter with its snapshot, and its events as they counted then."""
     signal = STORED_SIGNAL.validate_json(pin.snapshot) if pin.kind == "SIGNAL" else None
     figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
     kept = signal or figure
-    recorded = ledger.journal.chosen(kept.positions if kept else [int(pin.subject)])
-    streams = sorted({one.stream for one in recorded})
-    void = voiders(ledger.journal.errors(streams, Cut(pin.position, pin.valid_on)))
-    events = tuple(event_view(one, void.get(one.position)) for one in recorded)
+    positions = kept.positions if kept else [int(pin.subject)]
+    events = _as_counted(ledger, positions, Cut(pin.position, pin.valid_on))
     if signal:
         says, units = signal.says, signal.units
     elif figure:
@@ -123,6 +158,7 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
         unit = names_now(ledger).get(figure.unit, figure.unit)
         says, units = f"{what} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
     else:
+        recorded = ledger.journal.chosen(positions)
         kind, *codes = recorded[0].stream.split("/")
         says = events[0].says
         units = (codes[1],) if kind == "scorecard" else tuple(recorded[0].facts.concerns())

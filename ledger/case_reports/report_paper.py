@@ -43,8 +43,9 @@ def report_paper(
     rules, year = rules_at_hand(ledger, case.season), season_called(ledger, case.season)
     words, sections = _Wording(ledger, case.season, notes), report_sections(ledger, case)
     issuer, at = words.names.get(office, office), case.as_of
+    above = _body_above(ledger, rules)
     settings = OfficeSettings(
-        over=_body_above(ledger, rules),
+        over=None if above == issuer else above,
         name=issuer,
         signs_as=("Người kiểm tra",),
         receivers=("Lưu: VT, hồ sơ kiểm tra",),
@@ -128,9 +129,10 @@ class _Wording:
             )
             yield PrintedTable((None, 20, 34), head("Số liệu", "Giá trị", "Nguồn"), rows, size=11)
         if matter.events:
-            columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
-            rows = tuple(self._event(event, matter.units) for event in matter.events)
-            yield PrintedTable((14, 42, None, 44), columns, rows, size=11)
+            yield self._events(matter.events, matter.units)
+        if matter.added:
+            yield Paragraph("Đến nay dấu hiệu có thêm các sự kiện sau.", italic=True)
+            yield self._events(matter.added, matter.units)
         yield from self._explanations(matter)
         yield from self._closing(matter)
         yield from self.notes(matter.notes)
@@ -151,6 +153,11 @@ class _Wording:
         if matter.figure and figure and figure.points != matter.figure.points:
             return f"Đến nay (tính ra) là {viet(figure.points)} điểm."
         return ""
+
+    def _events(self, events: Iterable[EventView], units: tuple[str, ...]) -> PrintedTable:
+        columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
+        rows = tuple(self._event(event, units) for event in events)
+        return PrintedTable((14, 42, None, 44), columns, rows, size=11)
 
     def _event(self, event: EventView, units: tuple[str, ...]) -> PrintedRow:
         written = _day(event.recorded_at)

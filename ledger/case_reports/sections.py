@@ -37,7 +37,7 @@ class ReportSection:
     def positions(self) -> list[int]:
         """Return every event that the section names, ascending."""
         asked = (event for one in self.matter.inquiries for event in (one.question, *one.answers))
-        events = (*self.matter.events, *asked, *self.matter.volunteered)
+        events = (*self.matter.events, *self.matter.added, *asked, *self.matter.volunteered)
         named = {position for event in events for position in (event.position, event.voided_by)}
         return sorted(filter(None, named | {figure.position for figure in self.figures}))
 

@@ -1,9 +1,10 @@
 """What stands first of a season's signals: one line about them all, and the first few."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import date
 
 from ledger.aggregates import KINDS
+from ledger.case_files.contents import ConcludedSignal
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
 from ledger.signals.query import SignalsView, signals
@@ -23,10 +24,20 @@ def kept_signals(
     return ledger.kept.answer(KINDS.keys(), key, lambda: signals(ledger, season))
 
 
-def signals_said(found: Sequence[SignalView]) -> str:
-    """Return how many signals there are, as a heading."""
-    if strong := sum(signal.strength == "STRONG" for signal in found):
+def still_open(
+    found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]
+) -> list[SignalView]:
+    """Return the signals that the reader has not closed, or that have come back."""
+    return [s for s in found if s.key not in concluded or not concluded[s.key].outcome]
+
+
+def signals_said(found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> str:
+    """Return how many signals are left to look at, as a heading."""
+    left = still_open(found, concluded)
+    if strong := sum(signal.strength == "STRONG" for signal in left):
         return f"{strong} dấu hiệu nên kiểm tra trước"
+    if closed := len(found) - len(left):
+        return f"Đã kết luận {closed} dấu hiệu" + (f", còn {len(left)} ở mức yếu" if left else "")
     return f"{len(found)} dấu hiệu, đều ở mức yếu" if found else "Không thấy dấu hiệu nào"
 
 

@@ -8,13 +8,14 @@ from fastapi import APIRouter, Depends, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, caller_of, reader
 from api.pages.narrowing import NarrowedTo, page_of
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
 from api.pages.scrutiny.overview import at_a_glance, grouped, kept_signals, signals_said
 from api.pages.scrutiny.sketches import sketch_of
 from ledger.aggregates.reprimand import ReprimandKind
+from ledger.case_files.reading import concluded_signals
 from ledger.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
@@ -52,6 +53,8 @@ def signals_page(
     of_cluster = [s for s in answer.signals if cluster in {"", s.cluster}]
     found = [s for s in of_kinds if cluster in {"", s.cluster}]
     is_past = cut != (None, None)
+    person = caller_of(request).person
+    concluded = {} if is_past else concluded_signals(ledger, person, season, found)
     listed = directory(ledger).seasons if kinds and not is_past else ()
     size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found, is_past=is_past)
     return render(
@@ -61,7 +64,8 @@ def signals_page(
         answer=answer,
         season=season,
         names=names,
-        heading=signals_said(found),
+        heading=signals_said(found, concluded),
+        concluded=concluded,
         shown=page_of(found, asked._replace(cluster=cluster), {}, size),
         ranks={signal.key: rank for rank, signal in enumerate(answer.signals, start=1)},
         titles=titles,
