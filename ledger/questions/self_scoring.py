@@ -9,6 +9,7 @@ from datetime import date, timedelta
 
 from ledger.aggregates.evidence import EvidenceProvided
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
@@ -43,6 +44,8 @@ class SelfScoring(Answer):
     """How many days late it is."""
     sent_on: date | None = None
     """When the unit sent its self-score; None if it has not, or has to send another."""
+    taken: bool = False
+    """Whether the card has gone so far that the unit can no longer send it."""
     before: str | None = None
     """The season before, whose figures are in `last`."""
     last: Mapping[str, Points]
@@ -74,8 +77,9 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
         due=own.due if own else None,
         days=own.days if own and own.done_on is None else 0,
         sent_on=own.done_on if own else None,
+        taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
         before=before,
-        last=_figures(ledger, before, unit, cut) if before else {},
+        last=_card(ledger, before, unit, cut).figures(Layer.COUNCIL) if before else {},
         handed=_handed(ledger.journal.histories([evidence], cut)[evidence]),
         met=tuple(d for d in others if d.done_on is not None),
         owed=tuple(d for d in others if d.done_on is None and d.state == "MISSING"),
@@ -105,10 +109,10 @@ def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[Du
     return None, []
 
 
-def _figures(ledger: Ledger, season: str, unit: str, cut: Cut) -> Mapping[str, Points]:
+def _card(ledger: Ledger, season: str, unit: str, cut: Cut) -> Scorecard:
     stream = f"scorecard/{season}/{unit}"
     history = ledger.journal.histories([stream], cut)[stream]
-    return Scorecard.folded(stream, history).figures(Layer.COUNCIL)
+    return Scorecard.folded(stream, history)
 
 
 def _handed(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:

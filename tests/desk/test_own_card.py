@@ -64,6 +64,16 @@ def test_before_the_self_score_the_page_leads_to_it(unit, office):
     assert "self-score" in unit.read(way(page, "Tự chấm điểm")).response.url.path
 
 
+def test_the_sheet_of_a_card_under_review_says_at_once_that_it_cannot_be_sent(unit, office):
+    sheet = f"/desk/{A}:MEMBER/seasons/2024/units/{A}/self-score"
+    assert unit.read(sheet).main.all("button", value="check")
+    office.reviewing(A)
+    page = unit.read(sheet)
+    assert "Không gửi lại được nữa" in page.main.text
+    assert not page.main.all("button", value="check")
+    assert "Giải trình" in unit.read(way(page, "phiếu của đơn vị")).main.text
+
+
 def test_a_unit_explains_disagrees_and_reserves_from_its_own_card(unit, office):
     office.reviewing(A)
     office.put(
