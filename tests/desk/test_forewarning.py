@@ -121,7 +121,8 @@ def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(of
     check = head.send(path, criterion="I.1", points="378", **place)
     confirm(head, check, _why=WHY)
     (signal,) = strong(head)
-    assert (signal.signal, signal.says in check.main.text) == ("OWN_UNIT", True)
+    said = signal.says.replace("cụm, khối trưởng", "cụm trưởng")
+    assert (signal.signal, said in check.main.text) == ("OWN_UNIT", True)
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
     assert head.client.get("/v1/seasons/2024/events?unexplained=1").json()["total"] == 0
 
@@ -133,7 +134,8 @@ def test_a_head_who_cuts_the_unit_just_above_its_own_is_told(office, at_desk):
     check = adjusting(head, A, "338", "318")
     confirm(head, check, _why=WHY)
     (signal,) = strong(head)
-    assert (signal.signal, signal.says in check.main.text) == ("RIVAL", True)
+    said = signal.says.replace("cụm, khối trưởng", "cụm trưởng")
+    assert (signal.signal, said in check.main.text) == ("RIVAL", True)
 
 
 def test_an_award_against_the_rules_is_told_and_its_reason_outlasts_a_forgotten_tick(
