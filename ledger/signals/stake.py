@@ -79,7 +79,9 @@ class Stakes:
             SignalFigure(
                 name="Tổng điểm nếu không có việc này", value=without, part="BEFORE", unit=unit.code
             ),
-            SignalFigure(name="Tổng điểm hiện có", value=unit.total, part="AFTER", unit=unit.code),
+            SignalFigure(
+                name="Tổng điểm khi có việc này", value=unit.total, part="AFTER", unit=unit.code
+            ),
         ]
         if unit.left:
             return Stake("NONE", "Đơn vị đã rời cụm, khối", without, None, tuple(figures))
