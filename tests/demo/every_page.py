@@ -107,7 +107,7 @@ class _Crawl:
             kind += (bool(asked & {"as_of", "valid_on"}), bool(asked - {"as_of", "valid_on"}))
         else:
             kind += (bool(asked),)
-        if who == "nobody" or route == "/" or route.endswith("/work"):
+        if who == "nobody" or route in {"/", "/cases"} or route.endswith("/work"):
             kind += (who, parts.get("hat"))
         most = 1 if asked else _SAMPLES.get(next(reversed(parts), ""), 1)
         self.counts[kind] += 1

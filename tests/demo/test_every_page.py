@@ -5,6 +5,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from ledger.case_files import cases, pinning, questioning, remarks
+from ledger.demo.persons import INSPECTOR
+from ledger.demo.places import RUNNING, STORY
 from tests.demo.every_page import Seen, every_page
 from tests.demo.whole import demo_application, whole_demo
 from tests.demo.wording import Proofreader, passages
@@ -24,7 +27,28 @@ AT_A_GLANCE = re.compile(
 @pytest.fixture(scope="module")
 def ledger(postgres, template):
     with whole_demo(postgres, template) as known:
+        _inspect(known)
         yield known
+
+
+def _inspect(ledger) -> None:
+    """Open a case with each kind of pin, notes, a closing, and a question that waits for a head."""
+    case = cases.open_case(ledger, INSPECTOR.id, title="Kiểm tra việc chấm điểm", season=RUNNING)
+    own, now, unit = (ledger, case, INSPECTOR.id), ledger.journal.head()[0], STORY.members[0].code
+    first, second, *_ = pinning.signals_at(ledger, RUNNING, now)
+    event = ledger.journal.history(f"scorecard/{RUNNING}/{unit}")[-1].position
+    noted, closed, asked, _ = (
+        pinning.pin(*own, pinning.ToPin(kind, subject, now))
+        for kind, subject in (
+            ("SIGNAL", first), ("SIGNAL", second), ("FIGURE", f"{unit}/I.3"), ("EVENT", str(event)),
+        )
+    )  # fmt: skip
+    remarks.write_note(*own, "Đã đối chiếu biên bản họp.", matter=noted)
+    remarks.write_note(*own, "Tuần sau làm việc với đơn vị.")
+    remarks.close_signal(*own, closed, outcome="EXPLAINED", reason="Minh chứng đến muộn.")
+    question = questioning.MatterQuestion(asked, unit, "Vì sao điểm giảm?", of_head=True)
+    marks = questioning.rehearse_question(*own, question).marks
+    questioning.put_question(*own, question, command="asked", marks=marks)
 
 
 @pytest.fixture(scope="module")
@@ -46,6 +70,10 @@ def test_the_pages_read_are_of_every_kind(pages):
     routes = {seen.route for seen in pages}
     for end in ("/standings", "/history", "/hearing", "/work", "/forms/{id}", "/events/{position}"):
         assert any(route.endswith(end) for route in routes), end
+    assert {"/cases", "/cases/{id}", "/cases/{case}/report"} <= routes
+    for leaf in ("signals", "changes", "crossings", "reprimands"):
+        assert f"/seasons/{{season}}/{leaf}" in routes
+    assert any("inquiry" in seen.page.response.url.params for seen in pages)
     assert sum(bool(seen.page.main.all("button", value="record")) for seen in pages) > 20
     assert [seen.where for seen in pages if seen.page.response.is_server_error] == []
 
