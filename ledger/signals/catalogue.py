@@ -3,7 +3,7 @@
 A new kind is a module with a function of the record, and a line in `FINDERS`.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 
 from ledger.signals.award_against_rules import award_against_rules
 from ledger.signals.award_moved import award_moved
@@ -42,24 +42,31 @@ _STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}
 
 def signals_in(record: SeasonRecord) -> tuple[SignalView, ...]:
     """Return the signals of a season, the most important first."""
-    return by_importance(signal for find in FINDERS for signal in find(record))
+    late = {c.position for unit in record.units.values() for c in unit.changes if c.late}
+    return by_importance((signal for find in FINDERS for signal in find(record)), late)
 
 
-def by_importance(signals: Iterable[SignalView]) -> tuple[SignalView, ...]:
-    """Return signals by strength, stake and points, without a CROSSED that only repeats others.
+def by_importance(
+    signals: Iterable[SignalView], late: Container[int] = ()
+) -> tuple[SignalView, ...]:
+    """Return strong, then weak, then routine signals, each group by stake and points.
 
-    Within each strength, a unit's further signals come last, so that one story does not fill the
-    top.
+    Within each group, a unit's further signals come last, so that one story does not fill the top.
+    A CROSSED that only repeats others is left out. That an event is `late`, after the notice of the
+    result, only BACKDATED says too.
     """
-    ordered = sorted(
-        signals, key=lambda s: (_STAKE_ORDER[s.stake], s.routine, -s.points, s.positions, s.key)
-    )
+    ordered = sorted(signals, key=lambda s: (_STAKE_ORDER[s.stake], -s.points, s.positions, s.key))
     covered: set[int] = set()
     leading: set[str] = set()
     ranked: list[SignalView] = []
-    for strength in ("STRONG", "WEAK"):
-        alike = [s for s in ordered if s.strength == strength]
-        covered.update(at for s in alike if s.signal != "CROSSED" for at in s.positions)
+    for group in ("STRONG", False), ("WEAK", False), ("WEAK", True):
+        alike = [s for s in ordered if (s.strength, s.routine) == group]
+        covered.update(
+            at
+            for s in alike
+            for at in s.positions
+            if s.signal == "BACKDATED" or (s.signal != "CROSSED" and at not in late)
+        )
         further = []
         for signal in alike:
             if signal.signal == "CROSSED" and covered.issuperset(signal.positions):

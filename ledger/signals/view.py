@@ -63,7 +63,7 @@ class SignalView:
     rule_out: str
     figures: tuple[SignalFigure, ...] = ()
     routine: bool = False
-    """Honest review often does this; it comes after other signals with the same stake."""
+    """Honest review often does this; it is weak, and comes after all other signals."""
 
 
 class Stake(NamedTuple):

@@ -163,10 +163,26 @@ def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
 def test_signals_are_ranked_by_strength_stake_and_points_and_no_unit_fills_the_top():
     expected = [
         seen("X", "A", 1, strong=True, points=9), seen("X", "B", 2, strong=True), seen("Y", "A", 3, strong=True, points=8),
-        seen("X", "C", 4, stake="AWARD"), replace(seen("CROSSED", "E", 5, stake="AWARD", points=9), routine=True),
-        seen("X", "F", 6, stake="PLACE", points=20), seen("X", "G", 7), seen("X", "I", 8), seen("Z", "A", 9, stake="AWARD"),
+        seen("X", "C", 4, stake="AWARD"), seen("X", "F", 6, stake="PLACE", points=20), seen("X", "G", 7), seen("X", "I", 8),
+        seen("Z", "A", 9, stake="AWARD"),
     ]  # fmt: skip
     assert list(by_importance(reversed(expected))) == expected
+
+
+def test_what_honest_review_does_comes_after_all_else():
+    routine = replace(seen("CROSSED", "A", 1, stake="AWARD", points=9), routine=True)
+    others = [seen("X", "B", 2, strong=True), seen("X", "A", 3), seen("Y", "B", 4)]
+    assert by_importance([routine, *others]) == (*others, routine)
+
+
+@pytest.mark.parametrize(
+    ("days_before", "expected"), [(0, ["CROSSED", "OWN_UNIT"]), (1, ["BACKDATED", "OWN_UNIT"])]
+)
+def test_a_crossing_after_the_notice_gives_way_only_to_backdating(days_before, expected):
+    season = Played(H="895", A="800", B="700")
+    season.notify("H")
+    season.adjust("H", "6", on=NOTICE_DAY - timedelta(days=days_before))
+    assert sorted(s.signal for s in season.signals() if s.strength == "STRONG") == expected
 
 
 def test_a_crossing_is_dropped_if_signals_as_strong_have_all_its_events():

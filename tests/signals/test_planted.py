@@ -98,5 +98,5 @@ def test_nine_in_ten_planted_cases_are_among_the_first_ten_signals(signals_of, s
 
 
 @pytest.mark.parametrize("seeds", SEEDS[1:])
-def test_most_cases_are_among_the_first_ten_even_where_they_gain_nothing(signals_of, seeds):
-    assert share_at_the_top(signals_of, seeds, aimed=False) > 0.5
+def test_nine_in_ten_are_among_the_first_ten_even_where_they_gain_nothing(signals_of, seeds):
+    assert share_at_the_top(signals_of, seeds, aimed=False) >= 0.9
