@@ -17,7 +17,7 @@ YEAR = "/seasons/2024"
 CARD = f"{YEAR}/units/PA/scorecard"
 SIGNALS = f"{YEAR}/signals"
 WORK = {
-    "unit": (13, {"p-pa": ("PA:MEMBER",)}),
+    "unit": (13, {"p-pa": ("PA:MEMBER",), "p-pg": ("PG:MEMBER",)}),
     "head": (13, {"p-pc": (
         "PC:HEAD", f"/desk/PC:HEAD{YEAR}/clusters/CUM-06/review?criterion=I.3",
         "/desk/PC:HEAD/acts/criteria.issue?season=2024&cluster=CUM-06&group=CHUNG",
