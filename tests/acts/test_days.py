@@ -53,7 +53,7 @@ def test_the_days_of_what_happened_are_told_from_those_that_may_lie_ahead():
             "registered_on", "sent_on",
         )),
         *((name, True) for name in (
-            "dossier_deadline", "ends_on", "from_day", "last_day", "on_day", "self_score_due",
+            "dossier_deadline", "due", "ends_on", "from_day", "last_day", "on_day", "self_score_due",
             "starts_on", "to_day",
         )),
     }  # fmt: skip

@@ -106,7 +106,7 @@ def test_whose_stead_an_act_can_be_put_in_is_told_with_the_code(office):
     for told in ({}, {"on_behalf_of": "CITY"}):
         answer = office.refused(Refused, "cluster.admit", STANDING, **told, **admit)
         assert answer.field == "on_behalf_of"
-        assert "ghi TP (TP)" in answer.says
+        assert "chọn một: TP (TP)" in answer.says
 
 
 @pytest.mark.parametrize("act", ["scorecard.adjust", "cluster.adjust"])

@@ -340,7 +340,7 @@ def test_a_term_is_handed_over_only_while_it_runs_with_a_reason_and_to_a_free_me
     ).refused(under="A.I.2", saying="không phải là thành viên")
     for day in (START, date(2025, 1, 1)):
         led.when(lambda c, d=day: c.hand_over("PX03", "HEAD", from_day=d, reason="thay")).refused(
-            under="A.I.2", saying="đang chạy"
+            under="A.I.2", saying="còn hiệu lực để kết thúc"
         )
 
 

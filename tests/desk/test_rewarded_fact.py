@@ -23,7 +23,9 @@ def test_the_fact_is_read_from_a_table_kept_by_the_form_and_shown_on_the_card(of
     (field,) = [name for name, value in folded.items() if value == "ATTENDED"]
     opened = head.read(f"{path}?criterion={field.removesuffix('.rewards')}")
     assert "xếp loại tổ chức đảng" in opened.main.one("tr", class_="rule").text.casefold()
-    checked = head.send(f"/desk/{hat}/acts/criteria.issue", **folded, reason="bảng mới", _do="check")
+    checked = head.send(
+        f"/desk/{hat}/acts/criteria.issue", **folded, reason="bảng mới", _do="check"
+    )
     confirm(head, checked)
 
     lines = [{"criterion": "I", "points": "900"}, {"criterion": "II", "points": "20"}]
