@@ -196,6 +196,8 @@ class Drawing:
     def _by_default(self, wanted: WantedPaper, office: str) -> OfficeSettings:
         """Return what follows from the ledger, for an office that typed nothing."""
         name, filed = self._names.get(office, office), ("Lưu: VT",)
+        if not name:
+            raise Unknown("vào ngày được hỏi, sổ chưa có cơ quan ban hành văn bản này")
         if office == self._season.council:
             return OfficeSettings(
                 over=self._district,
