@@ -4,6 +4,8 @@ That release recorded 84 events of the invented office of `tests/acts/conftest.p
 its desks: drafts, a spreadsheet, a signed paper, letterheads, accounts and letters. `ledger.sql.xz`
 is its database as `pg_dump` wrote it, `ledger.backup.xz` what its `thidua backup` wrote, and
 `data.tar.xz` its keys, promises and log. None of them is ever made anew.
+
+A later format uses these fixtures with its own `kept_in`.
 """
 
 import lzma
@@ -28,6 +30,7 @@ from tests.desk.test_recording import Browser
 from tests.format_1.conftest import Stored
 from tests.pages.conftest import application
 
+HERE = Path(__file__).parent
 HEAD = 84
 _COPY = re.compile(r"^(COPY [^\n]* FROM stdin);\n(.*?)^\\\.\n", re.MULTILINE | re.DOTALL)
 # Drafts and spreadsheets are kept for some days after they were last touched.
@@ -35,13 +38,14 @@ _TODAY = "update desk.forms set changed = now(); update desk.office_files set se
 _RESTORED = [pytest.param(file, marks=pytest.mark.slow) for file in ("ledger.backup", "ledger.sql")]
 
 
-def kept(name: str) -> bytes:
-    return lzma.decompress(Path(__file__).with_name(f"{name}.xz").read_bytes())
+def kept(name: str, kept_in: Path = HERE) -> bytes:
+    return lzma.decompress((kept_in / f"{name}.xz").read_bytes())
 
 
-def load(owner: str) -> None:
+def load(owner: str, kept_in: Path = HERE) -> None:
     """Fill a database from the dump as psql would, without any code of today."""
-    pieces = _COPY.split(re.sub(r"(?m)^\\(un)?restrict .*", "", kept("ledger.sql").decode()))
+    dump = kept("ledger.sql", kept_in).decode()
+    pieces = _COPY.split(re.sub(r"(?m)^\\(un)?restrict .*", "", dump))
     with psycopg.connect(owner) as connection, connection.cursor() as cursor:
         for before, statement, rows in zip(pieces[::3], pieces[1::3], pieces[2::3], strict=False):
             cursor.execute(before)
@@ -51,18 +55,18 @@ def load(owner: str) -> None:
 
 
 @contextmanager
-def _brought(postgres: str, folder: Path, way: str):
+def _brought(postgres: str, kept_in: Path, folder: Path, way: str):
     """Yield the ledger, upgraded in its place or restored from one of the two files."""
     data = folder / "data"
-    unpack([kept("data.tar")], data)
+    unpack([kept("data.tar", kept_in)], data)
     with server.database(postgres) as owner:
         if way == "upgraded":
-            load(owner)
+            load(owner, kept_in)
             words = ["migrate"]
         else:
             shutil.rmtree(data / "log")
             (data / "promises").unlink()
-            (folder / way).write_bytes(kept(way))
+            (folder / way).write_bytes(kept(way, kept_in))
             words = ["restore", str(folder / way), "--complete"]
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("THIDUA_DATA", str(data))
@@ -77,30 +81,37 @@ def _brought(postgres: str, folder: Path, way: str):
 
 
 @pytest.fixture(scope="module")
-def upgraded(postgres, template, tmp_path_factory):
+def kept_in():
+    """The folder with the three files."""
+    return HERE
+
+
+@pytest.fixture(scope="module")
+def upgraded(postgres, template, kept_in, tmp_path_factory):
     """The ledger after `thidua migrate`; `template` made the role that the dump names."""
-    with _brought(postgres, tmp_path_factory.mktemp("upgraded"), "upgraded") as stored:
+    with _brought(postgres, kept_in, tmp_path_factory.mktemp("upgraded"), "upgraded") as stored:
         yield stored
 
 
 @pytest.fixture(scope="module", params=["upgraded", *_RESTORED])
-def stored(request, postgres, tmp_path_factory):
+def stored(request, postgres, kept_in, tmp_path_factory):
     """The ledger after each way into today's release. Tests share it, and record nothing."""
     if request.param == "upgraded":
         yield request.getfixturevalue("upgraded")
         return
-    with _brought(postgres, tmp_path_factory.mktemp("restored"), request.param) as stored:
+    with _brought(postgres, kept_in, tmp_path_factory.mktemp("restored"), request.param) as stored:
         yield stored
 
 
 @contextmanager
-def opened(stored: Stored):
-    """Yield the ledger as the service has it."""
+def opened(stored: Stored, today: date = date(2024, 12, 22)):
+    """Yield the ledger as the service has it on a day."""
     where = {"data": stored.data, "database_url": stored.owner, "app_url": None}
     settings = Settings(_env_file=None).model_copy(update=where)
     service, keys = bootstrap.prepare(stored.owner, settings), bootstrap.keyring(settings)
-    ledger = bootstrap.open_ledger(service, keys, pool=3, promises=bootstrap.promises(settings))
-    ledger.today = lambda: date(2024, 12, 22)
+    log, promises = bootstrap.log_view(settings), bootstrap.promises(settings)
+    ledger = bootstrap.open_ledger(service, keys, pool=3, log=log, promises=promises)
+    ledger.today = lambda: today
     with closing(ledger):
         yield ledger
 
@@ -125,7 +136,7 @@ def at_desk(ledger):
 
 
 @pytest.fixture
-def own(postgres, template, tmp_path):
+def own(postgres, template, kept_in, tmp_path):
     """An upgraded ledger for a test that changes it."""
-    with _brought(postgres, tmp_path, "upgraded") as stored:
+    with _brought(postgres, kept_in, tmp_path, "upgraded") as stored:
         yield stored

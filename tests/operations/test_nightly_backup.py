@@ -13,7 +13,7 @@ import pytest
 from api.metrics import Metrics
 from ledger.backup.last_backup import last_backup
 from tests.backup.conftest import thidua  # noqa: F401 — a fixture
-from tests.format_2.conftest import HEAD, opened, seated, upgraded  # noqa: F401 — a fixture
+from tests.format_2.conftest import HEAD, kept_in, opened, seated, upgraded  # noqa: F401 — fixtures
 from tests.operations.test_metrics import values
 from tests.pages.conftest import application
 from tests.server import CLONE
