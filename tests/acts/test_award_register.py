@@ -8,6 +8,7 @@ from ledger.questions.award_register import award_register
 from ledger.questions.feeds import feed
 from ledger.questions.history import event
 from ledger.refusals import NotAllowed, Refused, Unknown
+from ledger.season_reports.query import season_report
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS, A, Office
 from tests.acts.test_award_procedure import guided
 from tests.acts.test_awards import conference
@@ -188,6 +189,20 @@ def test_what_was_decided_against_the_rules_stands_and_says_where(office):
         reason="có kết luận", **office.of(A),
     )  # fmt: skip
     assert (row(office, A).status, row(office, A).contradictions) == ("CANCELLED", ())
+
+
+def test_the_report_counts_a_cancelled_award_with_the_refused_ones_as_not_granted(office):
+    def counted():
+        (flag,) = season_report(office.stand.ledger, "2024", "awards").rows
+        return flag.granted, flag.waiting, flag.not_granted
+
+    up(office, A, B, C)
+    office.granted(A)
+    decision = {"level": "CITY_FLAG", "document": PAPER, "reason": "có kết luận"}
+    office.put("award.decide", CITY, outcome="REFUSED", **decision, **office.of(B))
+    assert counted() == (1, 1, 1)
+    office.put("award.cancel", CITY, ground="VIOLATION_CONCLUDED", **decision, **office.of(A))
+    assert counted() == (0, 1, 2)
 
 
 def test_a_returned_proposal_leaves_what_the_cluster_asked_for(office):

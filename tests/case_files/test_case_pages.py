@@ -1,6 +1,6 @@
 """An inspector's case file: what it keeps, who sees it, and what erasure takes from it."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import partial
 
 import psycopg
@@ -181,6 +181,17 @@ def test_a_case_exists_only_for_its_inspectors_while_they_hold_the_role(office, 
     assert (left.inspectors, left.notes, left.matters) == ((OTHER,), (), ())
     fellow.client.cookies.clear()
     assert "chưa lưu" in fellow.send(path, 401, _do="note", note="chưa lưu").main.text
+
+
+def test_cases_are_listed_until_the_last_day_of_the_role_and_no_longer(office):
+    ledger = office.stand.ledger
+    case = cases.open_case(ledger, ONE, title=MARKER, season="2024")
+    last = ledger.today()
+    office.put("role.end", ADMIN, person=ONE, body=INSPECTOR.body, role="INSPECTOR", to_day=last)
+    office.put("role.grant", ADMIN, person=ONE, body="VP", role="OFFICE", from_day=last)
+    assert [heading.id for heading in cases.cases_of(ledger, ONE)] == [case]
+    ledger.today = lambda: last + timedelta(days=1)
+    assert cases.cases_of(ledger, ONE) == []
 
 
 def test_two_inspectors_who_write_at_once_lose_nothing(office, at_desk):

@@ -104,6 +104,17 @@ def test_ledgers_are_found_by_host_as_they_come_and_go_and_idle_ones_are_closed(
         until(lambda: not app.ledgers.opened() and not sessions(wards, "cat"))
 
 
+def test_a_host_name_that_two_ledgers_claim_is_not_served(wards):
+    binh = wards.listing("binh")
+    write_listing(wards.directory / "binh", replace(binh, host="an.localhost"))
+    with serving(wards) as (app, client):
+        assert (status(client, "an"), app.ledgers.opened()) == (404, [])
+        for name in ("an", "binh"):
+            assert "một sổ khác cũng ghi tên miền an.localhost" in state_of(wards, name).faults
+        write_listing(wards.directory / "binh", binh)
+        assert (status(client, "an"), app.ledgers.opened()) == (200, ["an"])
+
+
 def test_a_ledger_that_cannot_open_is_refused_told_and_tried_again(wards, tmp_path, capsys):
     found(wards, "an")
     data, database = wards.directory / "an", wards.listing("an").database
