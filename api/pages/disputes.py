@@ -58,7 +58,7 @@ def disputes_page(
         states=names_of(StateAsked),
         turns=names_of(TurnAsked),
         clusters=sorted({row.cluster for row in every.disputes if row.cluster}),
-        waiting=sum(row.turn is not None for row in every.disputes),
+        waiting=sum(row.is_unresolved for row in every.disputes),
         at_council=sum(bool(row.turn and row.turn.role == Role.COUNCIL) for row in every.disputes),
         session=f"{desk(sitting)}/seasons/{season}/session" if sitting else None,
         total=len(every.disputes),

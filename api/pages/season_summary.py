@@ -169,10 +169,11 @@ def waiting(
     names: Mapping[str, str],
 ) -> Iterator[Urgent]:
     """Yield open disagreements, ties among final totals, and the units at each step of scoring."""
-    if open_ := [row for row in disputes if row.turn]:
-        since = min(row.waiting_since or row.raised_on for row in open_)
-        says = f"{len(open_)} ý kiến khác nhau chưa giải quyết"
-        yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
+    for unresolved, state in ((True, "chưa giải quyết"), (False, "đã quyết định, chờ thông báo")):
+        if rows := [row for row in disputes if row.turn and row.is_unresolved == unresolved]:
+            since = min(row.waiting_since or row.raised_on for row in rows)
+            says = f"{len(rows)} ý kiến khác nhau {state}"
+            yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
     final = [cluster for cluster in clusters if not step_reached(cluster.rows, steps)]
     if tied := [c.cluster for c in final if any(r.place and is_tied(r.place.says) for r in c.rows)]:

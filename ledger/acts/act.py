@@ -189,6 +189,8 @@ class Action:
 
     The decision enforces this; pages use it only to hide choices that would be refused.
     """
+    records: Collection[str] = ()
+    """The topics of its events, without versions; a correction opens its form for one of them."""
 
     @property
     def parameters(self) -> tuple[str, ...]:
@@ -227,12 +229,14 @@ def act(  # noqa: PLR0913 — each is a fact of the table
     locks: str | None = None,
     then: tuple[str, ...] = (),
     stages: Collection[str] = (),
+    records: str = "",
 ) -> Callable[[Callable[..., Receipt]], Callable[..., Receipt]]:
     """Register a function in the table of acts and in the policy table.
 
     `about` is the topic of the regulation that covers the act; `clause` names a clause directly.
     `locks` says in Vietnamese what nobody can do any more afterwards; `then` names the acts that
-    usually come next. `stages` are those of the scorecard in which the act is possible.
+    usually come next. `stages` are those of the scorecard in which the act is possible. `records` are
+    the topics of its events, without versions and with spaces between them.
     """
     clause = clause_about(about) if about else clause
 
@@ -259,7 +263,7 @@ def act(  # noqa: PLR0913 — each is a fact of the table
             raise TypeError(f"act {name}: {unmarked} must be a PastDay or an EffectiveDay")
         action = Action(
             name, path, says, clause, may, stream, function, body, names, ends_with_season, hints,
-            looks_ahead, locks, then, stages,
+            looks_ahead, locks, then, stages, frozenset(records.split()),
         )  # fmt: skip
         in_path = [p.name for p in parameters if p.kind is not inspect.Parameter.KEYWORD_ONLY][1:]
         if in_path != list(action.parameters) or not {*names} <= {*fields}:

@@ -135,11 +135,17 @@ def record_of_clusters(
     *,
     relies_on: Mapping[str, int] | None = None,
     beside: Sequence[Write] = (),
+    cards: Sequence[tuple[str, str]] = (),
+    cause: ReviewCause = "SCORE_MOVED",
 ) -> Receipt:
-    """Record acts on memberships, the lines that they change, and the flags that result."""
+    """Record acts on memberships, the lines that they change, and the flags that result.
+
+    `cards` are the seasons and units whose verdicts other acts among them may change.
+    """
     moved = recomputations_of_clusters(desk, clusters, acts)
     reliance = {**(relies_on or {}), **moved.reliance}
-    return _record_flagged(desk, moved.cards, [*acts, *moved.acts], "SCORE_MOVED", reliance, beside)
+    cards, acts = [*cards, *moved.cards], [*acts, *moved.acts]
+    return _record_flagged(desk, cards, acts, cause, reliance, beside)
 
 
 def _record_flagged(

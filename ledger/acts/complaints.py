@@ -50,6 +50,7 @@ def _settler(desk: Desk) -> str:
     "complaint.receive",
     "seasons/{season}/complaints",
     says="Ghi nhận khiếu nại về khen thưởng",
+    records="complaint.received",
     may=(MEMBER, STANDING_BODY),
     names=("unit",),
     then=("complaint.accept", "complaint.refuse"),
@@ -105,6 +106,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     "complaint.accept",
     OF_COMPLAINT + "/acceptances",
     says="Thụ lý giải quyết khiếu nại",
+    records="complaint.accepted",
     may=SETTLERS,
     stream=COMPLAINT,
     then=("complaint.decide",),
@@ -124,6 +126,7 @@ def accept(
     "complaint.refuse",
     OF_COMPLAINT + "/refusals",
     says="Không thụ lý khiếu nại",
+    records="complaint.refused",
     may=SETTLERS,
     stream=COMPLAINT,
 )
@@ -154,6 +157,7 @@ def refuse(
     "complaint.declare-complex",
     OF_COMPLAINT + "/complexities",
     says="Ghi vụ việc khiếu nại phức tạp",
+    records="complaint.complexity-declared",
     may=SETTLERS,
     stream=COMPLAINT,
 )
@@ -178,6 +182,7 @@ def declare_complex(
     "complaint.hold-dialogue",
     OF_COMPLAINT + "/dialogues",
     says="Ghi đối thoại giải quyết khiếu nại",
+    records="complaint.dialogue-held",
     may=SETTLERS,
     stream=COMPLAINT,
 )
@@ -206,6 +211,7 @@ def hold_dialogue(
     "complaint.decide",
     OF_COMPLAINT + "/decisions",
     says="Giải quyết khiếu nại",
+    records="complaint.decided",
     may=SETTLERS,
     stream=COMPLAINT,
     then=("complaint.send",),
@@ -232,6 +238,7 @@ def decide(
     "complaint.send",
     OF_COMPLAINT + "/notices",
     says="Gửi quyết định giải quyết khiếu nại",
+    records="complaint.decision-sent",
     may=SETTLERS,
     stream=COMPLAINT,
 )
@@ -256,6 +263,7 @@ def send(
     "complaint.withdraw",
     OF_COMPLAINT + "/withdrawals",
     says="Rút khiếu nại",
+    records="complaint.withdrawn",
     may=(UNIT, STANDING_BODY),
     stream=COMPLAINT,
 )
@@ -279,6 +287,7 @@ def withdraw(
     "complaint.complain-again",
     OF_COMPLAINT + "/second-complaints",
     says="Ghi nhận khiếu nại lần hai",
+    records="complaint.second-received",
     may=(UNIT, STANDING_BODY),
     stream=COMPLAINT,
 )

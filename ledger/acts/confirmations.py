@@ -27,6 +27,7 @@ from ledger.topics import clause_about
     "cluster.confirm-changes",
     OF_CLUSTER + "/change-confirmations",
     says="Xác nhận đã cùng cụm, khối trưởng rà soát",
+    records="scorecard.changes-confirmed",
     about="score.review",
     may=(DEPUTY, HEAD),
 )

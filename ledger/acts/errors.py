@@ -1,20 +1,34 @@
 """The act that declares a fact entered in error (ghi nhầm): void from the start, still visible."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
+from dataclasses import replace
+from itertools import product
+from typing import Annotated, NamedTuple
 
-from ledger.actors import Role
+from ledger.actors import Actor, Role
 from ledger.acts.act import Desk, act
 from ledger.acts.administrators import keep_administrator
-from ledger.acts.award_flags import record_of_clusters, record_with_reviews
+from ledger.acts.award_flags import record_of_clusters, versions
 from ledger.acts.depending import depending
+from ledger.acts.falling import Along, Falling, falling, obstacles
 from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.needed import Reason
+from ledger.acts.policy import require
 from ledger.acts.recomputing import imagined
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
-from ledger.acts.shared_cases import case_meant, falls_with, missed, record_on, records_of
-from ledger.aggregates.award import AwardReviewFlagged, ReviewCause
+from ledger.acts.scope import scope_of
+from ledger.acts.shared_cases import case_meant, falls_with, missed, records_of
+from ledger.aggregates.award import AwardDecided, AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.complaint import ComplaintDecided
+from ledger.aggregates.conduct import (
+    ConditionReplacedByDecision,
+    ConductAttributed,
+    ShortcomingFound,
+)
 from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
+from ledger.aggregates.grade import GradeDecided
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
@@ -30,7 +44,11 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Chronicle, EnteredInError, standing, viet_stream
+from ledger.fields import Called
 from ledger.journal.journal import Act, Receipt
+from ledger.projections.projection import kind_of
+from ledger.questions.causes import act_of
+from ledger.questions.directory import roles_of
 from ledger.refusals import NotAllowed, Refused
 from ledger.rulebook.steps import stages_under
 from ledger.topics import clause_about
@@ -70,24 +88,38 @@ FINAL = {
 """Kinds of streams whose events cannot be declared errors, with the reason and the alternative."""
 
 
-@act(
-    "event.declare-error",
-    "events/{position}/errors",
-    says="Tuyên bố sự kiện ghi nhầm",
-    may=(RECORDER, COUNCIL, REGISTRY, ADMIN_OF_ROLES),
-)
-def declare_error(desk: Desk, position: Position, *, reason: Reason = None) -> Receipt:
+DECISIONS = (
+    AwardDecided, ComplaintDecided, ConditionReplacedByDecision, ConductAttributed,
+    CouncilDecisionIssued, CouncilScoreDetermined, GradeDecided, QuotaTieDecided, ShortcomingFound,
+)  # fmt: skip
+"""What the council or a higher body decided. It is declared an error by name, or not at all."""
+
+SAYS, MAY = "Tuyên bố sự kiện ghi nhầm", (RECORDER, COUNCIL, REGISTRY, ADMIN_OF_ROLES)
+_ABOVE = "Thường trực Hội đồng TĐKT"
+AlongWith = Annotated[
+    Along, Called("Phạm vi", "Những việc cùng được tuyên bố ghi nhầm.", "DEPENDENT")
+]
+
+
+@act("event.declare-error", "events/{position}/errors", says=SAYS, may=MAY)
+def declare_error(
+    desk: Desk, position: Position, *, reason: Reason = None, along: AlongWith = "NOTHING"
+) -> Receipt:
     """Declare an event entered in error; it may itself be such a declaration.
+
+    With `along`, all that rests on the event, or on its whole act, is declared an error too, or
+    nothing is: the author must be allowed each, and no decision falls with something else. Without
+    it, what still depends on the event is listed in the result.
 
     After the cluster has locked a card, only the council and its standing body may do so. A case on
     the records of several units becomes void on all of them; if it becomes valid on a record again,
     the record gets the events that it missed. An award that relied on a void event is flagged for
     review in the same act. Only the council and its standing body may declare such a flag an error,
-    whoever caused it. Everything else that depends on the event is listed in the result.
+    whoever caused it.
     """
-    meant = desk.ledger.journal.at(position)
-    rests = depending(desk, meant)
-    receipt = _declare(desk, meant, reason)
+    of = falling(desk.ledger, position, along)
+    rests = depending(desk, of.meant[0]) if along == "NOTHING" else ()
+    receipt = _declare(desk, of, reason, alone=along == "NOTHING")
     if not rests:
         return receipt
     back = receipt.events[0].position
@@ -98,19 +130,54 @@ def declare_error(desk: Desk, position: Position, *, reason: Reason = None) -> R
     return receipt._replace(notices=(says,))
 
 
-def _declare(desk: Desk, meant: AnyRecorded, reason: str | None) -> Receipt:
-    position, stream = meant.position, meant.stream
-    declared = Act(Chronicle, stream, lambda c: c.declare_error(position, reason=reason))
-    kind, *codes = stream.split("/")
+def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Receipt:
+    """Check each event, then record all declarations with the lines and flags that follow."""
+    named, *others = declared = to_declare(of)
+    _must_be_declarable(desk, named)
+    authors = {} if alone else _authors(desk, of, others)
+    positions: dict[str, list[int]] = {}
+    for recorded in declared:
+        positions.setdefault(recorded.stream, []).append(recorded.position)
+    relies_on = {recorded.stream: recorded.version for recorded in of.events.values()}
+    relies_on, again = ({} if alone else relies_on), _with_shared_cases(desk, of, positions, reason)
+    acts = [
+        Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
+        for n, (s, at) in enumerate(positions.items())
+    ]
+    if len(positions[named.stream]) > 1:  # only the first has no cause
+        first, *rest = positions[named.stream]
+        own = Act(Chronicle, named.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by)
+        acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
+    for recorded in declared:
+        relies_on |= _guarded(desk, recorded, positions)
+    units = [card for stream in positions for card in _judged_by(desk, stream)]
+    undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
+    return record_of_clusters(
+        desk,
+        [stream.partition("/")[2] for stream in positions if stream.startswith("cluster/")],
+        [*acts, *again.acts],
+        relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts),
+        cards=[c for c in (*units, *again.cards) if f"award/{c[0]}/{c[1]}" not in undone],
+        cause=next((CAUSES[k] for k in map(kind_of, positions) if k in CAUSES), "SCORE_MOVED"),
+    )
+
+
+def to_declare(of: Falling) -> list[AnyRecorded]:
+    """Return what a correction declares errors: of the rest, not what is final."""
+    named, *others = of.declared
+    return [named, *(r for r in others if kind_of(r.stream) not in FINAL)]
+
+
+def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
+    """Refuse what the ledger recorded by itself, and what is final."""
     if isinstance(meant.facts, LineRecomputed | RecomputationFlagged):
         raise Refused(
-            f"sự kiện số {position} do phần mềm tính từ sự kiện số {meant.facts.because_of}; nếu "
-            "sự kiện đó ghi nhầm thì tuyên bố sự kiện đó, điểm được tính lại ngay",
+            f"sự kiện số {meant.position} do phần mềm tính từ sự kiện số {meant.facts.because_of}; "
+            "nếu sự kiện đó ghi nhầm thì tuyên bố sự kiện đó, điểm được tính lại ngay",
             under=clause_about("criteria.scale"),
             field="position",
         )
-    _begun_once(desk, meant)
-    if kind in FINAL:
+    if (kind := kind_of(meant.stream)) in FINAL:
         raise Refused(FINAL[kind], field="position")
     if isinstance(meant.facts, HearingFileFrozen):
         raise Refused(
@@ -125,31 +192,105 @@ def _declare(desk: Desk, meant: AnyRecorded, reason: str | None) -> Receipt:
             "chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được là ghi nhầm",
             under=clause_about("score.council"),
         )
-    if kind == "cluster":
-        relied = _in_one_cluster(desk, stream, declared)
-        return record_of_clusters(desk, codes, [declared], relies_on=relied)
-    if kind == "regulation":
-        return desk.record([declared], relies_on=_not_adopted(desk, codes[0], declared))
-    if kind == "role":
-        return desk.record([declared], relies_on=keep_administrator(desk, declared, "position"))
+
+
+def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str, Actor]:
+    """Return by stream in which role the author declares the other events errors.
+
+    Roles are taken back as administrator, as a list of units gives them. NotAllowed: the author may
+    not declare one. Refused: a decision would fall, or what is restored cannot stand.
+    """
+    ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    for recorded in others:
+        is_own = recorded.position not in of.along or act_of(recorded) == act_of(of.meant[0])
+        desk.faults.check(
+            is_own or not isinstance(recorded.facts, DECISIONS),
+            f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "
+            "nhầm thì sửa quyết định đó trước",
+            field="position",
+        )
+    for position, cause in obstacles(of).items():
+        says = f"chưa lấy lại được «{of.events[position].facts.words()}»: {cause.why}"
+        desk.faults.check(False, says, field="position")  # noqa: FBT003
+    desk.faults.refuse()
+    held = roles_of(ledger, by.person).held(on)
+    place = next((one.body for one in held if one.role is Role.ADMIN), None)
+    admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
+    authors = {}
+    for recorded in {(r.stream, r.by.body, r.by.role): r for r in others}.values():
+        author = admin if recorded.stream.startswith("role/") else by
+        try:
+            require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
+        except NotAllowed as refusal:
+            says = f"phải bỏ theo cả việc {_said(recorded)}, mà anh/chị không được bỏ việc đó; "
+            who = "người quản trị" if recorded.stream.startswith("role/") else _ABOVE
+            raise NotAllowed(f"{says}hãy nhờ {who} sửa") from refusal
+        authors[recorded.stream] = author
+    return authors
+
+
+def _said(recorded: AnyRecorded) -> str:
+    return f"«{recorded.facts.words()}» (sự kiện số {recorded.position})"
+
+
+class _Cases(NamedTuple):
+    """The events that records of shared cases missed, their versions, and their units."""
+
+    acts: list[Act[Chronicle]]
+    relies_on: dict[str, int]
+    cards: list[tuple[str, str]]
+
+
+def _with_shared_cases(
+    desk: Desk, of: Falling, positions: dict[str, list[int]], reason: str | None
+) -> _Cases:
+    """Add to `positions` the copies of the meant events on other units' records."""
+    cases = _Cases([], {}, [])
+    done: set[tuple[str, str]] = set()
+    for meant in (r for r in of.meant if r.stream.startswith("conduct/")):
+        _, season, unit = meant.stream.split("/")
+        if (code := case_meant(desk, meant)) is None or (meant.stream, code) in done:
+            continue
+        records = records_of(desk, season, unit, code)
+        for stream, copies in falls_with(meant.position, records).items():
+            positions[stream] = [*dict.fromkeys([*positions.get(stream, ()), *copies])]
+        of_case = {stream: positions[stream] for stream in positions if stream in records}
+        cases.acts.extend(missed(desk, code, records, of_case, reason))
+        cases.relies_on.update(versions(records))
+        cases.cards.extend((season, stream.split("/")[2]) for stream in records)
+        done |= {(stream, code) for stream in records}
+    return cases
+
+
+def _guarded(
+    desk: Desk,
+    meant: AnyRecorded,
+    positions: Mapping[str, Sequence[int]],
+) -> dict[str, int]:
+    """Return the versions on which it relies that an event may be declared an error."""
+    _begun_once(desk, meant)
+    stream = meant.stream
+    own = Act(Chronicle, stream, _declaring(positions[stream], "ghi nhầm"))
+    match kind_of(stream):
+        case "regulation":
+            return _not_adopted(desk, stream.partition("/")[2], own, positions)
+        case "role":
+            return keep_administrator(desk, own, "position")
+        case "scorecard":
+            return _below_the_lock(desk, meant)
+    if isinstance(meant.facts, MeetingHeld):
+        return _agreed_at(desk, meant)
+    return _nothing_rests_on(desk, meant, positions)
+
+
+def _judged_by(desk: Desk, stream: str) -> list[tuple[str, str]]:
+    """Return the seasons and units whose verdicts a stream bears on."""
+    kind, *codes = stream.split("/")
     if kind not in CAUSES:
-        rests = _agreed_at if isinstance(meant.facts, MeetingHeld) else _nothing_rests_on
-        return desk.record([declared], relies_on=rests(desk, meant))
-    if kind == "conduct" and (code := case_meant(desk, meant)) is not None:
-        records = records_of(desk, codes[0], codes[1], code)
-        fallen = falls_with(position, records)
-        others = [
-            Act(Chronicle, other, _declaring(positions, reason), caused_by=0)
-            for other, positions in fallen.items()
-        ]
-        fallen[stream] = [position, *fallen.get(stream, ())]
-        again = missed(desk, code, records, fallen, reason)
-        return record_on(desk, codes[0], records, [declared, *others, *again])
-    relies_on = _below_the_lock(desk, meant) if kind == "scorecard" else {}
-    units = (codes[1],) if kind != "party-rating" else _covered(desk, stream)
-    return record_with_reviews(
-        desk, codes[0], units, [declared], cause=CAUSES[kind], relies_on=relies_on
-    )
+        return []
+    return [
+        (codes[0], u) for u in (_covered(desk, stream) if kind == "party-rating" else codes[1:])
+    ]
 
 
 def _begun_once(desk: Desk, meant: AnyRecorded) -> None:
@@ -177,33 +318,38 @@ def _declaring(
     return lambda c: [c.declare_error(position, reason=reason) for position in positions]
 
 
-def _in_one_cluster(desk: Desk, stream: str, declared: Act[Chronicle]) -> dict[str, int]:
-    """Return the versions of all clusters.
+def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
+    """Return the versions of all clusters, if the acts are on any.
 
-    Refused: without the event, a unit would belong to two clusters on one day.
+    Refused: after them, a unit would belong to two clusters on one day.
     """
-    histories = desk.ledger.journal.histories(desk.ledger.journal.streams("cluster/"))
-    without = (*histories[stream], *imagined(desk, [declared]))
-    here = Cluster.folded(stream, without).memberships
-    before = {*Cluster.folded(stream, histories[stream]).memberships}
-    for other, history in histories.items():
-        there = Cluster.folded(other, history)
-        for b in (b for b in here if b not in before and other != stream):
-            if there.memberships.clash(b.what, b.from_day, b.to_day):
+    if not (acts := [act for act in acts if act.stream.startswith("cluster/")]):
+        return {}
+    histories, made = desk.ledger.journal.below("cluster/"), imagined(desk, acts)
+    after = {
+        stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
+        for stream, history in histories.items()
+    }
+    for stream in {act.stream for act in acts}:
+        before = {*Cluster.folded(stream, histories[stream]).memberships}
+        for b, there in product({*after[stream].memberships} - before, after.values()):
+            if there.stream != stream and there.memberships.clash(b.what, b.from_day, b.to_day):
                 raise Refused(
                     f"đơn vị {b.what} đã là thành viên của {there.names.last}; phải tuyên bố việc "
                     "đưa vào cụm, khối đó ghi nhầm trước",
                     under=clause_about("cluster.members"),
                     field="position",
                 )
-    return {s: len(h) for s, h in histories.items()}
+    return versions(histories)
 
 
-def _not_adopted(desk: Desk, code: str, declared: Act[Chronicle]) -> dict[str, int]:
+def _not_adopted(
+    desk: Desk, code: str, declared: Act[Chronicle], positions: Container[str]
+) -> dict[str, int]:
     """Return the versions of all seasons. Refused: one would be left under a void regulation."""
     stream, seasons = declared.stream, desk.states_below(Season, "season/")
     history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declared]))
-    adopting = [season.name for season in desk.ledger.regulations.adopting(code)]
+    adopting = [s.name for s in desk.ledger.regulations.adopting(code) if s.stream not in positions]
     if adopting and not IssuedRegulation.folded(stream, history).issued:
         raise Refused(
             f"{', '.join(adopting)} đã áp dụng quy định này; hãy ban hành bản thay thế, hoặc tuyên "
@@ -233,7 +379,9 @@ def _agreed_at(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     return {stream: len(history) for stream, history in histories.items()}
 
 
-def _nothing_rests_on(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+def _nothing_rests_on(
+    desk: Desk, meant: AnyRecorded, positions: Mapping[str, Sequence[int]]
+) -> dict[str, int]:
     """Return the versions of the cards that a decision on a disagreement changed.
 
     Refused while a figure of the decision still applies. It must be declared an error first;
@@ -244,7 +392,7 @@ def _nothing_rests_on(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     cards = [f"scorecard/{meant.stream.split('/')[1]}/{e.unit}" for e in meant.facts.effects]
     histories = desk.ledger.journal.histories(cards)
     for stream, history in histories.items():
-        for recorded in standing(history):
+        for recorded in standing(history, positions.get(stream, ())):
             facts = recorded.facts
             by_it = isinstance(facts, CouncilScoreDetermined) and facts.dispute == meant.stream
             if by_it and recorded.position > meant.position:

@@ -42,6 +42,7 @@ class GradeLine(Value):
     "grade.decide",
     "seasons/{season}/units/{unit}/grades",
     says="Quyết định xếp loại đơn vị",
+    records="grade.decided",
     about="award.decide",
     may=DECIDERS,
     stream="grade/{season}/{unit}",
@@ -65,6 +66,7 @@ def decide(
     "grade.decide-all",
     "seasons/{season}/clusters/{cluster}/grades",
     says="Quyết định xếp loại các đơn vị của cụm, khối",
+    records="grade.decided",
     about="award.decide",
     may=DECIDERS,
 )

@@ -29,6 +29,7 @@ OfHead = Annotated[
     "inquiry.ask",
     "seasons/{season}/units/{unit}/inquiries",
     says="Yêu cầu đơn vị hoặc cụm, khối trưởng giải trình với thanh tra",
+    records="inquiry.put",
     may=(INSPECTOR, INSPECTORATE),
     then=("inquiry.answer",),
 )
@@ -63,6 +64,7 @@ def ask(
     "inquiry.answer",
     "seasons/{season}/units/{unit}/inquiry-answers",
     says="Giải trình với thanh tra",
+    records="inquiry.answered",
     may=(UNIT, Right(Role.HEAD, "unit")),
 )
 def answer_inquiry(

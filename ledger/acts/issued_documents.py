@@ -30,6 +30,7 @@ ISSUERS = (CITY, DISTRICT, COUNCIL, OFFICE, FOR_ITSELF_OR_ANYBODY)
     "paper.replace",
     OF_SEASON + "/replacements",
     says="Ghi nhận văn bản được thay thế",
+    records="paper.replaced",
     may=ISSUERS,
     stream=PAPERS,
 )
@@ -66,6 +67,7 @@ def replace(
     "paper.correct",
     OF_SEASON + "/corrections",
     says="Ghi nhận văn bản được đính chính bằng công văn",
+    records="paper.corrected",
     may=ISSUERS,
     stream=PAPERS,
 )
@@ -91,6 +93,7 @@ def correct(
     "paper.recall",
     OF_SEASON + "/recalls",
     says="Ghi nhận văn bản bị thu hồi",
+    records="paper.recalled",
     may=ISSUERS,
     stream=PAPERS,
 )

@@ -84,15 +84,16 @@ def others_measured(
 
 
 def recomputations(
-    desk: Desk, season: str, acts: Sequence[Act[Any]], criteria: Iterable[str] = ()
+    desk: Desk, season: str, acts: Sequence[Act[Any]], criteria: Collection[str] = ()
 ) -> Recomputed:
     """Return how acts on cards change the lines of the cluster's cards.
 
     `criteria` are criteria sets, in addition to those of the cards, that are known to compare
     units.
     """
+    del season  # each set names its own
     streams = [act.stream for act in acts if act.stream.startswith("scorecard/")]
-    if not streams:
+    if not streams and not criteria:
         return Recomputed()
     before = desk.ledger.journal.histories(streams)
     sets = dict.fromkeys([*criteria, *_comparing(before)])
@@ -102,23 +103,20 @@ def recomputations(
     sets |= dict.fromkeys(_comparing(_with(before, made)))
     found = Recomputed(reliance=_versions(before))
     for of in sets:
-        _recompute(desk, season, of, made, found)
+        _recompute(desk, of.split("/")[1], of, made, found)
     return found
 
 
 def recomputations_of_clusters(
     desk: Desk, clusters: Collection[str], acts: Sequence[Act[Any]]
 ) -> Recomputed:
-    """Return how acts on memberships change lines, in each season that is not yet closed."""
-    found = Recomputed()
+    """Return how acts on memberships, and on cards, change lines; closed seasons keep members."""
     journal = desk.ledger.journal
-    streams = [s for s in journal.streams("criteria/") if s.split("/")[2] in clusters]
+    listed = journal.streams("criteria/") if clusters else ()
+    streams = [s for s in listed if s.split("/")[2] in clusters]
     comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
-    for stream in comparing:
-        season = stream.split("/")[1]
-        if not _season(desk, season).closed:
-            _recompute(desk, season, stream, imagined(desk, acts), found)
-    return found
+    open_ = [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
+    return recomputations(desk, "", acts, open_)
 
 
 def _recompute(

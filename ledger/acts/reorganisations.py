@@ -84,6 +84,7 @@ NewBodies = Annotated[
     "unit.reorganise",
     "unit-reorganisations",
     says=UNITS,
+    records="unit.dissolved unit.divided unit.inherited",
     about="cluster.members",
     may=(CITY, REGISTRY),
     looks_ahead=True,
@@ -118,6 +119,7 @@ def reorganise_units(
     "body.reorganise",
     "body-reorganisations",
     says=BODIES,
+    records="body.dissolved body.divided body.inherited",
     may=(CITY, REGISTRY),
     looks_ahead=True,
 )

@@ -100,11 +100,17 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
 
     This includes registrations that were declared errors.
     """
-    kind, *codes = recorded.stream.split("/")
-    names = dict(zip(_CODES[kind], codes, strict=False))
-    if kind in {"body", "regulation"} and (council := _council_meant(ledger, recorded)):
+    names = named_by_stream(recorded.stream)
+    of_council = recorded.stream.startswith(("body/", "regulation/"))
+    if of_council and (council := _council_meant(ledger, recorded)):
         names["council"] = council
     return replace(resolve(ledger, names, on, strict=False), recorded=recorded)
+
+
+def named_by_stream(stream: str) -> dict[str, str]:
+    """Return what the parts of a stream's id name, such as its season and its unit."""
+    kind, *codes = stream.split("/")
+    return dict(zip(_CODES[kind], codes, strict=False))
 
 
 def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
@@ -205,7 +211,7 @@ class _Named:
         season = self._named.get("season")
         if "dispute" in self._named:
             stream = f"dispute/{season}/{self._named['dispute']}"
-            history = self._ledger.journal.histories([stream])[stream]
+            history = self._history(stream)
             if (matter := Dispute.folded(stream, history).matter) is None:
                 self._missing("dispute")
                 return None, None
@@ -216,13 +222,20 @@ class _Named:
             return self._of_complaint(f"complaint/{season}/{self._named['complaint']}")
         if "meeting" in self._named:
             stream = f"meeting/{season}/{self._named['meeting']}"
-            history = self._ledger.journal.histories([stream])[stream]
-            return None, Meeting.folded(stream, history).cluster
+            return None, Meeting.folded(stream, self._history(stream)).cluster
         return None, None
+
+    def _history(self, stream: str) -> Sequence[AnyRecorded]:
+        """Return a stream's events; unless strict, its first one counts even if it is void.
+
+        So whoever declared it an error can take that back.
+        """
+        history = self._ledger.journal.histories([stream])[stream]
+        return history if self._strict else (*history[:1], *standing(history[1:]))
 
     def _of_complaint(self, stream: str) -> tuple[str | None, str | None]:
         """Return the complaining unit (None: a person complains) and the award's cluster."""
-        history = self._ledger.journal.histories([stream])[stream]
+        history = self._history(stream)
         if (matter := Complaint.folded(stream, history).matter) is None:
             self._missing("complaint")
             return None, None

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ledger.actors import Actor, Role
 from ledger.acts.act import Action
 from ledger.acts.criteria import without_criteria
+from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.policy import LEADS
 from ledger.acts.rights import Right
 from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
@@ -22,10 +23,16 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.meeting import (
+    Meeting,
+    MeetingArranged,
+    MeetingHeld,
+    MeetingKind,
+    MeetingProposed,
+)
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, Rating
-from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.desk.meetings import offered
 from ledger.events import AnyRecorded, standing
@@ -51,6 +58,7 @@ STREAMS: Mapping[str, str] = {
     "batch": "reprimand/{season}/",
 }
 """Things with a stream of their own, which is told by its first event."""
+_BEGIN = (*BEGINNINGS, MeetingArranged, MeetingHeld, MeetingProposed, ReprimandBatchForwarded)
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
 """Acts on what happens in a season, by the first part of their names."""
 _ON_LATEST = frozenset(
@@ -250,10 +258,13 @@ class KnownPlace:
         return self._first("party-organisation/", lambda r: r.facts.name)
 
     def _first(self, prefix: str, said: Callable[[AnyRecorded], str]) -> Names:
-        """Return the streams below a prefix by their last code, told by their first event."""
+        """Return the streams below a prefix by their last code, told by their first event.
+
+        One is left out if its beginning was an error, though something else of it stands.
+        """
         found = {}
         for stream, history in self._ledger.journal.below(prefix).items():
-            if begun := standing(history):
+            if begun := [r for r in standing(history) if isinstance(r.facts, _BEGIN)]:
                 found[stream.rpartition("/")[2]] = said(begun[0])
         return found
 

@@ -306,7 +306,7 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
         if facts.period == "YEAR":
             yield Paragraph("Sổ không ghi ý kiến khác nhau nào trong kỳ.")
         return
-    waiting = sum(row.turn is not None for row in rows)
+    waiting = sum(row.is_unresolved for row in rows)
     ended = f"còn {waiting:02d} ý kiến đang giải quyết" if waiting else "đã giải quyết xong"
     yield Paragraph(f"Có {len(rows):02d} ý kiến khác nhau; {ended}:")
     yield _table(

@@ -127,7 +127,10 @@ def _row(
     layers: Sequence[str],
 ) -> PrintedRow:
     share = "" if row.percent is None else f"{viet(row.percent)} % của {viet(row.out_of)} điểm"
-    name = "\n".join((scores.unit(row.unit), *(f"({said})" for said in (share, left(row)) if said)))
+    is_unseen = row.figure is not None and row.layer not in layers  # it is ranked by that
+    total = f"đang có {viet(row.figure)} điểm" if is_unseen else ""
+    notes = (f"({said})" for said in (total, share, left(row)) if said)
+    name = "\n".join((scores.unit(row.unit), *notes))
     begin = (Cell(str(nth), "center"), Cell(name))
     columns = (len(groups) + 1) * len(layers) + 1
     grade = [Cell(row.grade.says if row.grade else "")] if scores.places.rules.grades else []

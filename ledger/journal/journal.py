@@ -445,6 +445,13 @@ class Journal:
             raise Unknown(f"không có sự kiện số {position}")
         return found[0]
 
+    def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
+        """Return all events that were recorded in one transaction with one, in order."""
+        where = "where recorded_at = %s order by notification_id"
+        found = self._recorder.select(where, (recorded.recorded_at,), whole=True)
+        by = recorded.by.person, recorded.command
+        return [one for one in found if (one.by.person, one.command) == by]
+
     def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
         """Return the events at these positions in order, with their erasable parts.
 

@@ -78,25 +78,25 @@ class AwardDraft(StateDraft[Award]):
         """Return the present row of every level."""
         facts = recorded.facts
         if isinstance(facts, AwardNominated):
-            for level, row in self.levels.items():
-                if row["status"] == "NOMINATED" and not self.state.is_nominated(level):
-                    row["status"] = "REPLACED"
-            self._put(facts, status="NOMINATED", nominated_on=recorded.on)
+            self._put(facts, nominated_on=recorded.on)
         elif isinstance(facts, AwardProposed):
-            self._put(facts, status="PROPOSED", proposed_on=recorded.on)
+            self._put(facts, proposed_on=recorded.on)
         elif isinstance(facts, AwardDecided):
-            self._put(
-                facts, status=facts.outcome, authority=facts.authority, decided_on=recorded.on
-            )
+            self._put(facts, authority=facts.authority, decided_on=recorded.on)
             self.levels[facts.level].update(review_flagged=False, cancelled_on=None)
-        elif isinstance(facts, AwardReviewFlagged) and facts.level in self.levels:
+        elif isinstance(facts, AwardReviewFlagged) and facts.level in self.state.decisions:
             self.levels[facts.level]["review_flagged"] = True
-        elif isinstance(facts, AwardCancelled) and facts.level in self.levels:
-            self.levels[facts.level].update(status="CANCELLED", cancelled_on=recorded.on)
+        elif isinstance(facts, AwardCancelled) and facts.level in self.state.decisions:
+            self.levels[facts.level].update(
+                cancelled_on=recorded.on, document=facts.document.printed
+            )
         elif isinstance(facts, ProposalReturned):
-            self._returned(facts, recorded.on)
+            self._row(facts.level)["returned_on"] = recorded.on
         elif step := _step(facts):
             self._row(facts.level).update(step)
+        for level, row in self.levels.items():
+            status = self.state.status(level)
+            row["status"] = "REPLACED" if status == "PREPARED" and "nominated_on" in row else status
         season, unit = self.path[1], self.path[2]
         return {
             AWARD.name: {
@@ -109,12 +109,10 @@ class AwardDraft(StateDraft[Award]):
         self,
         facts: AwardNominated | AwardProposed | AwardDecided,
         *,
-        status: str,
         authority: str | None = None,
         **days: date,
     ) -> None:
         self._row(facts.level).update(
-            status=status,
             authority=authority or self._row(facts.level).get("authority"),
             headline=facts.verdict.headline,
             merited=facts.verdict.award,
@@ -127,16 +125,7 @@ class AwardDraft(StateDraft[Award]):
         )
 
     def _row(self, level: str) -> dict[str, Any]:
-        return self.levels.setdefault(level, {"review_flagged": False, "status": "PREPARED"})
-
-    def _returned(self, facts: ProposalReturned, on: date) -> None:
-        """Set the row to what remains: another proposal, the nomination, or neither."""
-        row = self._row(facts.level)
-        row["returned_on"] = on
-        if row["status"] == "PROPOSED":
-            left = any(level == facts.level for _, level in self.state.proposals)
-            nominated = self.state.is_nominated(facts.level)
-            row["status"] = "PROPOSED" if left else "NOMINATED" if nominated else "PREPARED"
+        return self.levels.setdefault(level, {"review_flagged": False})
 
 
 def _step(facts: Any) -> dict[str, Any]:  # noqa: ANN401, PLR0911 — one return for each event

@@ -68,12 +68,12 @@ class DisputeDraft(StateDraft[Dispute]):
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the present row of the disagreement."""
         d = self.state
+        if d.matter is None:
+            return {DISPUTE.name: {}}
         if isinstance(recorded.facts, DisagreementReopened):
             self.days[1:] = [None] * (len(_DAYS) - 1)
         if (index := _DAYS.get(type(recorded.facts))) is not None:
             self.days[index] = recorded.on
-        if d.matter is None:
-            return {DISPUTE.name: {}}
         row = (
             d.stage.value, d.round, d.matter.kind, d.matter.raised_by, d.matter.unit,
             d.matter.criterion, d.figure, d.claimed, d.escalated_by_role, d.outcome, *self.days,

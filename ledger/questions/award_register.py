@@ -478,7 +478,7 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         unit=unit,
         cluster=cluster,
         level=level,
-        status=_status(award, level),
+        status=award.status(level),
         authority=decision.authority if decision else None,
         points=points,
         proposed_by=tuple(body for body, proposed in award.proposals if proposed == level),
@@ -539,14 +539,6 @@ def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0
         granted_too=frozenset(filter(award.granted, award.decisions)),
         cluster_ballot_met=cluster[0] if cluster else None,
     )
-
-
-def _status(award: Award, level: Level) -> AwardStatus:
-    if (decision := award.decisions.get(level)) is not None:
-        return "CANCELLED" if decision.cancelled else decision.outcome
-    if any(proposed == level for _, proposed in award.proposals):
-        return "PROPOSED"
-    return "NOMINATED" if award.is_nominated(level) else "PREPARED"
 
 
 def _positions(decided: int, steps: Any) -> tuple[int, ...]:  # noqa: ANN401 — steps of any level

@@ -81,6 +81,11 @@ class DisputeRow:
     decided_on: date | None = None
     position: int
 
+    @property
+    def is_unresolved(self) -> bool:
+        """Tell whether it has no result yet; one that only waits for its notice has one."""
+        return self.turn is not None and self.decided_on is None
+
 
 class Disputes(Answer):
     """The disagreements of a season: those that wait first, the longest first; then the others."""

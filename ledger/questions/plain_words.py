@@ -160,7 +160,8 @@ def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:
     with ledger.glancing() as connection:
         rows = connection.execute(
             "select m.unit, c.cluster, m.from_day, c.kind"
-            " from reading.member m join reading.cluster c using (cluster) order by m.from_day"
+            " from reading.member m join reading.cluster c using (cluster)"
+            " where m.from_day is not null order by m.from_day"
         ).fetchall()
     kinds: dict[str, list[tuple[date, str]]] = defaultdict(list)
     for unit, cluster, first, kind in rows:

@@ -5,6 +5,7 @@ from dataclasses import replace
 from decimal import ROUND_HALF_UP, Decimal
 
 from ledger.questions.season_overview import ClusterOverview, is_past
+from ledger.rulebook.eligibility import per_cent
 from ledger.season_reports.rows import ClusterYears, UnitYears
 from ledger.values import SCALE
 
@@ -30,7 +31,7 @@ def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) 
             unit_name=names.get(row.unit, row.unit),
             points=rounded(row.figure),
             out_of=rounded(row.out_of or SCALE),
-            percent=rounded(row.figure * 100 / (row.out_of or SCALE)),
+            percent=per_cent(row.figure, row.out_of or SCALE),
             provisional=not is_past(row, "COUNCIL"),
         )
         for of in clusters

@@ -13,16 +13,21 @@ from tests.opening import open_ledger
 from tests.pages.conftest import application
 
 
-@contextmanager
-def whole_demo(postgres: str, empty: str) -> Iterator[Ledger]:
-    """Yield a ledger with the whole demo, in the service's role."""
+def with_demo(postgres: str, empty: str) -> str:
+    """Return the name of a template with the whole demo."""
 
     def load(owner: str) -> None:
         with closing(_of_service(owner)) as known, closing(open_ledger(owner)) as owners:
             demo.seed(known, owners)
 
+    return server.template(postgres, load, "demo_whole", empty)
+
+
+@contextmanager
+def whole_demo(postgres: str, empty: str) -> Iterator[Ledger]:
+    """Yield a ledger with the whole demo, in the service's role."""
     with (
-        server.database(postgres, server.template(postgres, load, "demo_whole", empty)) as owner,
+        server.database(postgres, with_demo(postgres, empty)) as owner,
         closing(_of_service(owner)) as known,
     ):
         yield known

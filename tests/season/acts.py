@@ -4,7 +4,7 @@ The generator looks at what is known through the oracle's eyes only to do someth
 next; then it spoils some of it. Whether an act is accepted is never its business.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from contextlib import suppress
 from datetime import date, timedelta
 from decimal import Decimal
@@ -39,8 +39,9 @@ while none."""
 class Season:
     """A season under way: what was accepted so far, and the day it has come to."""
 
-    def __init__(self, rng: Random, history: list[Fact]) -> None:
+    def __init__(self, rng: Random, history: list[Fact], left_out: Container[str] = ()) -> None:
         self.rng = rng
+        self.left_out = left_out
         self.history = history
         self.known = counting(history)
         self.day = date(2024, 11, rng.randint(1, 28))
@@ -50,13 +51,19 @@ class Season:
         self.leanings = around.leanings(rng)
         self.quality = {u: Decimal(rng.choice(QUALITY)) for u in self.units}
 
-    def next(self) -> Put:
-        """Return the next act, spoilt or not."""
+    def next(self, near: Container[str] = ()) -> Put:
+        """Return the next act, spoilt or not; about one of the codes in `near`, if it finds one."""
         self.known = counting(self.history)
         if self.rng.random() < 0.25:
             self.day = min(self.day + timedelta(days=self.rng.randint(1, 4)), date(2025, 4, 30))
-        what = around.pick(self) if self.rng.random() < 0.5 else self.on_a_card()
-        return self.spoilt(what or self.on_a_card())
+        for _ in range(20):
+            what = around.pick(self) if self.rng.random() < 0.5 else self.on_a_card()
+            what = what or self.on_a_card()
+            named = [v for k, v in (what.path | what.body).items() if k != "season"]
+            is_near = not near or any(isinstance(code, str) and code in near for code in named)
+            if is_near and what.name not in self.left_out:
+                break
+        return self.spoilt(what)
 
     # What people know
 

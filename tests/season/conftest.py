@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
+from datetime import date
 from random import Random
 
 import pytest
@@ -11,9 +12,11 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from ledger.ledger import Ledger
 from ledger.season_files.founding import init
 from tests import server
+from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger
 from tests.season.oracle_facts import TODAY
 from tests.season.playing import told
+from tests.season.starts import LATE_IN_2026, Start
 from tests.season.story import Story
 from tests.season.world import FOUNDED, setting_up
 
@@ -25,19 +28,24 @@ class Founded:
     owner: str
     ledger: Ledger
 
+    @property
+    def service(self) -> str:
+        return make_conninfo(self.owner, user="thidua_app")
+
     def check(self) -> None:
         assert check_ledger(self.owner) == []
 
 
-Stands = Callable[[], AbstractContextManager[Founded]]
+Stands = Callable[..., AbstractContextManager[Founded]]
 
 
 @contextmanager
-def copied(postgres: str, of: str) -> Iterator[Founded]:
+def copied(postgres: str, of: str, today: date | None = TODAY) -> Iterator[Founded]:
     """Yield a ledger on a copy of a database, which goes when it is done with."""
     with server.database(postgres, of) as owner:
         ledger = open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)
-        ledger.today = lambda: TODAY
+        day = today or ledger.today()
+        ledger.today = lambda: day
         try:
             yield Founded(owner, ledger)
         finally:
@@ -70,9 +78,15 @@ def name_of(owner: str) -> str:
 
 
 @pytest.fixture
-def stands(postgres: str, founded: str) -> Stands:
-    """Give ledgers just founded, each on a database of its own."""
-    return lambda: copied(postgres, founded)
+def stands(postgres: str, template: str, founded: str) -> Stands:
+    """Give ledgers just founded, or with the demo, each on a database of its own."""
+
+    def stand(start: Start = Start.SHIPPED) -> AbstractContextManager[Founded]:
+        if start is Start.DEMO:
+            return copied(postgres, with_demo(postgres, template), None)
+        return copied(postgres, founded, TODAY if start is Start.SHIPPED else LATE_IN_2026)
+
+    return stand
 
 
 @pytest.fixture

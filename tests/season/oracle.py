@@ -75,7 +75,7 @@ class Put:
     path: dict[str, Any]
     body: dict[str, Any]
     by: tuple[str, str, str]
-    on: date
+    on: date | None
     version: int | None = None
 
     def __str__(self) -> str:

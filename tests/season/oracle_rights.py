@@ -204,18 +204,23 @@ def unknown(  # noqa: C901, PLR0911, PLR0912 — one case per thing an act can n
         of_season = {
             "scorecard", "conduct", "award", "dispute", "meeting", "year", "evidence", "guidance",
             "complaint", "matter", "paper", "calendar-feed", "party-rating", "reprimand", "season",
+            "criteria",
         }  # fmt: skip
         season = codes[0] if kind in of_season else None
         if kind in {"scorecard", "conduct", "award", "evidence", "matter"}:
             unit = codes[1]
+        elif kind == "unit":
+            unit = codes[0]
         elif kind == "cluster":
             cluster = codes[0]
-        elif kind in {"year", "calendar-feed"}:
+        elif kind in {"year", "calendar-feed", "criteria"}:
             cluster = codes[1]
         elif kind in {"dispute", "meeting"}:
-            unit, cluster = about(known, kind, codes[1])
+            first = [f for f in history if f["stream"] == f"{kind}/{SEASON}/{codes[1]}"][:1]
+            unit, cluster = about([*first, *known], kind, codes[1])
         elif kind == "complaint":
-            unit, cluster, _ = of_complaint(history, known, codes[1])
+            first = [f for f in history if f["stream"] == f"{kind}/{SEASON}/{codes[1]}"][:1]
+            unit, cluster, _ = of_complaint(history, [*first, *known], codes[1])
     if "dispute" in path:
         unit, cluster = about(known, "dispute", path["dispute"])
         if unit is None:
@@ -246,8 +251,13 @@ def unknown(  # noqa: C901, PLR0911, PLR0912 — one case per thing an act can n
     council = path.get("council", body.get("council"))
     if council is None and (season or cluster):
         council = COUNCIL
-    if target and target["stream"].startswith("name-register/"):
-        council = COUNCIL
+    if target and target["stream"].startswith(("name-register/", "council/")):
+        council = target["stream"].split("/")[1]
+    if target and target["stream"].startswith("body/"):
+        meant = target
+        while meant["what"] == "entered in error":
+            meant = error_target(history, meant["target"])
+        council = meant.get("council")
     told = {"season": season, "unit": unit, "cluster": cluster, "council": council}
     return SimpleNamespace(**told, target=target)
 

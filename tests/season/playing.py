@@ -1,9 +1,6 @@
-"""A season played twice: once through the ledger's acts, once by the oracle, compared at every
-step."""
+"""An act put twice: once to the ledger, once to the oracle, and their results compared."""
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import AbstractContextManager
-from datetime import date
+from collections.abc import Iterator, Sequence
 from fractions import Fraction
 from random import Random
 from typing import Any
@@ -12,18 +9,23 @@ from pydantic import ValidationError
 
 from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
+from ledger.enrolment.unit_changes import ListTerms, UnitChanges
+from ledger.enrolment.unit_list import read_unit_list
+from ledger.events import EnteredInError
 from ledger.ledger import Ledger
 from ledger.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
+from ledger.tables.questions import NOTHING_ANSWERED
 from tests.season import oracle_answers, oracle_awards, oracle_procedure
 from tests.season.acts import Season
-from tests.season.comparing import DisagreementError, compare, compare_lineage, compare_year
+from tests.season.comparing import DisagreementError
 from tests.season.oracle import Put, judge
+from tests.season.oracle_computing import recomputed
 from tests.season.oracle_facts import Fact, counting, quorate
 from tests.season.oracle_figures import card_of, total
 from tests.season.world import founding, setting_up
 
-Stands = Callable[[], AbstractContextManager[Any]]
-"""Yields a founded ledger, and how to check it."""
+UNIT_LIST = "unit-list"
+"""The upload of a list of units, which is no row of the table of acts."""
 
 
 def kind_of(answer: LedgerError) -> int:
@@ -40,18 +42,36 @@ def told(ledger: Ledger, act: Put) -> tuple[list[Any], int, str | None, str]:
     person, body, role = act.by
     by = Actor(person=person, body=body, role=Role(role))
     try:
-        request = ACTIONS[act.name].body(**act.body, on=act.on)
-    except ValidationError as invalid:
-        return [], 422, None, str(invalid)
-    try:
+        if act.name == UNIT_LIST:
+            return uploaded(ledger, act, by), 0, None, ""
+        try:
+            request = ACTIONS[act.name].body(**act.body, on=act.on)
+        except ValidationError as invalid:
+            return [], 422, None, str(invalid)
         receipt = put(ledger, act.name, act.path, request, by=by, version=act.version)
     except LedgerError as answer:
         return [], kind_of(answer), answer.under, answer.says
     return list(receipt.events), 0, None, ""
 
 
+def uploaded(ledger: Ledger, act: Put, by: Actor) -> list[Any]:
+    """Return the events of a list of units; one with faults or questions has none."""
+    head, answers = ledger.journal.head()[0], NOTHING_ANSWERED
+    table = read_unit_list("danh-sach.csv", act.body["text"].encode(), answers)
+    season = act.path["season"]
+    changes = UnitChanges(ledger, table, season, by=by, answers=answers, terms=ListTerms())
+    if changes.changed and not changes.faults:
+        changes.record(None)
+    return ledger.journal.since(head)
+
+
 def step(ledger: Ledger, history: list[Fact], act: Put) -> bool:
     """Put one act to both, and append what it left; tell whether it was accepted."""
+    return bool(to_both(ledger, history, act))
+
+
+def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
+    """Do the same, and return its events."""
     judged = judge(history, act)
     events, kind, clause, says = told(ledger, act)
     if kind:
@@ -59,12 +79,26 @@ def step(ledger: Ledger, history: list[Fact], act: Put) -> bool:
             raise DisagreementError(f"refused {kind} {clause} «{says}», the oracle accepts: {act}")
         if not judged.allows(kind, clause):
             raise DisagreementError(f"{kind} {clause} «{says}», not {judged.objections}: {act}")
-        return False
+        return []
     topics = [e.topic for e in events]
     if judged.objections:
-        raise DisagreementError(f"accepted as {topics}, not {judged.objections}: {act}")
+        raise DisagreementError(f"accepted as {topics} in {events[0].stream}, not {judged.objections}: {act}")
     append(history, act, events, judged.facts)
-    return True
+    return events
+
+
+def follow_correction(history: list[Fact], act: Put, events: Sequence[Any]) -> None:
+    """Append a correction with all that fell with it. What falls is taken from the ledger, since
+    the second law judges that; the lines and flags that follow are the oracle's own."""
+    told = {"on": act.on, "by": act.by}
+    made = [
+        {"what": "entered in error", "stream": e.stream, "target": e.facts.position,
+         "cause": e.causation, "at": e.position, "put": act, **told}
+        for e in events if isinstance(e.facts, EnteredInError)
+    ]  # fmt: skip
+    for fact in recomputed(history, made):
+        made.append({**fact, "at": len(history) + 1 + len(made), **told})
+    append(history, act, events, [*made, *oracle_answers.moved_awards(history, made, act)])
 
 
 def append(history: list[Fact], act: Put, events: Sequence[Any], facts: list[Fact]) -> None:
@@ -211,7 +245,7 @@ def set_up(ledger: Ledger, seed: int) -> list[Fact]:
 
 def rehearse(seed: int, length: int) -> Iterator[tuple[list[Fact], Put, bool]]:
     """Yield each act of a season as the oracle alone takes it, with all that was accepted so far
-    and whether it was: the way the same season goes beside the ledger."""
+    and whether it was: the way a walk goes in which nothing is corrected."""
     history, rng = founding(), Random(seed)  # noqa: S311 — likewise
     for act in setting_up(Random(seed)):  # noqa: S311 — likewise
         yield history, act, heard(history, act)
@@ -230,73 +264,3 @@ def heard(history: list[Fact], act: Put) -> bool:
         if fact["what"] in JUDGED:
             keep_verdict(fact, recounted(history, fact))
     return bool(facts)
-
-
-def play(stand: Any, seed: int, length: int) -> Iterator[Put]:
-    """Play a season of so many acts, comparing as it goes; yield each act before it is put."""
-    ledger, rng = stand.ledger, Random(seed)  # noqa: S311 — likewise
-    history = set_up(ledger, seed)
-    begun = len(history)
-    season = Season(rng, history)
-    pauses = set(rng.sample(range(length), 5)) if length >= 5 else set()
-    for n in range(length):
-        act = season.next()
-        yield act
-        step(ledger, history, act)
-        if n in pauses:
-            compare(ledger, history)
-            compare_year(ledger, history, season.day)
-            stand.check()
-    compare(ledger, history)
-    compare_lineage(ledger, history)
-    for on in (date(2024, rng.randint(1, 12), rng.randint(1, 28)), date(2025, 2, 1)):
-        compare_year(ledger, history, on)
-    for upto in rng.sample(range(begun, len(history)), 3):
-        compare(ledger, history, upto)
-    compare(ledger, history, len(history))
-    stand.check()
-
-
-def replay(stand: Any, seed: int, acts: Sequence[Put]) -> None:
-    """Put these acts only, and compare at the end."""
-    history = set_up(stand.ledger, seed)
-    begun = len(history)
-    for act in acts:
-        step(stand.ledger, history, act)
-    compare(stand.ledger, history)
-    for on in sorted({fact["on"] for fact in history[begun:]} | {date(2025, 2, 1)}):
-        compare_year(stand.ledger, history, on)
-    for upto in range(begun, len(history) + 1):
-        compare(stand.ledger, history, upto)
-    stand.check()
-
-
-def shortest(stands: Stands, seed: int, acts: Sequence[Put], tries: int = 60) -> list[Put]:
-    """Return a shorter list of acts on which the two still disagree: drop what can be dropped, in
-    halves."""
-    kept = list(acts)
-    size = max(1, len(kept) // 2)
-    while tries > 0:
-        for start in range(0, len(kept), size):
-            fewer = kept[:start] + kept[start + size :]
-            tries -= 1
-            if tries < 0:
-                break
-            if fails(stands, seed, fewer):
-                kept = fewer
-                break
-        else:
-            if size == 1:
-                break
-            size //= 2
-    return kept
-
-
-def fails(stands: Stands, seed: int, acts: Sequence[Put]) -> bool:
-    """Tell whether these acts still end in a disagreement."""
-    try:
-        with stands() as stand:
-            replay(stand, seed, acts)
-    except AssertionError:
-        return True
-    return False

@@ -13,7 +13,7 @@ from ledger.evidence.decisions import undecided
 from ledger.evidence.events import Shown
 from ledger.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
-from tests.season.playing import play
+from tests.season.walking import play
 from tests.seeds import rotating
 
 ACTS = 150

@@ -389,6 +389,14 @@ class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm
 
     # The fold
 
+    def status(self, level: Level) -> str:
+        """Return how far an award has come; a decision stands until another replaces it."""
+        if (decision := self.decisions.get(level)) is not None:
+            return "CANCELLED" if decision.cancelled else decision.outcome
+        if any(proposed == level for _, proposed in self.proposals):
+            return "PROPOSED"
+        return "NOMINATED" if self.is_nominated(level) else "PREPARED"
+
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one return for each event
         """Return the award as one more event leaves it."""
         at = recorded.position

@@ -375,9 +375,11 @@ class Dispute(State, kind="dispute", called="ý kiến khác nhau {1}, năm {0}"
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the disagreement as one more event leaves it."""
-        state = self._moved(recorded)
+        """Return the disagreement as one more event leaves it; without its raising, none counts."""
         facts = recorded.facts
+        if self.matter is None and not isinstance(facts, DisagreementRaised):
+            return self
+        state = self._moved(recorded)
         matter = facts.matter if isinstance(facts, DisputeEvent) else self.matter
         return replace(state, matter=matter, positions=(*self.positions, recorded.position))
 

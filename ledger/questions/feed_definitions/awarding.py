@@ -3,13 +3,12 @@
 # ruff: noqa: S608 — our own text
 
 from collections.abc import Iterator
-from datetime import date
 from typing import Any
 
 from psycopg import Connection
 
 from ledger.aggregates.award.procedure import FileState
-from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now, verdicts
@@ -39,25 +38,25 @@ from ledger.questions.feed_definitions.shared_columns import (
     name_of,
 )
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
-from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
+from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
-_ON_UNITS = ("scorecard", "conduct", "matter", "party-rating")
+_ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
 """The kinds of streams from which a unit gets its first rows in the eligibility feed."""
 
 
 def _former_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
-    """Yield seasons with the awards that their units had rows for before an adoption."""
+    """Yield seasons with the awards that their units had rows for under another regulation.
+
+    An adoption ends that, and so does declaring one an error.
+    """
     journal = ledger.journal
     for stream, history in journal.below("season/", until=cut).items():
-        season = stream.partition("/")[2]
-        for n, recorded in enumerate(history):
-            if not isinstance(recorded.facts, RegulationAdopted):
-                continue
-            before = ledger.regulations.of(Season.folded(stream, history[:n]), date.max)
-            gone = {*before.requestable} - {
-                *ledger.regulations.by_id(recorded.facts.regulation).requestable
-            }
-            then = Cut(recorded.position)
+        season, before = stream.partition("/")[2], set[str]()
+        for n, recorded in enumerate(history, start=1):
+            adopted = Season.folded(stream, history[:n]).regulations
+            rules = [ledger.regulations.by_id(one.regulation) for one in adopted] or [regulation()]
+            now, then = {code for one in rules for code in one.requestable}, Cut(recorded.position)
+            gone, before = before - now, now
             if gone and any(journal.streams(f"{kind}/{season}/", then) for kind in _ON_UNITS):
                 yield from ((season, code) for code in gone)
 
@@ -70,7 +69,7 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
     with the awards that an adoption took from it.
     """
     offered = ledger.regulations.offered()
-    former = list(_former_awards(ledger, cut)) if len(offered) > len(SHIPPED) else []
+    former = list(_former_awards(ledger, cut))
     return {
         "seasons": [season for season, _ in former],
         "former": [code for _, code in former],
@@ -152,15 +151,14 @@ ELIGIBILITY = declare(
     present="headline",
     # Awards of a regulation that the season had before stay as deleted rows.
     select=f"""{sql.PLACED}
-      select x.season, x.unit, r.requested, greatest(x.moved, p.moved) as position, {sql.OF_UNIT}
+      select x.season, x.unit, r.requested, greatest(x.moved, n.position, p.moved) as position,
+        {sql.OF_UNIT}
       from (
         select season, unit, max(position) as moved from (
           select season, unit, position from {{at}}score
           union all select season, unit, position from {{at}}eligibility_fact where unit <> ''
-          union all select s.season, s.unit, f.position from {{at}}eligibility_fact f
-          join {{at}}score s on s.season = f.season where f.unit = ''
         ) x where {sql.in_season("x")} group by season, unit
-      ) x join (
+      ) x left join {{at}}eligibility_fact n on n.season = x.season and n.unit = '' join (
         select distinct season, requested from {{at}}eligibility_fact f
         left join json_array_elements(facts::json -> 'adopted') adopted on true
         join unnest(%(rules)s::text[], %(requests)s::text[]) r (regulation, requested)

@@ -96,7 +96,7 @@ _RANKED = f"""
     max(moved) over (partition by season, cluster) as moved
   from (
     select distinct on (c.season, m.cluster, c.unit) c.season, m.cluster, c.unit,
-      s.stage, s.self, s.review, s.agreed, s.council, {WHOLE} as figure,
+      nullif(s.stage, 'EMPTY') as stage, s.self, s.review, s.agreed, s.council, {WHOLE} as figure,
       s.whole_layer as layer, s.lacking, nullif(s.whole_sum, {WHOLE}) as uncut,
       round((case when n.regulation = any(%(capped)s) then {WHOLE} else s.whole_sum end)
         ::numeric(40, 20) / s.scale, 16) as ranks_by,
@@ -158,9 +158,7 @@ STANDINGS = declare(
     name_of("stage", "Tên bước của phiếu chấm điểm", listed(CardStage)),
     LAYER_NAME,
     name_of("grade", "Tên mức xếp loại", _grade),
-    FeedColumn(
-        "percent", "decimal", "Tổng điểm hiện hành so với thang điểm; để so sánh các thang", "%"
-    ),
+    FeedColumn("percent", "decimal", "Tổng điểm hiện hành so với thang điểm, làm tròn xuống", "%"),
     text(
         "previous_season",
         "Mã năm thi đua gần nhất trước đó, cùng hội đồng và cùng loại; trống nếu không có",
@@ -171,7 +169,8 @@ STANDINGS = declare(
       earlier as materialized ({_BEFORE})
       select r.*, greatest(r.moved, p.moved, c.moved, o.moved) as position, {sql.OF_SEASON},
         p.unit_name, c.name as cluster_name, {sql.of_set("p")}, o.previous_season,
-        o.previous_season_name, round(r.figure * 100 / r.out_of, 2) as percent
+        o.previous_season_name,
+        (floor(r.figure * 10000 / r.out_of) / 100)::numeric(9, 2) as percent
       from ranks r left join cards p on p.season = r.season and p.unit = r.unit
       left join named c on c.code = r.cluster left join earlier o on o.season = r.season""",
 )

@@ -103,7 +103,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
     histories = _awards(of)
     if any(histories.values()) and depends_on_cluster(of.rules):
-        placing = _placing(of)
+        placing = placing_in(of)
         quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
         yield from _outside(of, placing)
     states = {unit: Award(stream=f"award/{of.code}/{unit}") for unit in histories}
@@ -121,7 +121,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         yield _over(of, level, quotas[level], first, None)
 
 
-def _placing(of: Dossier) -> Placing:
+def placing_in(of: Dossier) -> Placing:
     """Return the grades and awards that the rules give the cluster as things stand."""
     units = [unit for unit, left_on in of.members if left_on is None]
     known = {unit: known_in_memory(of.streams, of.code, unit) for unit in units}

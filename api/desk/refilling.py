@@ -1,0 +1,142 @@
+"""Refilling (điền lại): the form of an act as it was filled in, read back from its events.
+
+Forms forget what was typed once it is recorded, since it may have to be erased. Most fields of an
+event are called like those of its act, and its stream names the rest.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, get_args, get_origin
+
+from pydantic import BaseModel
+
+from api.desk.fields import GIVEN, SEEN, Filled, plain, variants
+from api.desk.filled import typed_from
+from api.desk.hats import Hat
+from api.desk.rows import APART
+from api.desk.sheets import new_form
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.falling import DERIVED
+from ledger.acts.scope import named_by_stream, scope_of
+from ledger.desk.forms import Typed
+from ledger.events import AnyRecorded
+from ledger.fields import STREAM, fields_with
+from ledger.ledger import Ledger
+
+Known = dict[str, Any]
+
+_OTHER_NAMES = {
+    "after": ("points", "level", "to"), "season": ("for_season",), "as_head": ("of_head",),
+    "reprimand": ("batch",), "delegates": ("attendance",), "ground": ("inspection",),
+    "code": ("inspection", "discipline", "prosecution", "shortcoming", "replacement", "matter"),
+}  # fmt: skip
+"""What acts call a field of an event."""
+_OWN_CODE = ("code", "body", "organisation", "person", "batch", "group")
+"""What acts call the last part of a stream's id."""
+_ROW_IS_ABOUT = ("unit", "criterion", "organisation", "cluster")
+
+
+class Refilled(NamedTuple):
+    """An act, what it concerns, and its fields."""
+
+    act: str
+    place: Mapping[str, str]
+    typed: Typed
+
+
+def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
+    """Return the act by which a role records such events; None if it has none, as for an upload."""
+    own = [r for r in events if not isinstance(r.facts, DERIVED)]
+    topics = [r.topic.rpartition(".")[0] for r in own]
+    acts = [a for a in ACTIONS.values() if topics and topics[0] in a.records and hat.may(a.name)]
+    if own[1:] and own[0].topic.endswith((".registered.v1", ".established.v1", ".opened.v1")):
+        return None
+
+    def fit(act: Action) -> tuple[int, bool, int]:
+        is_on_many = not {"unit", "organisation"} & {*act.parameters}
+        return len({*act.records} & {*topics}), is_on_many == bool(own[1:]), -len(act.records)
+
+    return max(acts, key=fit, default=None)
+
+
+def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
+    """Return an act's form with what its events say, over what a new one proposes."""
+    known = [_known(r) for r in events if not isinstance(r.facts, DERIVED)]
+    first = events[0]
+    whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
+    for one in reversed(known):
+        whole |= one
+    whole |= {"on": first.on if first.dated else None, "on_behalf_of": first.on_behalf_of}
+    if "units" not in whole:
+        whole["units"] = tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one))
+    place = {name: str(whole.get(name, "")) for name in action.parameters}
+    typed = [*new_form(ledger, hat.actor, action, place)]
+    for name, field in action.body.model_fields.items():
+        if item := _row_model(field.annotation):
+            rows = [dict(row) for row in whole[name]] if name in whole else _rows(item, known)
+            typed = _with_rows(typed, name, item, rows)
+        elif name in whole and name != SEEN:
+            others = [(n, v) for n, v in typed if n.partition(".")[0] != name]
+            typed = [*others, *_fields(action.body, {name: whole[name]}, "")]
+    return Refilled(action.name, place, typed)
+
+
+def _known(recorded: AnyRecorded) -> Known:
+    """Return what an event says, under the names that acts have for it."""
+    facts = {name: value for name, value in recorded.facts if value is not None}
+    streams = fields_with(type(recorded.facts), STREAM)
+    facts |= {name: facts[name].rpartition("/")[2] for name in streams if name in facts}
+    if "reprimand_code" in facts:
+        facts["document"] = facts["reprimand_code"]
+    matter = dict(facts.pop("matter", ()))
+    known = dict.fromkeys(_OWN_CODE, recorded.stream.rpartition("/")[2])
+    return known | _renamed(matter | facts) | named_by_stream(recorded.stream)
+
+
+def _renamed(facts: Known) -> Known:
+    others = {other: v for name, v in facts.items() for other in _OTHER_NAMES.get(name, ())}
+    return others | facts
+
+
+def _row_model(annotation: Any) -> type[BaseModel] | None:  # noqa: ANN401 — any annotation
+    bare = plain(annotation)
+    item = plain(get_args(bare)[0]) if get_origin(bare) is tuple else None
+    return item if isinstance(item, type) and issubclass(item, BaseModel) else None
+
+
+def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
+    """Return as rows the events that say most of what a row has, and all that it needs."""
+    needed = {name for name, field in item.model_fields.items() if field.is_required()} - {SEEN}
+    fitting = [one for one in known if needed <= one.keys()]
+    shared = [len(item.model_fields.keys() & one.keys()) for one in fitting]
+    return [one for one, n in zip(fitting, shared, strict=True) if n >= max(shared) - 1]
+
+
+def _with_rows(
+    typed: Typed, name: str, item: type[BaseModel], rows: Sequence[Known]
+) -> list[tuple[str, str]]:
+    """Return a form with rows in a list; each takes the place of the proposed one that it is about."""
+    filled, about = Filled(typed), [n for n in _ROW_IS_ABOUT if n in item.model_fields]
+    numbers = filled.rows(name) if about or not rows else []
+    proposed = {tuple(filled.value(f"{name}.{n}.{a}") for a in about): n for n in numbers}
+    fields = [(n, v) for n, v in typed if numbers or not n.startswith(f"{name}.")]
+    for nth, row in enumerate(rows, start=1):
+        key = tuple(str(row.get(a) or "") for a in about)
+        n = proposed.pop(key) if about and key in proposed else max(numbers or [0]) + nth * APART
+        begins = f"{name}.{n}."
+        fields = [(f, v) for f, v in fields if not f.startswith(begins) or f == begins + GIVEN]
+        fields += _fields(item, _renamed(row), begins)
+    return fields
+
+
+def _fields(model: type[BaseModel], known: Known, begins: str) -> Iterator[tuple[str, str]]:
+    """Yield the fields of a model that are known; points that are computed were never typed."""
+    for name, field in model.model_fields.items():
+        value = known.get(name)
+        is_computed = name == "points" and known.get("computed") and not field.is_required()
+        if value is None or name == SEEN or is_computed:
+            continue
+        if (item := _row_model(field.annotation)) and not variants(field.annotation):
+            for n, row in enumerate(value):
+                yield from _fields(item, dict(row), f"{begins}{name}.{n}.")
+        else:
+            yield from typed_from(value, begins + name)

@@ -1,0 +1,33 @@
+"""Links to «Sửa sai»: who is led to the correction of an event. The act decides the rest."""
+
+from typing import Protocol
+
+from ledger.actors import Role
+from ledger.acts.errors import ABOVE_THE_LOCK, FINAL
+from ledger.ledger import Ledger
+from ledger.questions.present_roles import PresentRole, at_work
+
+
+class Author(Protocol):
+    """Who recorded an event."""
+
+    @property
+    def body(self) -> str:
+        """Return the body."""
+
+    @property
+    def role(self) -> str:
+        """Return the role."""
+
+
+def role_to_mend(ledger: Ledger, person: str, stream: str, by: Author | None) -> PresentRole | None:
+    """Return the role in which a person corrects an event: its author's, else one above it."""
+    kind, _, rest = stream.partition("/")
+    if kind in FINAL:
+        return None
+    today, above = ledger.today(), {Role.ADMIN} if kind == "role" else ABOVE_THE_LOCK
+    roles = at_work(ledger, person, today).roles
+    if by and by.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
+        roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
+    own = (r for r in roles if by and (r.body, r.role) == (by.body, by.role))
+    return next((r for r in roles if r.role in above), None) or next(own, None)

@@ -1,0 +1,229 @@
+"""Acts as people fill them in on the desk's forms: any act of the table, in any ledger.
+
+The clerk knows no act by heart. It takes the place, the proposals and the choices that the act's
+form offers, types something into the rest, and mends what the form then says is wrong.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from contextvars import copy_context
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from hashlib import sha256
+from random import Random
+
+from api.desk.fields import GIVEN, Filled, FormField, drawn
+from api.desk.places import chosen
+from api.desk.proposals import proposed
+from api.desk.trying import place_for, tried
+from ledger.actors import Actor
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.steps import present_scopes, rights_among
+from ledger.desk.choices import Choices
+from ledger.desk.forms import Form
+from ledger.fields import example_of
+from ledger.ledger import Ledger
+from ledger.questions.directory import people
+from ledger.questions.present_roles import at_work
+from ledger.refusals import LedgerError
+from ledger.values import viet_day
+from tests.season.oracle import Put
+from tests.season.starts import REGULATIONS
+
+NOT_REACHED = {
+    "log.begin": "needs a ledger from before signed entries; tests/format_1",
+    "app-key.replace": "needs a second key on the service's disk; tests/format_1",
+}
+"""The acts that no walk puts, and why."""
+
+THE_YEAR = (
+    *["scorecard.submit", "scorecard.enter"] * 4, "cluster.submit-scores", "reprimand.forward",
+    "cluster.open-reviews", "party-rating.record-units", "cluster.score", "scorecard.adjust",
+    "cluster.adjust", "scorecard.apply-reprimand", "cluster.confirm-changes",
+    "cluster.complete-reviews", "cluster.notify-results", "dispute.raise", "guidance.issue",
+    "cluster.hold-preparatory", "dispute.escalate", "cluster.verify-scores", "dispute.decide",
+    "conduct.confirm-conditions", "cluster.hold-conference", "award.nominate", "grade.decide-all",
+    "grade.decide", "cluster.receive-files", "cluster.find-standards", "cluster.publish-awards",
+    "award.propose-all", "inquiry.ask", "award.decide-all", "award.cancel", "inquiry.answer",
+)  # fmt: skip
+"""The main line of a year. Half of all acts follow it, so that a walk comes far."""
+SHARES = (100, 97, 93, 90, 90, 86, 80)
+"""Of a hundred points, how many a criterion gets."""
+TRIES = 4
+
+
+def roles_today(ledger: Ledger) -> list[Actor]:
+    """Return everybody in each role that they hold today."""
+
+    def ask() -> list[Actor]:
+        ledger.kept.look()
+        return [
+            Actor(person=one.person, body=role.body, role=role.role)
+            for one in people(ledger)
+            for role in at_work(ledger, one.person, ledger.today()).roles
+        ]
+
+    return copy_context().run(ask)  # the cache is for this context only
+
+
+class Clerk:
+    """Somebody who sits at every desk of a ledger in turn."""
+
+    def __init__(self, rng: Random, ledger: Ledger, left_out: frozenset[str]) -> None:
+        self.rng, self.ledger, self.typed = rng, ledger, 0
+        never = {*left_out, *NOT_REACHED, "event.declare-error"}  # the walk declares errors itself
+        self.acts = [name for name in ACTIONS if name not in never]
+        self.year = [name for name in THE_YEAR if name in self.acts]
+        self.near: Sequence[str] = ()
+
+    def next(self, near: Sequence[str] = (), act: str = "") -> Put | None:
+        """Return an act that its form found nothing wrong with, about `near` codes if it can."""
+        self.near = near
+        return copy_context().run(self._next, act)
+
+    def _next(self, wanted: str) -> Put | None:
+        self.ledger.kept.look()
+        everybody = roles_today(self.ledger)
+        for _ in range(1 if wanted else 3):
+            in_line = self.year and not self.near and self.rng.random() < 0.5
+            act = wanted or (self.year.pop(0) if in_line else self.rng.choice(self.acts))
+            allowed = [by for by in everybody if self._may(by, act)]
+            self.rng.shuffle(allowed)
+            allowed.sort(key=lambda by: by.body not in self.near)
+            for by in (allowed * 2)[:3]:
+                with suppress(LedgerError):  # a page would say so
+                    if put := self._filled_in(by, ACTIONS[act]):
+                        return put
+        return None
+
+    def _may(self, by: Actor, act: str) -> bool:
+        return any(r.role is by.role for r in rights_among(present_scopes(self.ledger, by), act))
+
+    def _filled_in(self, by: Actor, action: Action) -> Put | None:
+        asked: dict[str, str] = {}
+        while (place := chosen(self.ledger, by, action, asked)).asked and not place.lacking:
+            field = place.asked[0]
+            if field.name in asked:
+                return None
+            asked[field.name] = self._one_of(field) or field.value or place.asked[-1].value
+        if place.lacking:
+            return None
+        where = {name: place.codes[name] for name in action.parameters}
+        choices = Choices(self.ledger, by, action, place.codes)
+        typed, faults = proposed(action, choices, place.codes), {}
+        head = self.ledger.journal.head()[0]
+        for _ in range(TRIES):
+            fields = drawn(action.body, Filled(typed, faults), choices=choices)
+            typing = _Typing(self, action, choices, Filled(typed), first=not faults)
+            typed = [*typing.all(fields)]
+            form = Form("", by, action.name, where, typed, 0, datetime.now(UTC), None, head)
+            found = tried(self.ledger, form)
+            if not (faults := found.faults):
+                body = found.body.model_dump(exclude_unset=True)
+                path = action.located(place_for(self.ledger, form, found.body))
+                who = by.person, by.body, by.role.value
+                return Put(action.name, path, body, who, body.pop("on", None))
+        return None
+
+    def _one_of(self, field: FormField) -> str:
+        known = [code for code in field.choices if code]
+        near = [code for code in known if code in self.near]
+        if "" in field.choices and field.kind == "select" and not near and self.rng.random() < 0.5:
+            return ""
+        return self.rng.choice(near or known or [""])
+
+
+class _Typing:
+    """One round of filling in a form: at first all of it, then what is wrong."""
+
+    def __init__(
+        self, clerk: Clerk, action: Action, choices: Choices, filled: Filled, *, first: bool
+    ) -> None:
+        self.clerk, self.rng, self.action, self.choices = clerk, clerk.rng, action, choices
+        self.filled, self.first = filled, first
+
+    def all(self, fields: Sequence[FormField], *, wanted: bool = True) -> Iterator[tuple[str, str]]:
+        for field in fields:
+            needed = bool(field.faults) or (wanted and field.required and not field.filled)
+            chance = 0.85 if field.kind == "document" or field.name.endswith("reason") else 0.2
+            may = wanted and self.first and not field.seldom and not field.filled
+            yield from self.field(field, anew=needed or (may and self.rng.random() < chance))
+
+    def field(self, field: FormField, *, anew: bool) -> Iterator[tuple[str, str]]:
+        if field.kind in {"document", "record"}:
+            yield from self.all(field.parts, wanted=anew or field.filled)
+        elif field.kind == "rows":
+            yield from self.rows(field, anew=anew)
+        elif field.kind in {"union", "fold"}:
+            yield from self.all(field.parts, wanted=False)
+        elif field.kind in {"checks", "ordered"}:
+            known = [*field.choices]
+            many = self.rng.choice((1, 2, len(known), len(known)))
+            marked = self.rng.sample(known, min(many, len(known))) if anew else field.values
+            yield from ((field.name, code) for code in marked)
+        elif field.kind != "upload":
+            dropped = field.faults and field.value and not field.required and self.rng.random() < 0.5
+            if not dropped:
+                yield field.name, self.value(field) if anew else field.value
+
+    def rows(self, field: FormField, *, anew: bool) -> Iterator[tuple[str, str]]:
+        for row in field.rows:
+            if row.is_wrong and field.rows[1:] and self.rng.random() < 0.3:
+                continue
+            filled = self.filled.is_filled(f"{field.name}.{row.number}.")
+            wanted = anew or filled or (self.first and field.required) or row.is_wrong
+            yield f"{field.name}.{row.number}.{GIVEN}", row.given
+            yield from self.all(row.fields, wanted=wanted)
+
+    def value(self, field: FormField) -> str:  # noqa: PLR0911 — one case for each kind of field
+        if field.choices:
+            return self.clerk._one_of(field)
+        match field.kind:
+            case "hidden" | "address":
+                return field.value
+            case "check":
+                return "1"
+            case "day":
+                return viet_day(self.day(field.name))
+            case "month":
+                return f"{self.day(field.name):%m/%Y}"
+            case "points":
+                return str(self.points(field.name)).replace(".", ",")
+            case "count" | "event":
+                return str(self.rng.choice((1, 1, 3, 5)))
+        return self.text(field.name)
+
+    def day(self, name: str) -> date:
+        ahead = name.endswith(("to_day", "last_day", "until", "due", "deadline", "ends_on"))
+        days = self.rng.choice((0, 0, 1, 9, 40))
+        return self.clerk.ledger.today() + timedelta(days=days if ahead else -days)
+
+    def points(self, name: str) -> Decimal:
+        row = name.rpartition(".")[0] + "." * ("." in name)
+        unit = self.filled.value(f"{row}unit") or self.choices.one_unit
+        leaves = (self.choices.leaves_of(unit) if unit else None) or self.choices.leaves
+        leaf = leaves.get(self.filled.value(f"{row}criterion"))
+        if leaf is None:
+            return Decimal(self.rng.choice((0, 1, 10)))
+        if leaf.type == "penalty":
+            return -min(leaf.max, Decimal(self.rng.choice((0, 0, 1, 2))))
+        points = leaf.max * self.rng.choice(SHARES) / 100 - self.rng.choice((0, Decimal("0.01")))
+        return max(points, Decimal(0)).quantize(Decimal("0.01"))
+
+    def text(self, name: str) -> str:
+        self.clerk.typed += 1
+        last, n = name.rpartition(".")[2], f"{self.clerk.ledger.journal.head()[0]}{self.clerk.typed}"
+        own = {
+            "printed": f"Quyết định số {n}/QĐ-UBND",
+            "name": f"Tên {n}",
+            "code": f"M{n}",
+            "measured": "100",
+            "text": self.rng.choice(REGULATIONS).replace('\nid = "', f'\nid = "q{n}-', 1),
+        }
+        if last.endswith(("sha256", "mark")):
+            return sha256(n.encode()).hexdigest()
+        field = self.action.body.model_fields.get(name)
+        example = example_of(field) if field else None
+        if isinstance(example, list):
+            example = example[0]
+        return own.get(last) or str(example or f"Nội dung {n}")

@@ -1,0 +1,323 @@
+"""The laws that hold along every walk.
+
+A law is a function under `@law` that yields probes: calls that take the walk and assert something.
+`whole` asks for all of them; otherwise it yields a few, about the events in `near` if it can. A
+probe that fails is run again on ever shorter walks, so it takes all that it needs as arguments.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, suppress
+from dataclasses import asdict
+from decimal import Decimal
+from functools import partial
+from io import BytesIO
+from typing import Any
+from urllib.parse import parse_qsl
+
+from openpyxl import load_workbook
+
+from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.documents.drawing import Drawing, WantedPaper
+from ledger.documents.kinds import PaperKind
+from ledger.documents.office import OfficeSettings
+from ledger.events import AnyRecorded, standing
+from ledger.ledger import Ledger
+from ledger.questions.award_register import AWARD_STATUSES, award_register
+from ledger.questions.calendar import calendar, findings_of_season
+from ledger.questions.directory import directory
+from ledger.questions.dispute import dispute
+from ledger.questions.dispute_list import disputes
+from ledger.questions.eligibility import eligibility
+from ledger.questions.feeds import FEEDS, whole_feed
+from ledger.questions.scorecard import scorecard
+from ledger.questions.standings import standings
+from ledger.refusals import LedgerError
+from ledger.season_reports.query import REPORTS, season_report
+from ledger.values import viet
+from tests.opening import open_ledger
+from tests.pages.reading import Read
+from tests.reporting.reading import copied, fed
+from tests.season.comparing import same
+from tests.season.readers import Addresses
+
+Probe = Callable[[Any], None]
+Law = Callable[[Any, Sequence[AnyRecorded], bool], Iterator[Probe]]
+LAWS: list[Law] = []
+
+
+def law(check: Law) -> Law:
+    LAWS.append(check)
+    return check
+
+
+def few(walk: Any, things: Sequence[Any], many: int, *, whole: bool) -> Sequence[Any]:
+    return things if whole else walk.sampling.sample(things, min(many, len(things)))
+
+
+def clusters_of(ledger: Ledger) -> list[tuple[str, str]]:
+    return [(s.season, c.cluster) for s in directory(ledger).seasons for c in s.clusters]
+
+
+def rows_of(ledger: Ledger, feed: str, **only: str) -> list[dict[str, Any]]:
+    with whole_feed(ledger, feed, **only) as whole:
+        return [row for row in whole.rows if not FEEDS[feed].is_deleted(row)]
+
+
+def alike(what: str, ours: Sequence[Any], theirs: Sequence[Any]) -> None:
+    """Expect the same rows in any order; say only those that differ."""
+    left, right = Counter(map(repr, ours)), Counter(map(repr, theirs))
+    more, fewer = ("\n".join([*one][:3]) for one in (left - right, right - left))
+    assert left == right, f"{what}: only here\n{more}\nonly there\n{fewer}"
+
+
+# 1. Nothing answers 5xx
+
+
+@law
+def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+    addresses = Addresses(walk.ledger, walk.sampling, near)
+    for person, address in addresses.every() if whole else addresses.some(4):
+        yield partial(answers, person, address)
+
+
+def answers(person: str, address: str, walk: Any) -> None:
+    response = walk.readers.get(person, address)
+    assert response.status_code < 500, f"{address} answers {person} {response.status_code}"
+    if response.status_code == 200 and address.startswith(("/seasons/", "/v1/seasons/")):
+        walk.readers.seen.append((person, address))
+
+
+# 2. A mistake that is taken back leaves nothing in the present
+
+
+@law
+def a_mistake_leaves_nothing(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+    if walk.is_mended:
+        whole = walk.is_over
+        feeds = few(walk, [name for name in FEEDS if name != "changes"], 1, whole=whole)
+        yield from (partial(as_if_never, partial(rows_of, feed=name)) for name in feeds)
+        yield partial(as_if_never, _seasons)
+        for of in few(walk, clusters_of(walk.ledger), 1, whole=whole):
+            yield from (partial(as_if_never, partial(read, *of)) for read in (_ranks, _duties))
+        for season in few(walk, [s.season for s in directory(walk.ledger).seasons], 1, whole=whole):
+            for read in (_findings, _awards, _disputes):
+                yield partial(as_if_never, partial(read, season))
+            for name in few(walk, [*REPORTS], 1, whole=whole):
+                yield partial(as_if_never, partial(_report, season, name))
+
+
+def as_if_never(read: Callable[[Ledger], Sequence[Any]], walk: Any) -> None:
+    if walk.is_mended:
+        both = ([_present(row) for row in read(one)] for one in (walk.ledger, walk.twin.ledger))
+        alike(f"{read} with the mistakes, and without", *both)
+
+
+def _seasons(ledger: Ledger) -> Sequence[Any]:
+    return directory(ledger).seasons
+
+
+def _ranks(season: str, cluster: str, ledger: Ledger) -> Sequence[Any]:
+    return standings(ledger, season, cluster).rows
+
+
+def _duties(season: str, cluster: str, ledger: Ledger) -> Sequence[Any]:
+    return calendar(ledger, season, cluster).duties
+
+
+def _findings(season: str, ledger: Ledger) -> Sequence[Any]:
+    return [f for f in findings_of_season(ledger, season).findings if f.finding not in _OF_FLAGS]
+
+
+def _awards(season: str, ledger: Ledger) -> Sequence[Any]:
+    register = award_register(ledger, season)
+    return [*register.structure, *register.awards]
+
+
+def _disputes(season: str, ledger: Ledger) -> Sequence[Any]:
+    return disputes(ledger, season).disputes
+
+
+def _report(season: str, name: str, ledger: Ledger) -> Sequence[Any]:
+    return season_report(ledger, season, name).rows
+
+
+_OF_FLAGS = {"MOVED_AFTER_AWARD"}
+_HISTORY = re.compile(r"positions?|\w+_at|cured_by|done_by|rests_on|decided|\w*flagged|moved_by|points_on")
+"""Fields that point into the history, or flag an award."""
+
+
+def _present(value: Any) -> Any:
+    """Return an answer without positions, which differ between the two ledgers."""
+    if hasattr(value, "model_dump"):
+        value = value.model_dump()
+    elif hasattr(value, "__dataclass_fields__"):
+        value = asdict(value)
+    if isinstance(value, dict):
+        return {name: _present(v) for name, v in value.items() if not _HISTORY.fullmatch(name)}
+    if isinstance(value, list | tuple):
+        return [_present(one) for one in value]
+    return re.sub(r"kiện số \d+(, \d+)*", "kiện", value) if isinstance(value, str) else value
+
+
+# 3. Whoever follows has what a fresh reader has
+
+
+@law
+def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+    yield from (partial(follows, one) for one in few(walk, walk.feeds, 1, whole=walk.is_over))
+    many = 12 if whole else walk.sampling.choice((0, 1))
+    for person, address in few(walk, walk.readers.seen[-12:], many, whole=False):
+        yield partial(is_not_stale, person, address)
+    if walk.is_over or walk.sampling.random() < 0.1:
+        yield reports_are_the_feeds
+    if walk.is_over:
+        yield is_verified
+
+
+def follows(feed: str, walk: Any) -> None:
+    name, _, only = feed.partition("?")
+    fresh = rows_of(walk.ledger, name, **dict(parse_qsl(only)))
+    both = ([r | {"position": 0} for r in rows] for rows in (walk.readers.follow(feed).values(), fresh))
+    alike(f"a follower of {feed}, and a fresh reader", *both)
+
+
+def is_not_stale(person: str, address: str, walk: Any) -> None:
+    cached = walk.readers.get(person, address)
+    with closing(open_ledger(walk.stand.service, pool=2)) as anew:
+        anew.today = walk.ledger.today
+        fresh = walk.readers.get(person, address, anew)
+    assert cached.status_code == fresh.status_code, address
+    if fresh.status_code == 200 and fresh.headers["content-type"].startswith(_TEXTS):
+        both = (re.split(r"\n|},", one.text) for one in (cached, fresh))
+        alike(f"{address} from the cache, and anew", *both)
+
+
+_TEXTS = ("text/", "application/json")
+
+
+def reports_are_the_feeds(walk: Any) -> None:
+    walk.readers.keep_reports(walk.stand.service)
+    there, fresh = copied(walk.stand.owner), fed(walk.ledger)
+    for name, rows in there.items():
+        alike(f"reports.{name}, and its feed", [*map(sorted, rows)], [*map(sorted, fresh[name])])
+
+
+def is_verified(walk: Any) -> None:
+    """This also rebuilds the read models, and compares them."""
+    walk.stand.check()
+
+
+# 4. One figure everywhere
+
+
+@law
+def one_figure_everywhere(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+    clusters = clusters_of(walk.ledger)
+    probes = [partial(probe, *of) for of in clusters for probe in (totals, verdicts, printed)]
+    for season in dict(clusters):
+        probes += [partial(disagreements, season), partial(awards, season)]
+    yield from few(walk, probes, 4 if walk.is_over else 1, whole=whole)
+
+
+def totals(season: str, cluster: str, walk: Any) -> None:
+    """Totals, ranks and per cents: standings, cards, feed, report and the verdict's sentence."""
+    ledger = walk.ledger
+    fed_rows = {r["unit"]: r for r in rows_of(ledger, "standings", season=season, cluster=cluster)}
+    reported = {r.unit: r for r in season_report(ledger, season, "years").rows}
+    for row in standings(ledger, season, cluster).rows:
+        of, fed_row = f"{row.unit} in {season}", fed_rows.get(row.unit, {})
+        figure = None if row.figure is None else f"{row.figure:.2f}"
+        same(f"feed of {of}", (fed_row.get("figure"), fed_row.get("rank")), (figure, row.rank))
+        if row.figure is None:
+            continue
+        layer = {"SELF": "own"}.get(row.layer, row.layer.lower())
+        card = scorecard(ledger, season, row.unit).totals
+        same(f"card of {of}", getattr(card, layer), row.figure)
+        percents = {Decimal(fed_row["percent"]), row.percent} - {None}
+        if row.rank:
+            same(f"report of {of}", reported[row.unit].points, row.figure)
+            percents.add(reported[row.unit].percent)
+        said = eligibility(ledger, season, row.unit).model_dump_json()
+        quoted = re.findall(rf"Tổng điểm {viet(row.figure)} \(([\d,]+) %", said)
+        percents |= {Decimal(one.replace(",", ".")) for one in quoted}
+        assert len(percents) == 1, f"per cent of {of}: {percents}"
+
+
+def verdicts(season: str, cluster: str, walk: Any) -> None:
+    """A unit's verdicts in its answer and in the feed."""
+    fed_rows = rows_of(walk.ledger, "eligibility", season=season, cluster=cluster)
+    for unit in {row["unit"] for row in fed_rows}:
+        found = eligibility(walk.ledger, season, unit)
+        if found.regulation == next(r["regulation"] for r in fed_rows if r["unit"] == unit):
+            alike(
+                f"verdicts on {unit} in {season}, and their feed",
+                [(v.requested, v.headline, v.award) for v in found.verdicts],
+                [(r["requested"], r["headline"], r["award"]) for r in fed_rows if r["unit"] == unit],
+            )
+
+
+def printed(season: str, cluster: str, walk: Any) -> None:
+    """Each ranked total stands on the cluster's page, in its workbook and on its papers."""
+    get, of = partial(walk.readers.get, walk.readers.anybody()), f"/seasons/{season}"
+    rows = [row for row in standings(walk.ledger, season, cluster).rows if row.rank]
+    table = Read(get(f"{of}/clusters/{cluster}/standings")).main.all("tr")
+    book = load_workbook(BytesIO(get(f"{of}/clusters/{cluster}/results.xlsx").content), data_only=True)
+    cells = [line for sheet in book for line in sheet.iter_rows(values_only=True)]
+    summary = None
+    with suppress(LedgerError):  # it is not drawn before its step
+        drawing = Drawing(walk.ledger, season, lambda _: OfficeSettings())
+        summary = repr(drawing.paper(WantedPaper(PaperKind.SUMMARY, cluster)))
+    for row in rows:
+        what = f"{row.figure} of {row.unit} in {season}"
+        own = [line for line in table if f"/units/{row.unit}/" in repr(line)]
+        assert any(viet(row.figure) in line.text for line in own), f"{what} is not on the page"
+        own = [line for line in cells if row.name in line]
+        assert any(float(row.figure) in line for line in own), f"{what} is not in the workbook"
+        assert summary is None or viet(row.figure) in summary, f"{what} is not on the summary"
+
+
+def disagreements(season: str, walk: Any) -> None:
+    """The stage of each disagreement, and how many have no result yet."""
+    listed = disputes(walk.ledger, season).disputes
+    stages = [(row.dispute, row.stage) for row in listed]
+    fed_rows = rows_of(walk.ledger, "disagreements", season=season)
+    alike("disagreements, and their feed", stages, [(r["code"], r["stage"]) for r in fed_rows])
+    for code, stage in stages:
+        same(f"stage of {code}", dispute(walk.ledger, season, code).stage, stage)
+    unended = sum(r.ending == "OPEN" for r in _report(season, "disagreements", walk.ledger))
+    same("without a result", unended, sum(stage in {"RAISED", "ESCALATED"} for _, stage in stages))
+    for address in (f"/seasons/{season}", f"/seasons/{season}/disputes") if listed else ():
+        page = Read(walk.readers.get(walk.readers.anybody(), address)).main.text
+        for said in re.findall(r"(\d+) ý kiến khác nhau (?:chưa|đang chờ) giải quyết", page):
+            same(f"unresolved on {address}", int(said), unended)
+
+
+def awards(season: str, walk: Any) -> None:
+    """The state of each award: register, feed and report, and the document of its last step."""
+    listed = award_register(walk.ledger, season).awards
+    fed_rows = rows_of(walk.ledger, "awards", season=season)
+    alike(
+        "awards, and their feed",
+        [(one.unit, one.level, one.status) for one in listed if one.status != "PREPARED"],
+        [(r["unit"], r["level"], r["status"]) for r in fed_rows if r["status"] in _BEGUN],
+    )
+    counted, reported = Counter(one.status for one in listed), _report(season, "awards", walk.ledger)
+    for column, statuses in _COUNTED.items():
+        there = sum(getattr(row, column) for row in reported)
+        same(f"{column} in the report", there, sum(counted[status] for status in statuses))
+    for row in fed_rows:
+        history = standing(walk.ledger.journal.history(f"award/{season}/{row['unit']}"))
+        steps = [r.facts for r in history if isinstance(r.facts, _STEPS)]
+        papers = [e.document.printed for e in steps if e.level == row["level"] and e.document]
+        same(f"document of {row['unit']}", row["document"], papers[-1] if papers else None)
+
+
+_BEGUN = AWARD_STATUSES.keys() - {"PREPARED"}
+_STEPS = (AwardNominated, AwardProposed, AwardDecided, AwardCancelled)
+_COUNTED = {
+    "granted": ("GRANTED",),
+    "waiting": ("NOMINATED", "PROPOSED", "DEFERRED"),
+    "not_granted": ("REFUSED", "CANCELLED"),
+}

@@ -1,0 +1,409 @@
+"""A walk: seeded acts of every role, with people's mistakes, under the laws of `laws.py`.
+
+A mistake is any accepted act. A few acts go on from it, and then it is taken back. A second
+ledger, the twin, gets every act except those, so it is a ledger in which the mistake never was.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from copy import deepcopy
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from functools import partial
+from random import Random
+from typing import Any
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.falling import falling
+from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.events import AnyRecorded, EnteredInError, voided
+from ledger.fields import EVENT, fields_with
+from ledger.questions.feeds import FEEDS
+from ledger.values import Value
+from tests.season.acts import Season
+from tests.season.clerk import Clerk, roles_today
+from tests.season.comparing import compare, compare_lineage, compare_year
+from tests.season.laws import LAWS, Probe, clusters_of
+from tests.season.mistakes import a_list, another_unit, spoilt
+from tests.season.oracle import Put
+from tests.season.playing import UNIT_LIST, follow_correction, set_up, to_both, told
+from tests.season.readers import Readers
+from tests.season.starts import Start, under_an_issued_one
+
+DECLARE = "event.declare-error"
+ERR, MEND = "a mistake begins", "the mistake is taken back"
+MISTAKES = 0.06
+"""How often a mistake is made in place of the next act."""
+
+
+@dataclass
+class Taken:
+    """An act that was put, and the positions of its events."""
+
+    act: Put
+    positions: Sequence[int] = ()
+
+    def __str__(self) -> str:
+        return f"{self.act} → {[*self.positions]}"
+
+
+Step = Taken | str
+
+
+class BrokenError(AssertionError):
+    """A law does not hold; `probe` shows it."""
+
+    def __init__(self, probe: Probe, cause: Exception) -> None:
+        super().__init__(f"{type(cause).__name__}: {cause}\nfound by {_said(probe)}")
+        self.probe = probe
+
+
+class Walk:
+    """A ledger under way. Without a twin it is only played, and no law is checked."""
+
+    def __init__(self, stand: Any, seed: int, start: Start = Start.SHIPPED, twin: Any = None):
+        self.stand, self.ledger, self.twin = stand, stand.ledger, twin
+        self.rng, self.sampling = Random(seed), Random(-seed)  # noqa: S311 — no secret
+        self.lawful, self.readers = twin is not None, Readers(stand.ledger)
+        self.steps: list[Step] = []
+        self.accepted: set[str] = set()
+        self.held: list[tuple[Put, list[AnyRecorded]]] | None = None
+        """The acts since a mistake began, which the twin has not got."""
+        self.mended, self.is_over = 0, False
+        self.history = set_up(self.ledger, seed) if start is Start.SHIPPED else None
+        if twin and self.history:
+            set_up(twin.ledger, seed)
+        for act in under_an_issued_one(seed) if start is Start.ISSUED else ():
+            for one in filter(None, (stand, twin)):
+                events, *_, says = told(one.ledger, act)
+                assert events, f"setting up: {says} {act}"
+        self.begun = self.ledger.journal.head()[0]
+        self.in_twin = {position: position for position in range(1, self.begun + 1)}
+        self.left_out = frozenset(self.rng.sample([*ACTIONS], self.rng.choice((0, 15, 40, 80))))
+        self.season = Season(self.rng, self.history, self.left_out) if self.history else None
+        self.clerk = Clerk(self.rng, self.ledger, self.left_out)
+        season, cluster = self.rng.choice(clusters_of(self.ledger))
+        filters = ("", "", f"season={season}", f"cluster={cluster}")
+        self.feeds = [f"{name}?{self.rng.choice(filters)}" for name in FEEDS]
+
+    @property
+    def is_mended(self) -> bool:
+        """Tell whether a mistake was taken back, and the twin has all else."""
+        return bool(self.twin and self.mended and self.held is None)
+
+    # The way
+
+    def go(self, length: int, *, whole: bool = False) -> Iterator[Step]:
+        """Put so many acts, and yield after each; `whole` checks every route at the end."""
+        pauses = set(self.rng.sample(range(length), min(length, 5)))
+        for n, step in enumerate(self._steps(length)):
+            self.take(step)
+            yield step
+            if n in pauses:
+                self.probe(partial(Walk.beside_the_oracle, on=self.season and self.season.day))
+        self.probe(Walk.to_the_end_with_the_oracle)
+        self.history = self.season = None
+        for _ in range(2):  # stored ledgers have errors on which something still rests
+            self.take(Taken(self.declaration(self._any_event())))
+        self.is_over = True
+        self.check(whole=whole)
+
+    def _steps(self, length: int) -> Iterator[Step]:
+        while sum(isinstance(step, Taken) for step in self.steps) < length:
+            if self.rng.random() > MISTAKES:
+                yield from self._next()
+                continue
+            yield ERR
+            yield from self._mistake()
+            goes_on = self.held and not (self.season and self.held[0][0].name == DECLARE)
+            for _ in range(self.rng.choice((0, 1, 3, 6)) if goes_on else 0):
+                yield from self._next(_codes(r for _, events in self.held for r in events))
+            yield MEND
+
+    def _next(self, near: Sequence[str] = ()) -> Iterator[Taken]:
+        act = self.season.next(near) if self.season else self.clerk.next(near)
+        yield from [Taken(act)] if act else []
+
+    def _mistake(self) -> Iterator[Taken]:
+        kind = self.rng.choice(("error", "error", "again", "unit", "list", *["slip"] * 5))
+        earlier = [s.act for s in self.steps if isinstance(s, Taken) and s.positions]
+        if kind == "error":
+            yield Taken(self.declaration(self._any_event(), self.rng.choice(_ALONG)))
+        elif kind == "again" and earlier:
+            yield Taken(replace(deepcopy(self.rng.choice(earlier[-20:])), version=None))
+        elif kind == "unit":
+            yield from map(Taken, another_unit(self))
+        elif kind == "list" and not self.season:
+            yield from map(Taken, a_list(self))
+        for _ in range(0 if self.held else 3):
+            if not self.held:
+                yield from (Taken(spoilt(self, step.act)) for step in self._next())
+
+    def _any_event(self) -> int:
+        """Return the position of an event; a rare kind is as likely as a common one."""
+        with self.ledger.glancing() as connection:
+            kinds = connection.execute(_BY_TOPIC).fetchall()
+        return self.rng.choice(self.rng.choice(kinds)[0])
+
+    def declaration(self, position: int, along: str | None = None) -> Put:
+        """Return the declaration that an event is an error, by somebody who may if there is one."""
+        author = self.ledger.journal.at(position).by
+        wanted = ("ADMIN",) if self.ledger.journal.at(position).stream[:5] == "role/" else _ABOVE
+        above = [by for by in roles_today(self.ledger) if by.role in wanted]
+        body = {"reason": "ghi nhầm"} | ({"along": along} if along else {})
+        day = self.season.day if self.season else None
+        acts = [
+            Put(DECLARE, {"position": position}, body, (by.person, by.body, by.role.value), day)
+            for by in self.rng.sample([author, *above], len(above) + 1)
+        ]
+        return next((act for act in acts if told(rehearsing(self.ledger), act)[0]), acts[0])
+
+    # One step
+
+    def take(self, step: Step) -> None:
+        self.steps.append(step)
+        if step == ERR:
+            self._release()
+            self.held = []
+        elif step == MEND:
+            self.probe(Walk.mend)
+        else:
+            self.probe(partial(Walk.put, step=step))
+
+    def put(self, step: Taken) -> None:
+        act = step.act
+        events = self._recorded(act)
+        step.positions = [recorded.position for recorded in events]
+        if events and self.held is not None:
+            self.held.append((act, events))
+        elif events:
+            self._to_twin(act, events)
+        if events and act.name == DECLARE:
+            self.check(events)
+
+    def _recorded(self, act: Put) -> list[AnyRecorded]:
+        if self.history and "along" not in act.body:
+            events = to_both(self.ledger, self.history, act)
+        elif (events := told(self.ledger, act)[0]) and self.history:
+            follow_correction(self.history, act, events)
+        self.accepted |= {act.name} if events else set()
+        return events
+
+    def mend(self) -> None:
+        """Take the mistake back, and whatever else went on from it that the twin would not take."""
+        if not self.held:
+            self.held = None
+            return
+        (mistake, made), *later = self.held
+        for feed in self.feeds if self.lawful else ():  # followers see the mistake
+            self.readers.follow(feed)
+        staying = _staying(self.ledger, made[0].position)
+        events = self._take_back(made)
+        if not events:  # it stays, so the twin makes it too
+            if self.season and mistake.name == DECLARE:
+                self.history = self.season = None
+            self._release()
+            return
+        self.held, self.mended = None, self.mended + 1
+        for act, own in later if self.twin else ():
+            self._after_the_mistake(act, own, mistake, staying)
+        self.check(events)
+
+    def _after_the_mistake(
+        self, act: Put, events: list[AnyRecorded], mistake: Put, staying: set[int]
+    ) -> None:
+        if not self.twin:
+            return
+        own = [r for r in events if not _is_computed(r)]
+        gone = voided([r for s in {r.stream for r in own} for r in self.ledger.journal.history(s)])
+        left = [r for r in own if r.position not in gone]
+        would, kind, says = self._in_twin(act)
+        is_same = [*map(_decided, own)] == [_decided(r) for r in would if not _is_computed(r)]
+        if left == own and is_same:
+            self._to_twin(act, events)
+            return
+        by_itself = DECLARE not in {mistake.name, act.name}
+        if left == own and kind not in {0, 403} and by_itself:
+            named = staying & {r.position for r in own}
+            assert named, f"{act}\nstays without a word, but rests on {mistake}: {says}"
+        if left and not self._take_back(left):
+            self.twin = None
+
+    def _take_back(self, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+        act = self.declaration(events[0].position, "ACT")
+        return self._recorded(act)
+
+    def _in_twin(self, act: Put) -> tuple[list[AnyRecorded], int, str]:
+        """Return what the twin would say to an act."""
+        if act.name == UNIT_LIST or (moved := renumbered(act, self.in_twin)) is None:
+            return [], 403 if act.name == UNIT_LIST else 404, "it names an event that never was"
+        try:
+            events, kind, _, says = told(rehearsing(self.twin.ledger), replace(moved, version=None))
+        except NotRehearsed:
+            return [], 0, ""
+        return events, kind, says
+
+    def _release(self) -> None:
+        held, self.held = self.held or (), None
+        for act, events in held:
+            self._to_twin(act, events)
+
+    def _to_twin(self, act: Put, events: Sequence[AnyRecorded]) -> None:
+        if not self.twin:
+            return
+        if (moved := renumbered(act, self.in_twin)) is None:
+            self.twin = None  # it is about the mistake itself, which the twin cannot know
+            return
+        there, _, _, says = told(self.twin.ledger, replace(moved, version=None))
+        if not there and act.name == DECLARE:
+            self.twin = None
+            return
+        assert there, f"{act}\nis refused where the mistakes never were: {says}"
+        ours, theirs = ([r.position for r in one if not _is_computed(r)] for one in (events, there))
+        self.in_twin |= dict(zip(ours, theirs, strict=False))
+
+    # What must hold
+
+    def probe(self, probe: Probe) -> None:
+        try:
+            probe(self)
+        except BrokenError:
+            raise
+        except Exception as cause:
+            raise BrokenError(probe, cause) from cause
+
+    def check(self, near: Sequence[AnyRecorded] = (), *, whole: bool = False) -> None:
+        """Check a sample of each law, or all."""
+        if not self.lawful or not roles_today(self.ledger):
+            return
+        meant = [r.facts.position for r in near if isinstance(r.facts, EnteredInError)]
+        near = self.ledger.journal.chosen(meant)
+        for law in LAWS:
+            for probe in law(self, near, whole):
+                self.probe(probe)
+
+    def beside_the_oracle(self, on: date | None) -> None:
+        if self.history:
+            compare(self.ledger, self.history)
+            compare_year(self.ledger, self.history, on)
+
+    def to_the_end_with_the_oracle(self) -> None:
+        if not (history := self.history):
+            return
+        compare_lineage(self.ledger, history)
+        for on in (date(2024, 1, 1) + timedelta(self.sampling.randrange(365)), date(2025, 2, 1)):
+            self.beside_the_oracle(on)
+        known = range(self.begun, len(history) + 1)
+        for upto in (*self.sampling.sample(known, min(3, len(known))), len(history)):
+            compare(self.ledger, history, upto)
+
+
+_BY_TOPIC = "select array_agg(at_position order by at_position) from reading.event group by topic order by topic"
+_ALONG = (None, None, "DEPENDENT", "ACT")
+_ABOVE = ("STANDING_BODY", "COUNCIL")
+_COMPUTED = {
+    "scorecard.line-recomputed.v1", "scorecard.recomputation-flagged.v1", "award.review-flagged.v1",
+}  # fmt: skip
+_POSITIONS = frozenset(
+    {"position", *(name for a in ACTIONS.values() for name in fields_with(a.body, EVENT))}
+)
+
+
+def _is_computed(recorded: AnyRecorded) -> bool:
+    return recorded.topic in _COMPUTED and recorded.facts.because_of < recorded.position
+
+
+def _decided(value: Any) -> Any:
+    """Return what an event says, without positions and without the total of its card."""
+    if isinstance(value, tuple):
+        return [_decided(one) for one in value]
+    if not isinstance(value, Value):
+        return value
+    if hasattr(value, "facts"):
+        return value.stream, value.topic, _decided(value.facts)
+    apart = {*fields_with(type(value), EVENT), "total"}
+    return {name: _decided(one) for name, one in value if name not in apart}
+
+
+def _staying(ledger: Any, position: int) -> set[int]:
+    """Return the events that the page of a correction names as staying, though they rest on it."""
+    return set(falling(ledger, position, "ACT").staying)
+
+
+def _codes(events: Any) -> list[str]:
+    named = (code for r in events for code in (*r.stream.split("/")[1:], *r.facts.concerns()))
+    return [*dict.fromkeys(named)]
+
+
+def _said(probe: Any) -> str:
+    if not isinstance(probe, partial):
+        return getattr(probe, "__name__", str(probe))
+    return f"{_said(probe.func)}({', '.join(map(_said, (*probe.args, *probe.keywords.values())))})"
+
+
+def renumbered(act: Put, positions: dict[int, int]) -> Put | None:
+    """Return an act that names the same events in another ledger; None if one is not there."""
+
+    def moved(value: Any, name: str = "") -> Any:
+        if isinstance(value, dict):
+            return {key: moved(one, key) for key, one in value.items()}
+        if isinstance(value, list | tuple):
+            return [moved(one, name) for one in value]
+        return positions[value] if name in _POSITIONS and type(value) is int else value
+
+    try:
+        return replace(act, path=moved(act.path), body=moved(act.body))
+    except KeyError:
+        return None
+
+
+@contextmanager
+def walk_on(stands: Any, seed: int, start: Start) -> Iterator[Walk]:
+    """Yield a walk at its start, with a twin."""
+    with stands(start) as stand, stands(start) as twin:
+        yield Walk(stand, seed, start, twin)
+
+
+def shortest(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe, tries: int):
+    """Return fewer steps after which a probe still fails: drop what can be dropped, in halves."""
+    kept, size = list(steps), max(1, len(steps) // 2)
+    while size and tries > 0:
+        at = 0
+        while at < len(kept) and tries > 0:
+            fewer, tries = kept[:at] + kept[at + size :], tries - 1
+            if _fails(stands, seed, start, fewer, probe):
+                kept = fewer
+            else:
+                at += size
+        size //= 2
+    return kept
+
+
+def _fails(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe) -> bool:
+    """Tell whether the same probe fails along these steps only."""
+    is_a_step = getattr(probe, "func", probe) in {Walk.put, Walk.mend}
+    with walk_on(stands, seed, start) as walk:
+        walk.lawful, now = False, dict(walk.in_twin)
+        try:
+            for step in steps:
+                if isinstance(step, str):
+                    walk.take(step)
+                elif act := renumbered(step.act, now):
+                    walk.take(again := Taken(act))
+                    now |= dict(zip(step.positions, again.positions, strict=False))
+                if not is_a_step:
+                    walk.probe(probe)
+        except BrokenError as broken:
+            return is_a_step or (broken.probe is probe and not _is_unknown(broken))
+    return False
+
+
+def _is_unknown(broken: BrokenError) -> bool:
+    """Tell whether a probe failed only because a dropped step made what it asks about."""
+    return type(broken.__cause__).__name__ == "Unknown"
+
+
+def play(stand: Any, seed: int, length: int) -> Iterator[Step]:
+    """Play a season beside the oracle, with its mistakes but without the laws."""
+    yield from Walk(stand, seed).go(length)
+    stand.check()
