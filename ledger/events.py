@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from operator import is_
-from typing import Annotated, Any, ClassVar, Generic, Self, TypeVar
+from typing import Annotated, Any, ClassVar, Generic, NamedTuple, Self, TypeVar
 
 from pydantic import BaseModel, create_model
 
@@ -18,7 +18,7 @@ from ledger.actors import Actor
 from ledger.fields import STATED, Called, Link
 from ledger.refusals import Faults, Refused
 from ledger.topics import clause_about
-from ledger.values import Code, Position, Text, Value
+from ledger.values import Code, EffectiveDay, OneLine, Position, Text, Value
 
 E = TypeVar("E", bound="Event")
 T = TypeVar("T")
@@ -70,6 +70,8 @@ class Event(Value):
 
     If the plan is dated after that day, it came late, and later events may be dated before it.
     """
+    named_from: ClassVar[str] = ""
+    """If the event gives its stream's thing a `name`: the field with the first day of that name."""
 
     def __init_subclass__(
         cls,
@@ -149,6 +151,24 @@ class EnteredInError(
         return f"Tuyên bố sự kiện số {self.position} ghi nhầm, vô hiệu ngay từ đầu"
 
 
+class NameCorrected(Event, topic="fact.name-corrected.v1", called="sửa tên viết sai"):
+    """The name that an event of this stream gave was misspelt; it reads so from its first day.
+
+    This differs from a renaming, after which earlier days keep the old name. The correction counts
+    only while the event that gave the name does.
+    """
+
+    position: Annotated[Position, Called("Sự kiện"), Link("sửa tên ghi ở sự kiện số {}")]
+    before: Annotated[OneLine, Called("Tên viết sai")]
+    name: Annotated[OneLine, Called("Tên đúng")]
+    from_day: Annotated[EffectiveDay, Called("Mang tên từ ngày")]
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        return f"Sửa tên viết sai «{self.before}» thành «{self.name}», ngay từ đầu"
+
+
 class Recorded(Value, Generic[E]):
     """An event in its envelope, as the journal returns it.
 
@@ -199,13 +219,52 @@ def voided(history: Sequence[AnyRecorded], without: Iterable[int] = ()) -> froze
 def standing(
     history: Sequence[AnyRecorded], without: Iterable[int] = ()
 ) -> tuple[AnyRecorded, ...]:
-    """Return the valid events of one stream, in order, without the declarations of error."""
+    """Return the valid events of one stream, in order, without the declarations of error.
+
+    The corrections of a void event's name are left out with it.
+    """
     gone = voided(history, without)
     if not gone:
         return tuple(history)  # then there are no declarations either
     return tuple(
-        r for r in history if r.position not in gone and not isinstance(r.facts, EnteredInError)
+        r
+        for r in history
+        if r.position not in gone and not isinstance(r.facts, EnteredInError)
+        if type(r.facts) is not NameCorrected or r.facts.position not in gone
     )
+
+
+class Spelling(NamedTuple):
+    """A name as it is spelt now, with its first day and the position of the event that gave it."""
+
+    from_day: date
+    position: int
+    name: str
+
+
+def spellings(history: Sequence[AnyRecorded]) -> list[Spelling]:
+    """Return the names that the valid events of one stream gave, as corrected, earliest first."""
+    given: dict[int, Spelling] = {}
+    for recorded in standing(history):
+        facts, at = recorded.facts, recorded.position
+        if facts.named_from:
+            given[at] = Spelling(getattr(facts, facts.named_from), at, facts.name)
+        elif type(facts) is NameCorrected and facts.position in given:
+            given[facts.position] = given[facts.position]._replace(name=facts.name)
+    return sorted(given.values())
+
+
+def spelling_at(history: Sequence[AnyRecorded], position: int) -> Spelling | None:
+    """Return the name that a valid event gave or corrected; None for any other event."""
+    for recorded in standing(history):
+        if recorded.position == position and type(recorded.facts) is NameCorrected:
+            return spelling_at(history, recorded.facts.position)
+    return next((given for given in spellings(history) if given.position == position), None)
+
+
+def named_at(history: Sequence[AnyRecorded], name: str) -> int | None:
+    """Return the position of the last valid event that gave a name, as it is spelt now."""
+    return next((s.position for s in reversed(spellings(history)) if s.name == name), None)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -292,7 +351,7 @@ def viet_stream(stream: str) -> str:
 
 @dataclass(frozen=True, kw_only=True)
 class Chronicle(State):
-    """A stream without a state of its own, for declaring its events errors."""
+    """A stream without a state of its own, for declaring errors and correcting names."""
 
     history: tuple[AnyRecorded, ...] = ()
 
@@ -318,3 +377,25 @@ class Chronicle(State):
         )
         faults.refuse()
         return EnteredInError(position=position, units=meant.facts.concerns(), reason=reason)
+
+    def correct_name(self, position: int, name: str, *, reason: str | None) -> NameCorrected:
+        """Correct the spelling of the name that the event at a position of this stream gave."""
+        given = spelling_at(self.history, position)
+        if given is None:
+            raise Refused(
+                f"sự kiện số {position} không đặt tên nào, hoặc đã được tuyên bố ghi nhầm",
+                field="position",
+            )
+        faults = Faults()
+        faults.check(
+            name != given.name, f"sổ đã viết đúng là «{name}»", field="name"
+        )
+        faults.reason(reason, "sửa tên viết sai")
+        faults.refuse()
+        return NameCorrected(
+            position=given.position,
+            before=given.name,
+            name=name,
+            from_day=given.from_day,
+            reason=reason,
+        )

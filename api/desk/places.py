@@ -290,7 +290,10 @@ class _Part:
         kinds = next((m.kinds for m in marks if isinstance(m, CodeOf)), (name,))
         topics = next((m for m in marks if isinstance(m, Topics)), None)
         events = topics is not None or name == "position"
-        self.groups = choices.grouped(choices.own_events()) if events else choices.of(*kinds)
+        if name == "position" and topics:
+            self.groups = choices.grouped(choices.events(*topics.begin))
+        else:
+            self.groups = choices.grouped(choices.own_events()) if events else choices.of(*kinds)
         self.is_batch = self.is_new and name == "batch"
         """Whether it is a new batch of documents."""
         if self.is_batch:

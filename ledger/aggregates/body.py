@@ -77,6 +77,8 @@ BodyAbove = Annotated[
 class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ quan"):
     """A body was registered; `under` is the body directly above it (trực thuộc)."""
 
+    named_from = "from_day"
+
     name: Name
     kind: KindOfBody
     from_day: FromDay

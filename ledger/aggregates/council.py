@@ -13,7 +13,7 @@ from typing import Annotated, Literal, Self
 
 from ledger.actors import must_not_be_the_citys
 from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, State, StatedText
+from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.fields import Called
 from ledger.refusals import Refused
 from ledger.rulebook.binding import Bindings, in_order, viet_days
@@ -35,6 +35,8 @@ class CouncilEstablished(
     Event, topic="council.established.v1", about="cluster.members", called="thành lập Hội đồng"
 ):
     """The council was established (thành lập), at a level of administration, from a day on."""
+
+    named_from = "from_day"
 
     name: Name
     level: LevelOfCouncil
@@ -208,6 +210,8 @@ class Council(State, kind="council", called="Hội đồng {0}"):
                 return replace(self, bodies=self.bodies.cut(e.body, e.to_day))
             case LedgerKeptFrom() as e:
                 return replace(self, kept_from=e.kept_from)
+            case NameCorrected() as e if self.name:
+                return replace(self, name=e.name)
             case _:
                 return self
 

@@ -14,7 +14,7 @@ from datetime import date
 from typing import Annotated, ClassVar, Self
 
 from ledger.actors import must_not_be_the_citys
-from ledger.events import AnyRecorded, Event, State
+from ledger.events import AnyRecorded, Event, NameCorrected, State
 from ledger.fields import Called, CodeOf
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.binding import Names, in_order
@@ -38,6 +38,8 @@ Shares = Annotated[tuple[Share, ...], Called("Các phần chuyển giao")]
 
 class Renamed(Event):
     """The organisation was renamed, effective from a date; earlier events keep the old name."""
+
+    named_from = "from_day"
 
     before: NameBefore
     name: Name
@@ -235,6 +237,8 @@ class Organisation(State):
         match recorded.facts:
             case Renamed() as e:
                 return replace(self, names=self.names.borne(e.name, e.from_day))
+            case NameCorrected() as e:
+                return replace(self, names=self.names.respelt(e.name, e.from_day))
             case Dissolved() as e:
                 return replace(self, to_day=e.to_day, successors=self._with(e.successors))
             case Divided() as e:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, State, StatedText
+from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.fields import Called, CodeOf
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.binding import Bindings, in_order, viet_days
@@ -42,6 +42,8 @@ class PartyOrganisationRegistered(
     called="đăng ký tổ chức đảng",
 ):
     """A party organisation was registered; `managed_by` is the committee that rates it."""
+
+    named_from = "from_day"
 
     name: Name
     managed_by: ManagingBody
@@ -214,5 +216,7 @@ class PartyOrganisation(State, kind="party-organisation", called="tổ chức đ
                 return replace(self, coverages=self.coverages.bound(e.unit, e.from_day, e.to_day))
             case UnitCoverageEnded() as e:
                 return replace(self, coverages=self.coverages.cut(e.unit, e.to_day))
+            case NameCorrected() as e if self.name:
+                return replace(self, name=e.name)
             case _:
                 return self

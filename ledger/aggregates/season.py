@@ -17,7 +17,7 @@ from typing import Annotated, Literal, NamedTuple, Self
 from pydantic import Field
 
 from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, State, StatedText
+from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.fields import Called, CodeOf
 from ledger.refusals import Faults, Refused
 from ledger.rulebook.binding import in_order, viet_days, years_later
@@ -63,7 +63,7 @@ RecipientBody = Annotated[
 class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua"):
     """A season was opened under a council; it includes both days."""
 
-    happened = "starts_on"
+    happened = named_from = "starts_on"
 
     name: Name
     kind: KindOfSeason
@@ -320,5 +320,7 @@ class Season(State, kind="season", called="năm thi đua {0}"):
                 return replace(self, regulations=tuple(sorted((*self.regulations, adopted))))
             case SeasonClosed():
                 return replace(self, closed=True)
+            case NameCorrected() as e if self.name:
+                return replace(self, name=e.name)
             case _:
                 return self

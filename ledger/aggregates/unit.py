@@ -92,6 +92,8 @@ PublicCode = Annotated[
 class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn vị"):
     """A unit was registered."""
 
+    named_from = "from_day"
+
     name: Name
     kind: KindOfUnit = UnitKind.OTHER
     from_day: FromDay

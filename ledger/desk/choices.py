@@ -342,6 +342,8 @@ class Choices(KnownPlace):
         for kind in dict.fromkeys(topic.partition(".")[0] for topic in topics):
             if kind == "cluster":
                 yield f"cluster/{self._place.get('cluster', '')}"
+            elif kind in {"unit", "body", "council", "party-organisation", "season"}:
+                yield f"{kind}/"
             elif kind:
                 unit = self._place.get("unit", "") if kind in _OF_UNITS else ""
                 yield f"{kind}/{season}/{unit}"

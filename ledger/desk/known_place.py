@@ -35,7 +35,7 @@ from ledger.aggregates.party_rating import PartyRating, Rating
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.desk.meetings import offered
-from ledger.events import AnyRecorded, standing
+from ledger.events import AnyRecorded, spellings, standing
 from ledger.ledger import Ledger
 from ledger.questions.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.award_candidates import awaited_awards, award_by_place
@@ -255,7 +255,11 @@ class KnownPlace:
         return any(state.holder(lead, today, season) == self._by.body for season in seasons)
 
     def _organisations(self) -> Names:
-        return self._first("party-organisation/", lambda r: r.facts.name)
+        return {
+            stream.partition("/")[2]: given.name
+            for stream, history in self._ledger.journal.below("party-organisation/").items()
+            for given in spellings(history)
+        }
 
     def _first(self, prefix: str, said: Callable[[AnyRecorded], str]) -> Names:
         """Return the streams below a prefix by their last code, told by their first event.

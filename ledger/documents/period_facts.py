@@ -17,7 +17,7 @@ from ledger.aggregates.year import (
     Period,
 )
 from ledger.documents.scores import ClusterNames, places
-from ledger.events import Event, standing
+from ledger.events import Event
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AwardProgress, award_register
@@ -101,15 +101,17 @@ def why_no_report(
     ledger: Ledger, season: str, period: Period, on: date, until: Cut | None = None
 ) -> str | None:
     """Return why no report on a period can be written on a day, if that is so for all clusters."""
-    for recorded in standing(ledger.journal.history(f"season/{season}", until)):
+    stream = f"season/{season}"
+    year = Season.folded(stream, ledger.journal.history(stream, until))
+    for recorded in year.past:
         opened = recorded.facts
         if not isinstance(opened, SeasonOpened):
             continue
         if on < opened.starts_on:
-            return f"{opened.name} chưa bắt đầu"
+            return f"{year.name} chưa bắt đầu"
         if period == "HALF_YEAR" and recorded.on > six_months_end(opened.starts_on):
             day = viet_day(recorded.on)
-            return f"sổ mở {opened.name} vào ngày {day}, nên không có số liệu 6 tháng đầu"
+            return f"sổ mở {year.name} vào ngày {day}, nên không có số liệu 6 tháng đầu"
     return None
 
 

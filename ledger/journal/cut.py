@@ -3,7 +3,9 @@
 from datetime import date
 from typing import NamedTuple
 
-from ledger.events import AnyRecorded
+from ledger.events import AnyRecorded, EnteredInError, NameCorrected
+
+_FROM_THE_START = frozenset({EnteredInError.topic, NameCorrected.topic})
 
 
 class Cut(NamedTuple):
@@ -15,13 +17,13 @@ class Cut(NamedTuple):
     def keeps(self, recorded: AnyRecorded) -> bool:
         """Tell whether an event is included.
 
-        A declaration that an event was entered in error counts from when it was recorded, whatever
-        its effective date.
+        A declaration that an event was entered in error, and the correction of a misspelt name,
+        count from when they were recorded, whatever their effective date.
         """
         if recorded.position > self.position:
             return False
         return (
             self.valid_on is None
             or recorded.on <= self.valid_on
-            or recorded.topic == "fact.entered-in-error.v1"
+            or recorded.topic in _FROM_THE_START
         )

@@ -5,6 +5,7 @@ from datetime import date
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.events import spellings
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
 from ledger.questions.answer import Answer, cut_view
@@ -82,16 +83,15 @@ def body(ledger: Ledger, code: str) -> BodyView:
         worked = [f"role/{person}" for (person,) in connection.execute(_WORKED, (code,))]
         clusters = memberships(connection, code)
         seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
-    first_named = {name: position for _, name, position in reversed(named)}
+    given = spellings(ledger.journal.history(f"{named[0][0]}/{code}"))
+    # What was registered in error bears no name, and is shown under the last one recorded.
+    borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
     histories = ledger.journal.histories(worked) if worked else {}
     return BodyView(
         as_of=cut_view(at),
         code=code,
         kind=named[0][0],
-        names=tuple(
-            NameGiven(name=name, position=position)
-            for name, position in sorted(first_named.items(), key=lambda named: named[1])
-        ),
+        names=tuple(NameGiven(name=name, position=position) for name, position in borne),
         people=tuple(
             WorkedThere(
                 person=stream.partition("/")[2],

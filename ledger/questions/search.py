@@ -11,8 +11,9 @@ from psycopg import Connection
 from ledger.journal.names import persons_named
 from ledger.ledger import Ledger
 from ledger.projections.papers import papers_of
-from ledger.projections.search import shortened, words_of
+from ledger.projections.search import NAMED, shortened, words_of
 from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.directory import names_over_time
 from ledger.questions.persons import NOBODY, Seer
 from ledger.refusals import Unknown
 from ledger.values import fold_marks, position_written
@@ -39,8 +40,8 @@ _FOUND = f"""
      group by kind, code, season, of, says order by length(says), at desc limit {_COMPARED}
 """  # noqa: S608 — constants
 _WORDS_OF = (
-    "coalesce((select b.words from reading.findable b where b.code = {} and b.kind in {}"
-    " order by at_position desc limit 1), ''::tsvector)"
+    "coalesce((select string_agg(b.words::text, ' ') from reading.findable b"
+    " where b.code = {} and b.kind in {}), '')::tsvector"
 )
 _FOUND_WITH_BODY = f"""
     select kind, code, season, of, says, max(at_position) as at from reading.findable f
@@ -124,7 +125,9 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
         found["person"] += _persons_named(connection, words, to)
         if not any(found.values()):
             begun, found = True, _found(ledger, connection, words, cut.position, begun=True)
-        hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
+    found |= {kind: _rightly_spelt(ledger, found[kind], as_of) for kind in NAMED}
+    hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
+    with ledger.glancing() as connection:
         hits = _with_seasons(connection, hits)
     return answer.model_copy(
         update={"begun": begun, "event": _event(ledger, asked, cut.position), "hits": tuple(hits)}
@@ -150,6 +153,16 @@ def _found(
             for _, code, season, of, says, at in rows
         ]
     return found
+
+
+def _rightly_spelt(ledger: Ledger, hits: list[Hit], as_of: Moment) -> list[Hit]:
+    """Return hits without the misspelt names of things that were also found by a name they bear."""
+    if len({hit.code for hit in hits}) == len(hits):
+        return hits
+    names = names_over_time(ledger, as_of, None)
+    borne = {*names.items(), *((code, n) for code, of in names.borne.items() for _, n in of.rows)}
+    right = {hit.code for hit in hits if (hit.code, hit.says) in borne}
+    return [hit for hit in hits if hit.code not in right or (hit.code, hit.says) in borne]
 
 
 def _papers(

@@ -105,12 +105,16 @@ class Names:
         """Return them with the name it bore at first, which became known after later ones."""
         return Names(((from_day, name), *(row for row in self.rows if row[0] > from_day)))
 
+    def respelt(self, name: str, from_day: date) -> "Names":
+        """Return them with another spelling of the name that begins on a day."""
+        return Names(tuple((since, name if since == from_day else n) for since, n in self.rows))
+
     def must_move(
         self, name: str, from_day: date, *, under: str | None, named_at: int | None = None
     ) -> None:
         """Refuse a new name that is the old one, or that begins before it.
 
-        `named_at` is the event that gave the old one: where that is misspelt, it was an error.
+        `named_at` is the event that gave the old one: where that is misspelt, it is corrected.
         """
         faults = Faults(under)
         faults.check(name != self.last, f"đang mang tên {name}, không có gì để đổi", field="name")
@@ -127,10 +131,7 @@ class Names:
 def _misspelt(named_at: int | None) -> str:
     if named_at is None:
         return ""
-    return (
-        f"; nếu tên cũ ghi sai ngay từ đầu thì tuyên bố sự kiện số {named_at} ghi nhầm, rồi ghi "
-        "lại với tên đúng và vẫn mã này"
-    )
+    return f"; nếu tên cũ ghi sai ngay từ đầu thì «Sửa tên viết sai» ở sự kiện số {named_at}"
 
 
 def in_order(

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from ledger.actors import CITY
 from ledger.acts.policy import TABLE
-from ledger.events import AnyRecorded, Event, State, standing
+from ledger.events import AnyRecorded, Event, State, named_at, standing
 from ledger.journal.journal import Decided
 from ledger.journal.regulations import Adoptable
 from ledger.projections.directory import Membership
@@ -134,6 +134,12 @@ class Check:
             (r for r in reversed(history) if isinstance(r.facts, kinds) and fits(r.facts)), None
         )
 
+    def naming(self, stream: str, name: str) -> AnyRecorded | None:
+        """Return the valid event that gave a name, as it is spelt now."""
+        history = self.plan.histories.get(stream, ())
+        position = named_at(history, name)
+        return next((r for r in history if r.position == position), None)
+
     # Errors, and checks that had to be skipped
 
     def faulty(self, *tables: FileTable) -> bool:
@@ -227,10 +233,17 @@ def by_declaring(recorded: AnyRecorded | None) -> str:
     return f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại"
 
 
+def by_correcting(recorded: AnyRecorded | None) -> str:
+    """Return how to correct a name that an event misspelt."""
+    act = "event.correct-name"
+    which = f" đối với sự kiện số {recorded.position}" if recorded else ""
+    return f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại"
+
+
 def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
     """Return how to correct a name: one that was wrong from the start, or one that has changed."""
     return (
-        f"{by_declaring(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
+        f"{by_correcting(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
         f"«{TABLE[name].says}» ({name}), có văn bản"
     )
 

@@ -14,11 +14,10 @@ from typing import NamedTuple
 from ledger.aggregates.cluster import (
     Cluster,
     ClusterEstablished,
-    ClusterRenamed,
     MemberAdmitted,
     MemberLeft,
 )
-from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered, UnitRenamed
+from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
 from ledger.refusals import Refused
 from ledger.rulebook.binding import Binding, Names
 from ledger.season_files.check import (
@@ -131,9 +130,7 @@ def _same_cluster(check: Check, row: FileRow) -> None:
         return
     names = names_in_season(check, held.names)
     if row.reads("name") and row["name"] not in names:
-        named = check.recorded(
-            stream, ClusterEstablished, ClusterRenamed, fits=lambda e: e.name == names[-1]
-        )
+        named = check.naming(stream, names[-1])
         way = by_renaming(named, "cluster.rename")
         check.differs(At(table, row, "name"), names[-1], named, way)
     established = check.recorded(stream, ClusterEstablished)
@@ -291,9 +288,7 @@ def _same_unit(check: Check, rows: Sequence[FileRow], held: Unit) -> None:
     first = next((row for row in rows if row["name"] is not None), rows[0])
     names = names_in_season(check, held.names)
     if first["name"] not in {None, *names}:
-        named = check.recorded(
-            held.stream, UnitRegistered, UnitRenamed, fits=lambda e: e.name == names[-1]
-        )
+        named = check.naming(held.stream, names[-1])
         way = by_renaming(named, "unit.rename")
         check.differs(At(table, first, "name"), names[-1], named, way)
     kind = next((row for row in rows if row["kind"] is not None), None)

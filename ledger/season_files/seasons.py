@@ -6,7 +6,14 @@ Checks that need an invalid entry are skipped, and the user is told which.
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonKind, SeasonOpened
 from ledger.refusals import Refused
-from ledger.season_files.check import STAND_IN, Check, by_act, by_declaring, with_clause
+from ledger.season_files.check import (
+    STAND_IN,
+    Check,
+    by_act,
+    by_correcting,
+    by_declaring,
+    with_clause,
+)
 from ledger.season_files.files import SEASON
 
 _RIGHT = "người nạp có quyền nạp hay không"
@@ -125,7 +132,8 @@ def _same_season(check: Check, held: Season) -> None:
     for key in ("name", "kind", "starts_on", "ends_on", "council"):
         value = getattr(held, key)
         if given[key] is not None and given[key] != value:
-            check.season_differs(key, value, opened, by_declaring(opened))
+            way = by_correcting if key == "name" else by_declaring
+            check.season_differs(key, value, opened, way(opened))
     adopted = held.regulation(held.starts_on or check.days[0])
     if adopted and given["regulation"] not in {None, adopted.regulation}:
         by = check.recorded(

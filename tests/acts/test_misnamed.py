@@ -96,8 +96,9 @@ def test_who_renames_from_the_first_day_is_told_how_a_misspelt_name_is_put_right
     answer = office.refused(
         Refused, act, by, name="Tên đúng", from_day=FIRST, document=PAPER, **named
     )
-    assert "ghi sai ngay từ đầu thì tuyên bố sự kiện số" in answer.says
-    assert "vẫn mã này" in answer.says
+    [(kind, code)] = named.items()
+    given = office.stand.journal.history(f"{kind}/{code}")[0].position
+    assert f"ghi sai ngay từ đầu thì «Sửa tên viết sai» ở sự kiện số {given}" in answer.says
 
 
 def test_in_an_office_that_was_no_office_nobody_acts(office):

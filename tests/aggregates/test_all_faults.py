@@ -26,6 +26,7 @@ from ledger.aggregates.organisation import Share
 from ledger.aggregates.reading_pass import PassIssued, ReadingPasses
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Adjustment, Scoring, Withdrawal
+from ledger.aggregates.unit import UnitRegistered
 from ledger.events import Chronicle, EnteredInError, Event
 from ledger.refusals import Conflict, Refused
 from ledger.rulebook.regulation import regulation
@@ -521,6 +522,11 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         given(ReadingPasses, PASS, stream="reading-pass/1"),
         lambda p: p.issue(PASS.pass_sha256, name="Excel", until=date(2026, 7, 3), today=DAY),
         "until; pass_sha256",
+    )],
+    "Chronicle.correct_name": [(
+        given(Chronicle, UnitRegistered(name="Tổ 5", from_day=DAY), stream="unit/T5"),
+        lambda c: c.correct_name(1, "Tổ 5", reason=None),
+        "name; reason",
     )],
     "Chronicle.declare_error": [(
         given(Chronicle, paper.RECALLED, EnteredInError(position=1), stream="paper/2024"),

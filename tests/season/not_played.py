@@ -29,6 +29,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "app-key.replace": (("ADMIN",), PROVES),
     "award.decide-all": (("CITY", "DISTRICT", "STANDING_BODY"), BY_ONE_PAPER),
     "award.propose-all": (("COUNCIL", "DISTRICT", "STANDING_BODY"), BY_ONE_PAPER),
+    "event.correct-name": (
+        ("COUNCIL", "STANDING_BODY"),
+        "moves no figure and no verdict; tests/acts/test_spellings.py",
+    ),
     "year.remind-all": (
         ("STANDING_BODY",),
         "does what year.remind does, for several duties; tests/acts/test_working_year.py",

@@ -156,7 +156,9 @@ def test_what_differs_is_told_with_the_event_and_the_way_to_mend_it(name, loaded
     mending = way or error(where)
     if mending.startswith("đổi tên"):
         mending = (
-            f"{error(where)}; nếu đổi tên từ một ngày sau đó thì làm việc «Đổi tên cụm, khối» "
+            "nếu sổ cái viết sai tên thì làm việc «Sửa tên viết sai» (event.correct-name) đối với "
+            f"sự kiện số {where} rồi nạp lại"
+            "; nếu đổi tên từ một ngày sau đó thì làm việc «Đổi tên cụm, khối» "
             "(cluster.rename), có văn bản"
         )
     says = f"khác với sổ cái: sự kiện số {where} ghi «{held}»; {mending}"

@@ -37,6 +37,8 @@ class ClusterEstablished(
 ):
     """The City set up a cluster of similar units, under the direction of a council (A.I.1)."""
 
+    named_from = "from_day"
+
     name: Name
     kind: KindOfCluster
     council: CouncilCode
@@ -58,6 +60,8 @@ class ClusterRenamed(
     Event, topic="cluster.renamed.v1", about="cluster.members", called="đổi tên cụm, khối"
 ):
     """The cluster was renamed, effective from a date."""
+
+    named_from = "from_day"
 
     before: NameBefore
     name: Name

@@ -19,7 +19,7 @@ from ledger.aggregates.cluster.events import (
     MemberAdmitted,
     MemberLeft,
 )
-from ledger.events import AnyRecorded, State
+from ledger.events import AnyRecorded, NameCorrected, State
 from ledger.rulebook.binding import Binding, Bindings, Names
 from ledger.rulebook.delegation import Delegated, Delegations
 from ledger.rulebook.leadership import Leader, Leadership, Leads
@@ -98,7 +98,7 @@ class Roster(State):
 
     # The fold
 
-    def after(self, recorded: AnyRecorded) -> Self:  # noqa: C901, PLR0911 — one case per event
+    def after(self, recorded: AnyRecorded) -> Self:  # noqa: C901, PLR0911, PLR0912 — one case per event
         """Return the roster after one more event."""
         match recorded.facts:
             case ClusterEstablished() as e if self.from_day and e.from_day < self.from_day:
@@ -114,6 +114,8 @@ class Roster(State):
                 )
             case ClusterRenamed() as e:
                 return replace(self, names=self.names.borne(e.name, e.from_day))
+            case NameCorrected() as e:
+                return replace(self, names=self.names.respelt(e.name, e.from_day))
             case ClusterDissolved() as e:
                 return replace(self, to_day=e.to_day)
             case MemberAdmitted() as e:
