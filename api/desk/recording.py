@@ -50,6 +50,7 @@ from ledger.questions.foreseen import (
     units_concerned,
 )
 from ledger.questions.foreseen_findings import findings_caused
+from ledger.questions.namesakes import namesakes_made
 from ledger.questions.present_roles import at_work
 from ledger.questions.regulation_change import regulation_change
 from ledger.refusals import LedgerError, Unknown
@@ -60,6 +61,8 @@ from ledger.values import position_written, viet
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
+_FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})
+"""The acts that make units or clusters."""
 
 
 @router.post("/acts/{act}")
@@ -194,6 +197,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         in_sentences=names_over_time(ledger, None, None),
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
         questions=_questions(ledger, form, found.moved, names),
+        to_confirm=_to_confirm(ledger, form, events),
         unsure="unsure" in request.query_params,
         changed="changed" in request.query_params,
     )
@@ -213,10 +217,11 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
         return _back(ledger, hat, form, why, "?changed")
-    unsure = action_of(form.act).locks and not sent.own.get("_sure")
+    files = uploads.listed(ledger, form)
+    seen = tried(ledger, form, files).rehearsal if form.act in _FOUNDING else None
+    unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
     if unsure or fault_of(why):
         return _back(ledger, hat, form, why, "?unsure" if unsure else "")
-    files = uploads.listed(ledger, form)
     try:
         body = body_from(form, with_code(ledger, form.act, form.typed), files)
         receipt = record_as_seen(
@@ -270,6 +275,13 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         following=[] if adopted else _next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
+
+
+def _to_confirm(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> str | None:
+    """Return the words of the box that the author must tick before recording; None without one."""
+    if namesakes_made(ledger, events):
+        return "Tôi đã xem tên gần giống ở trên: đây là nơi khác, không phải ghi trùng."
+    return action_of(form.act).locks
 
 
 def _flaws(events: Sequence[AnyRecorded]) -> list[str]:

@@ -5,14 +5,14 @@ They are the City's, unless the office founds its clusters itself: see `ledger.a
 
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date, timedelta
-from typing import Annotated
+from typing import Annotated, Any
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import record_of_clusters
 from ledger.acts.faults import named_by
-from ledger.acts.lookups import new, once_each, unused
+from ledger.acts.lookups import new, once_each, unused, with_namesakes
 from ledger.acts.needed import Paper
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, FOR_CITY
@@ -22,7 +22,9 @@ from ledger.aggregates.cluster import Cluster, MemberMove
 from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
 from ledger.aggregates.unit import Unit
 from ledger.events import Event
+from ledger.fields import Called
 from ledger.journal.journal import Act, Decided, Receipt
+from ledger.questions.directory import body_above
 from ledger.refusals import Refused
 from ledger.terms import ClusterCode, CouncilCode, FromDay, Name, NewCode, ToDay, UnitCode
 from ledger.topics import clause_about
@@ -31,7 +33,16 @@ from ledger.values import DocumentRef, viet_day
 CLUSTER = "cluster/{cluster}"
 DISSOLVE = "Giải thể cụm, khối"
 MERGE = "Sáp nhập cụm, khối"
+LEAVE = "Đưa đơn vị ra khỏi cụm, khối"
 ONE_DAY = timedelta(days=1)
+
+EndsMemberships = Annotated[
+    bool,
+    Called(
+        "Đưa đơn vị kết thúc hoạt động ra khỏi cụm, khối",
+        "Cùng ngày và theo cùng văn bản; đơn vị cũng thôi làm trưởng, phó.",
+    ),
+]
 
 
 @act(
@@ -55,7 +66,7 @@ def establish(
     document: Paper = None,
 ) -> Receipt:
     """Set up a cluster by a decision of the City, under a new code."""
-    return desk.decide(
+    receipt = desk.decide(
         Cluster,
         CLUSTER.format(cluster=code),
         new(
@@ -65,6 +76,7 @@ def establish(
         ),
         relies_on=unused(desk, "cluster", code),
     )
+    return with_namesakes(desk, receipt)
 
 
 @act(
@@ -284,8 +296,8 @@ def _joining(
 @act(
     "cluster.leave",
     "clusters/{cluster}/departures",
-    says="Đưa đơn vị ra khỏi cụm, khối",
     records="cluster.member-left",
+    says=LEAVE,
     about="cluster.members",
     may=(CITY, FOR_CITY),
     stream=CLUSTER,
@@ -309,3 +321,53 @@ def leave(
         lambda c: c.leave(unit, to_day=to_day, document=document),
     )
     return record_of_clusters(desk, [cluster], [leaving])
+
+
+def record_with_departures(
+    desk: Desk,
+    acts: Sequence[Act[Any]],
+    units: Sequence[str],
+    to_day: date,
+    document: DocumentRef | None,
+    relies_on: Mapping[str, int] | None = None,
+) -> Receipt:
+    """Record acts that end units, and let some of these leave their clusters as `leave` does.
+
+    The author needs the right to `leave` in each of those clusters. A membership that begins after
+    the last day cannot be ended; a notice names it.
+    """
+    if not units or document is None:  # without a document, the acts themselves refuse
+        return desk.record(acts, relies_on=relies_on)
+    ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    clusters = desk.states_below(Cluster, "cluster/")
+    departures: dict[str, Act[Cluster]] = {}
+    for cluster in clusters:
+        if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
+            scope = resolve(ledger, {"cluster": cluster.code(1)}, on)
+            may = holders(scope, "cluster.leave")
+            right = require(ledger, LEAVE, clause_about("cluster.members"), may, by, on, scope)
+            departures[cluster.code(1)] = Act(
+                Cluster,
+                cluster.stream,
+                _leaving(leaving, to_day, document),
+                on_behalf_of=body_above(ledger) if right == FOR_CITY else None,
+                caused_by=0,
+            )
+    reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
+    receipt = record_of_clusters(
+        desk, departures, [*acts, *departures.values()], relies_on=reliance
+    )
+    later = (
+        f"{desk.state(Unit, f'unit/{b.what}').names.last} còn được ghi là thành viên của "
+        f"{cluster.names.last} {b.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
+        for cluster in clusters
+        for b in cluster.memberships
+        if b.what in units and b.from_day > to_day
+    )
+    return receipt._replace(notices=(*receipt.notices, *later))
+
+
+def _leaving(
+    units: Sequence[str], to_day: date, document: DocumentRef
+) -> Callable[[Cluster], Sequence[Event]]:
+    return lambda c: [e for unit in units for e in c.leave(unit, to_day=to_day, document=document)]

@@ -19,6 +19,8 @@ from ledger.aggregates.scorecard import Conflicted, Leaves
 from ledger.aggregates.season import SeasonOpened
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.events import AnyRecorded, Event, State, viet_stream
+from ledger.journal.journal import Receipt
+from ledger.questions.namesakes import namesakes_made
 from ledger.refusals import Conflict, Faults, Refused
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, has_meeting
@@ -53,6 +55,12 @@ BEGINNINGS = (
     UnitRegistered,
 )
 """The events that register something under a code."""
+
+
+def with_namesakes(desk: Desk, receipt: Receipt) -> Receipt:
+    """Return a receipt with a notice for each new unit or cluster that may be a duplicate."""
+    notices = namesakes_made(desk.ledger, receipt.events)
+    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 def new(decision: Callable[[S], E]) -> Callable[[S], E]:

@@ -11,7 +11,6 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.actors import CITY
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.clusters import ONE_DAY, admit, leave, rename
 from ledger.acts.clusters_leadership import assign
@@ -21,7 +20,6 @@ from ledger.acts.needed import NeededWhen
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import resolve
 from ledger.acts.seasons import SEASON, open_season
-from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, TableRows
 from ledger.aggregates.criteria.criteria import problems
@@ -34,7 +32,7 @@ from ledger.questions.coming_season import (
     opened_after,
     regulation_remarks,
 )
-from ledger.questions.directory import bodies_of_kinds, names_now
+from ledger.questions.directory import body_above, names_now
 from ledger.refusals import Refused
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
 from ledger.terms import ClusterCode, Document, Name, SeasonCode, UnitCode
@@ -337,8 +335,7 @@ class _Opening:
         ledger = self.desk.ledger
         if resolve(ledger, {"cluster": cluster}, self.coming.starts_on).founds_clusters:
             return None
-        above = bodies_of_kinds(ledger, (BodyKind.CITY,))
-        return next(iter(above)) if len(above) == 1 else CITY
+        return body_above(ledger)
 
     def _has_document(self) -> bool:
         says = "đổi tên hoặc thành viên của cụm, khối phải dẫn quyết định của cơ quan có thẩm quyền"

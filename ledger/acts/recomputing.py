@@ -168,6 +168,8 @@ def _cause(made: Sequence[AnyRecorded], moved: set[str], unit: str) -> tuple[int
 
 def _whose(recorded: AnyRecorded) -> tuple[str, ...]:
     kind, *codes = recorded.stream.split("/")
+    if kind == "unit":  # a merger changes lines only by the departures that follow from it
+        return ()
     return (codes[1],) if kind == "scorecard" else recorded.facts.concerns()
 
 

@@ -3,7 +3,8 @@
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import new, registered, registered_units, unused
+from ledger.acts.clusters import EndsMemberships, record_with_departures
+from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.rights import (
     CITY,
@@ -25,7 +26,7 @@ from ledger.aggregates.party_organisation import (
 )
 from ledger.aggregates.unit import KindOfUnit, PublicCode, Unit, UnitKind
 from ledger.fields import Called, CodeOf
-from ledger.journal.journal import Receipt
+from ledger.journal.journal import Act, Receipt
 from ledger.terms import (
     CouncilCode,
     Document,
@@ -303,8 +304,8 @@ def register_unit(
     organisation: PublicCode | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Register a unit under a new code."""
-    return desk.decide(
+    """Register a unit under a new code; a notice says if it may be a duplicate."""
+    receipt = desk.decide(
         Unit,
         UNIT_STREAM.format(unit=code),
         new(
@@ -314,6 +315,7 @@ def register_unit(
         ),
         relies_on=unused(desk, "unit", code),
     )
+    return with_namesakes(desk, receipt)
 
 
 @act(
@@ -359,14 +361,17 @@ def dissolve_unit(
     to_day: ToDay,
     successors: Successors = (),
     document: Paper = None,
+    end_memberships: EndsMemberships = False,
 ) -> Receipt:
-    """Dissolve a unit, naming its successors; its memberships are ended by separate acts."""
+    """Dissolve a unit, naming its successors; it leaves its cluster only with `end_memberships`."""
     registered_units(desk, successors, "successors")
-    return desk.decide(
+    dissolving = Act(
         Unit,
         UNIT_STREAM.format(unit=unit),
         lambda u: u.dissolve(to_day=to_day, successors=successors, document=document),
     )
+    leaving = [unit] if end_memberships else []
+    return record_with_departures(desk, [dissolving], leaving, to_day, document)
 
 
 @act(

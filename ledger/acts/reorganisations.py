@@ -1,9 +1,9 @@
 """Reorganisations (sáp nhập, chia tách): many old units or bodies into many new ones, in one act.
 
 Each predecessor and each successor gets an event in its own stream, in one transaction; all but the
-first name the first as their cause. Memberships, terms, roles and scorecards do not move with the
-reorganisation: each is ended by a separate act, and `ledger.questions.lineage` lists what is still
-open.
+first name the first as their cause. Nothing moves to the successors. Units that end leave their
+clusters if the author says so; roles and scorecards are ended by separate acts, and
+`ledger.questions.lineage` lists what is still open.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -14,8 +14,9 @@ from typing import Annotated, TypeVar
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.clusters import EndsMemberships, record_with_departures
 from ledger.acts.faults import named_by
-from ledger.acts.lookups import registered, registered_units, taken, unused
+from ledger.acts.lookups import registered, registered_units, taken, unused, with_namesakes
 from ledger.acts.needed import Paper
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, REGISTRY
@@ -97,10 +98,12 @@ def reorganise_units(
     new: NewUnits = (),
     continuing: Continuing = (),
     document: Paper = None,
+    end_memberships: EndsMemberships = False,
 ) -> Receipt:
     """Let other units succeed these after a last day; those in `continuing` give up a part only.
 
     A standing body reorganises the units of its own council only; the City does so across councils.
+    With `end_memberships`, the units that end also leave their clusters.
     """
     paper = _paper(desk, document, MEMBERS)
     starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}
@@ -112,7 +115,10 @@ def reorganise_units(
         concerned = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
         by, on = desk.mandate.by, desk.mandate.on
         require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), by, on, concerned)
-    return _record(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
+    acts, relies_on = _acts(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
+    leaving = [code for code in given_by(transfers) if end_memberships and code not in continuing]
+    receipt = record_with_departures(desk, acts, leaving, to_day, paper, relies_on)
+    return with_namesakes(desk, receipt)
 
 
 @act(
@@ -139,7 +145,8 @@ def reorganise_bodies(
     known = [c for c in _named(transfers) if c not in starts]
     registered(desk, known, "transfers", "body", places=_places(transfers, known))
     registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
-    return _record(desk, Body, "body", transfers, to_day, starts, continuing, paper)
+    acts, relies_on = _acts(desk, Body, "body", transfers, to_day, starts, continuing, paper)
+    return desk.record(acts, relies_on=relies_on)
 
 
 def _beginning_unit(
@@ -211,7 +218,7 @@ def _sides(
         )
 
 
-def _record(
+def _acts(
     desk: Desk,
     kind: type[S],
     noun: str,
@@ -220,8 +227,8 @@ def _record(
     starts: Mapping[str, Callable[[S], UnitRegistered | BodyRegistered]],
     continuing: Sequence[str],
     paper: DocumentRef,
-) -> Receipt:
-    """Record the reorganisation on each stream that it concerns, the predecessors first."""
+) -> tuple[list[Act[S]], dict[str, int]]:
+    """Return the act on each stream concerned, predecessors first, and the versions relied on."""
     given, taken_over = given_by(transfers), taken_by(transfers)
     relies_on: dict[str, int] = {}
     for n, code in enumerate(starts):
@@ -255,7 +262,7 @@ def _record(
         )
         for n, code in enumerate(_named(transfers))
     ]
-    return desk.record(acts, relies_on=relies_on)
+    return acts, relies_on
 
 
 def _giving(

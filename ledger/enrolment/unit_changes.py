@@ -11,12 +11,13 @@ from datetime import date, timedelta
 from hashlib import sha256
 from typing import NamedTuple, TypeVar
 
-from ledger.actors import CITY, Actor, Role
+from ledger.actors import Actor, Role
 from ledger.acts.act import Desk
 from ledger.acts.award_flags import record_of_clusters
 from ledger.acts.lookups import CODED
 from ledger.acts.new_codes import NewCodes
 from ledger.acts.policy import SEASON_LOAD, require, resolve
+from ledger.aggregates import KINDS
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster, ClusterKind
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -28,11 +29,11 @@ from ledger.enrolment.officials import (
     Newcomer,
     end_sessions_if_invited,
 )
-from ledger.events import Event, State
+from ledger.events import Chronicle, Event, State, named_at
 from ledger.journal.journal import Mandate
 from ledger.ledger import Ledger
 from ledger.questions.accounts import ever_linked
-from ledger.questions.directory import NamesView, bodies_of_kinds, roles_of, short_name
+from ledger.questions.directory import NamesView, bodies_of_kinds, body_above, roles_of, short_name
 from ledger.refusals import Conflict, Refused, Unknown
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
@@ -40,17 +41,19 @@ from ledger.season_files.plan import Plan
 from ledger.tables.candidates import NO, choose
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import near_names, spelling, unit_named
+from ledger.tables.names import Namesakes, near_names, numbers_differ, spelling, unit_named
 from ledger.tables.questions import Answers
 from ledger.tables.table import FileRow, FileTable
-from ledger.values import DocumentRef
+from ledger.values import DocumentRef, viet_day
 
 S = TypeVar("S", bound=State)
 
 _ONE_DAY = timedelta(days=1)
 _REASON = "Theo danh sách đơn vị mới"
-_RENAMED = "ten-moi:"
-"""Begins the answer that a row is a known unit under a new name; the unit's code follows."""
+_RENAMED, _MISSPELT = "ten-moi", "viet-sai"
+"""Begin the answers that a row has the new or the right name of a known unit; its code follows."""
+_LEFT_OUT = ""
+"""Stands for the code of a unit or cluster that has ended, whose rows are left out."""
 _FEW = 5
 """A list that lacks more of a cluster's units is taken for a part, and not for their renaming."""
 _LEADS: tuple[Leads, ...] = ("HEAD", "DEPUTY")
@@ -117,6 +120,8 @@ class UnitChanges:
         self.shares_party = False
         self.new_people = 0
         self._enrolling: Enrolling | None = None
+        self._respelt: dict[str, str] = {}
+        """The corrected names in words, by code, until the first row that has them shows them."""
 
         ours = [c for c in self._all(Cluster, "cluster/") if c.council == of.council]
         begun = any(b.overlaps(of.starts_on, of.ends_on) for c in ours for b in c.memberships)
@@ -127,9 +132,7 @@ class UnitChanges:
         if of.within(day) != day:
             self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {of.name}"))
             return
-        city = bodies_of_kinds(ledger, [BodyKind.CITY])
-        founder = next(iter(city)) if len(city) == 1 else CITY
-        self._founder = founder if scope.rules.is_shipped else None
+        self._founder = body_above(ledger) if scope.rules.is_shipped else None
 
         rows = self._identified([c for c in ours if c.to_day is None or c.to_day >= day])
         self._memberships(rows)
@@ -198,8 +201,11 @@ class UnitChanges:
         }
         of_cluster = {cluster.code(1): cluster.names.on(self._day) for cluster in clusters}
         cluster_codes = self._codes_of(listed, "cluster", of_cluster, self._establish)
+        listed = [row for row in listed if cluster_codes.get(spelling(row["cluster"])) != _LEFT_OUT]
         rosters = {
-            spelt: self._cluster(code).roster(self._day) for spelt, code in cluster_codes.items()
+            spelt: self._cluster(code).roster(self._day)
+            for spelt, code in cluster_codes.items()
+            if code != _LEFT_OUT
         }
         unit_codes = self._codes_of(listed, "unit", known, self._register, rosters)
         rows: list[_Row] = []
@@ -207,14 +213,16 @@ class UnitChanges:
         for row in listed:
             unit = unit_codes.get(spelling(row["unit"]))
             cluster = cluster_codes.get(spelling(row["cluster"]))
-            if unit is None or cluster is None:
+            if not unit or not cluster:
                 continue
             before = first.setdefault(unit, _Row(row, unit, cluster))
             if before.cluster != cluster:
                 self._fault(row, "cluster", f"khác với dòng {before.cells.line} của cùng đơn vị")
                 continue
             rows.append(_Row(row, unit, cluster))
-            shown = self.units.setdefault(unit, ListedUnit(known.get(unit, row["unit"]), ""))
+            name = self._plan.state(Unit, f"unit/{unit}").names.on(self._day)
+            shown = self.units.setdefault(unit, ListedUnit(name, ""))
+            shown.changes += filter(None, (self._respelt.pop(c, None) for c in (unit, cluster)))
             shown.cluster = self._cluster(cluster).names.on(self._day)
         members = [unit for cluster in clusters for unit in cluster.roster(self._day)]
         if missing := [known[unit] for unit in members if unit in known and unit not in first]:
@@ -231,8 +239,10 @@ class UnitChanges:
     ) -> dict[str, str]:
         """Return the code of each name in a column, by its spelling; none while a question is open.
 
-        A name that is only like one of the ledger, which no other row has, is a question. So is
-        a unit's new name in a cluster whose `rosters` have a few units that the list lacks.
+        These are questions: a name that may be another way to write one of the ledger or of an
+        earlier row, or one that has ended; a name that is only like one of the ledger which no
+        other row has; a unit's new name in a cluster whose `rosters` have a few units that the list
+        lacks.
         """
         named = {spelling(row[column]): row for row in reversed(rows)}
         exact = {spelling(short_name(name)): code for code, name in known.items()}
@@ -240,36 +250,98 @@ class UnitChanges:
         exact |= {spelling(name): code for code, name in known.items()}
         codes = {spelt: exact[spelt] for spelt in named if spelt in exact}
         free = {code: name for code, name in known.items() if code not in codes.values()}
+        ended = self._ended(column)
+        namesakes = Namesakes({**known, **{code: one.names.last for code, one in ended.items()}})
+        changed: set[str] = set()
         for spelt in dict.fromkeys(spelling(row[column]) for row in rows):
             if spelt in codes:
                 continue
             row = named[spelt]
             name, answer = row[column], NO
-            same = unit_named(name, free)
-            alike = {same: free[same]} if same else dict(near_names(name, free))
             roster = (rosters or {}).get(spelling(row["cluster"]), ())
             lacking = [unit for unit in roster if unit in free]
-            renamed = [*alike, *(lacking if len(lacking) <= _FEW else ())] if rosters else []
-            if alike or renamed:
-                at = self._table.fault(row, column, "có thể là một tên đã có trong sổ", name)
-                candidates = {code: f"là «{called}»" for code, called in alike.items()}
-                candidates |= {_RENAMED + u: f"là «{free[u]}», nay đổi tên" for u in renamed}
+            if candidates := self._candidates(name, column, namesakes, free, ended, lacking):
+                at = self._table.fault(row, column, "có thể là một tên đã có", name)
                 candidates[NO] = "là tên mới, chưa có trong sổ"
                 answer = choose(self, at, f"«{name}» đã có trong sổ chưa?", candidates) or ""
+            change, _, code = answer.rpartition(":")
             if answer == NO:
                 codes[spelt] = self._codes.of(name)
+                namesakes.add(codes[spelt], name)
                 with self._at(row, column):
                     begin(codes[spelt], name)
-            elif answer:
-                code = answer.removeprefix(_RENAMED)
-                if code in self.units and rosters:
-                    self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
-                    continue
+            elif change and code in changed:
+                self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
+            elif change:
                 codes[spelt] = code
-                if code != answer:
-                    with self._at(row, column):
+                changed.add(code)
+                with self._at(row, column):
+                    if change == _RENAMED:
                         self._rename(code, name)
+                    else:
+                        self._respell(column, code, free[code], name)
+            elif answer:
+                codes[spelt] = _LEFT_OUT if code in ended else code
         return codes
+
+    def _candidates(
+        self,
+        name: str,
+        column: str,
+        namesakes: Namesakes,
+        free: Mapping[str, str],
+        ended: Mapping[str, Unit | Cluster],
+        lacking: Sequence[str],
+    ) -> dict[str, str]:
+        """Return what a name that the ledger lacks may mean, as answers with their words.
+
+        Only what is `free`, which no row names exactly, can have been renamed or misspelt.
+        """
+        same = unit_named(name, free)
+        near = [(same, free[same])] if same else near_names(name, free)
+        alike = {code: called for code, called in near if not numbers_differ(name, called)}
+        candidates = {}
+        for code, called in (alike := alike | namesakes.of(name)).items():
+            candidates[code] = f"là «{called}»"
+            if code in ended:
+                candidates[code] += f", {self._end_of(ended[code])}: bỏ qua dòng này"
+            elif code in free:
+                candidates[f"{_MISSPELT}:{code}"] = f"là «{called}»: sổ viết sai, sửa lại tên"
+            elif f"{column}/{code}" not in self._plan.histories:
+                candidates[code] += " ở một dòng khác của tệp"
+        renamed = [*alike, *(lacking if len(lacking) <= _FEW else ())] if column == "unit" else []
+        return candidates | {
+            f"{_RENAMED}:{code}": f"là «{free[code]}», nay đổi tên"
+            for code in renamed
+            if code in free
+        }
+
+    def _ended(self, column: str) -> dict[str, Unit | Cluster]:
+        """Return the council's units or clusters that ended before the list's day, by code."""
+        clusters = self._all(Cluster, "cluster/")
+        foreign = [cluster for cluster in clusters if cluster.council != self._council]
+        abroad = {code for c in foreign for code in (c.code(1), *(b.what for b in c.members))}
+        every: Sequence[Unit | Cluster] = self._all(Unit, "unit/") if column == "unit" else clusters
+        return {
+            one.code(1): one
+            for one in every
+            if one.from_day and one.to_day and one.to_day < self._day and one.code(1) not in abroad
+        }
+
+    def _end_of(self, ended: Unit | Cluster) -> str:
+        successors = ended.successors if isinstance(ended, Unit) else ()
+        heirs = ", ".join(f"«{self._names().get(code, code)}»" for code in successors)
+        how = f"nhập vào {heirs}" if heirs else "kết thúc hoạt động"
+        return f"đã {how} sau ngày {viet_day(ended.to_day or self._day)}"
+
+    def _respell(self, column: str, code: str, before: str, name: str) -> None:
+        stream = f"{column}/{code}"
+        history = self._plan.histories[stream]
+        corrected = Chronicle.folded(stream, history).correct_name(
+            named_at(history, before) or 0, name, reason=_REASON
+        )
+        self._plan.put(KINDS[column], stream, lambda _: corrected, on=self._today)
+        self._respelt[code] = f"Sửa tên viết sai «{before}» thành «{name}»"
 
     def _rename(self, code: str, name: str) -> None:
         unit = self._plan.state(Unit, f"unit/{code}")

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Mapping
 from datetime import date
 from functools import cached_property
 
-from ledger.actors import Role
+from ledger.actors import CITY, Role
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
@@ -395,6 +395,12 @@ def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, st
             ([kind.value for kind in kinds],),
         ).fetchall()
     return dict(rows) | units_as_offices(ledger, kinds)
+
+
+def body_above(ledger: Ledger) -> str:
+    """Return the code of the body above the councils, in whose stead clusters are changed."""
+    above = bodies_of_kinds(ledger, [BodyKind.CITY])
+    return next(iter(above)) if len(above) == 1 else CITY
 
 
 def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:

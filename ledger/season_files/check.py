@@ -58,6 +58,8 @@ class KnownElsewhere:
     adoptable: Adoptable | None = None
     """The regulation that the files name; if it cannot be adopted, `not_adoptable` says why."""
     not_adoptable: str = ""
+    names: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    """The names of the council's units and of its clusters, by kind and code."""
 
 
 @dataclass(slots=True)

@@ -230,6 +230,7 @@ class SeasonFiles:
     faults: tuple[FileFault, ...]
     remarks: tuple[str, ...]
     """What was ignored in the tables, and what was read in which way."""
+    answers: Answers = NOTHING_ANSWERED
 
 
 class FoundFiles(NamedTuple):
@@ -285,7 +286,7 @@ class FoundFiles(NamedTuple):
         remarks = tuple(f"{table.file}: {says}" for table in tables for says in table.remarks)
         remarks += self.left_out
         return SeasonFiles(
-            season, units, clusters, leaders, criteria, together(scores), found, remarks
+            season, units, clusters, leaders, criteria, together(scores), found, remarks, answers
         )
 
 

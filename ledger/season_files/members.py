@@ -18,9 +18,11 @@ from ledger.aggregates.cluster import (
     MemberLeft,
 )
 from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
+from ledger.events import standing
 from ledger.refusals import Refused
 from ledger.rulebook.binding import Binding, Names
 from ledger.season_files.check import (
+    CODED,
     STAND_IN,
     At,
     Check,
@@ -30,6 +32,10 @@ from ledger.season_files.check import (
     in_brackets,
     some,
 )
+from ledger.tables.candidates import NO, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.names import Namesakes
+from ledger.tables.questions import Answers
 from ledger.tables.table import FileRow, FileTable
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
@@ -37,6 +43,38 @@ from ledger.values import DocumentRef, viet_day
 ONE_DAY = timedelta(days=1)
 ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
 _MEMBERS = clause_about("cluster.members")
+
+
+class _Asking(NamedTuple):
+    """What `choose` needs of a table that was read already."""
+
+    file: str
+    answers: Answers
+    faults: list[FileFault]
+    remarks: list[str]
+
+
+def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
+    """Ask about each new unit or cluster that may be one of the ledger or of an earlier row."""
+    known = Namesakes(check.known.names.get(kind, {}))
+    asking = _Asking(table.file, check.files.answers, check.faults, [])
+    for code, (row, *_) in table.rows_by(kind).items():
+        name = row["name"]
+        if not code or not name or standing(check.plan.histories.get(f"{kind}/{code}", ())):
+            continue
+        if alike := known.of(name):
+            at = table.fault(row, "name", "có thể là một tên đã có, viết cách khác", name)
+            candidates = {other: f"là «{called}» (mã {other})" for other, called in alike.items()}
+            candidates[NO] = f"không, là {CODED[kind]} khác"
+            answer = choose(asking, at, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
+            if answer in alike:
+                says = (
+                    f"ghi trùng với «{alike[answer]}»; hãy dùng mã {answer} và tên đó trong các tệp"
+                )
+                check.fault(At(table, row, kind), says)
+        known.add(code, name)
+    for says in asking.remarks:
+        check.remark(table.file, says)
 
 
 # Clusters
@@ -63,6 +101,7 @@ def check_clusters(check: Check) -> None:
             _same_cluster(check, row)
     if not table.knows_all("cluster"):
         _stand_in(check, seen)
+    _ask_about_namesakes(check, table, "cluster")
 
 
 def _begins(check: Check, row: FileRow) -> date:
@@ -207,6 +246,7 @@ def check_units(check: Check) -> set[str]:
     twice = each_once(check, table, ("unit", "cluster", "from"))
     for code, rows in of_unit.items():
         _register(check, code, rows)
+    _ask_about_namesakes(check, table, "unit")
     doubtful: set[str] = set()
     for row in table.rows:
         if row["unit"] is None or row.line in twice:

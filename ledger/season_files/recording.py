@@ -27,6 +27,7 @@ from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
+from ledger.questions.namesakes import names_in_use
 from ledger.refusals import Unknown
 from ledger.season_files.check import CODED, Check, KnownElsewhere
 from ledger.season_files.computing import cards_about, cards_compared
@@ -211,6 +212,9 @@ def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
         except Unknown as unknown:
             known = replace(known, not_adoptable=unknown.says)
     check = Check(files, Plan(histories), known, on, correcting)
+    councils = [check.council] if check.council else []
+    in_use = {k: names_in_use(ledger, k, check.days[0], councils) for k in ("unit", "cluster")}
+    check.known = replace(known, names=in_use)
     check_season(check)
     check_clusters(check)
     check_leaders(check, check_units(check))

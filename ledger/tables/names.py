@@ -9,6 +9,7 @@ import unicodedata
 from collections.abc import Callable, Iterable, Mapping
 from difflib import get_close_matches
 from functools import lru_cache
+from typing import NamedTuple
 
 _TONE = re.compile("[\u0300\u0301\u0303\u0309\u0323]")
 _MARK = re.compile("[\u0300-\u036f]")
@@ -29,6 +30,11 @@ _AFTER_A_NAME = re.compile(
 )
 """Where a name may end in a title: «phường Mẫu» is not named by «phường Mẫu Lạ»."""
 _ALIKE, _SUGGESTED = 0.8, 3
+_IDLE = re.compile(
+    r"(?<!co )\bso ?(?=\d|[ivx]+\b)|(?<!\d)0+(?=\d)|\bva\b|(?:(?<=cum)|(?<=khoi)) (?:thi dua|td)\b"
+)
+"""What offices write or leave out in one name: «số», leading zeros, «và», a cluster's «thi đua»."""
+_SYLLABLE = re.compile(r"(?:ngh?|[cgknpt]h|tr|[^aeiouy])?[aeiouy]+(?:ch|ng|nh|[cmnpt])?")
 
 
 class SeasonNames(dict[str, str]):
@@ -38,6 +44,80 @@ class SeasonNames(dict[str, str]):
         """Take the last names, and pairs of a code and an earlier name."""
         super().__init__(names)
         self.earlier = tuple((code, name) for code, name in earlier if code in names)
+
+
+class Namesakes:
+    """Finds the names that may be another way to write a name (tên có thể trùng).
+
+    They differ in marks, case, «số», leading zeros, words cut down to their initials, or a kind
+    that one of them leaves out. A search costs about the same however many names there are.
+
+    >>> units = Namesakes({"A": "Tổ dân phố số 5", "B": "Trường Trung học cơ sở Mẫu"})
+    >>> [[*units.of(name)] for name in ("TDP 05", "THCS Mẫu", "TDP số 6", "Trường TH Mẫu")]
+    [['A'], ['B'], [], []]
+    """
+
+    def __init__(self, names: Mapping[str, str]) -> None:
+        """Take names by code."""
+        self._by_initials: dict[tuple[str, ...], list[tuple[str, str, _Reading]]] = {}
+        for code, name in names.items():
+            self.add(code, name)
+
+    def add(self, code: str, name: str) -> None:
+        """Take one more name."""
+        for reading in _abbreviable(name):
+            self._by_initials.setdefault(reading.initials, []).append((code, name, reading))
+
+    def of(self, name: str) -> dict[str, str]:
+        """Return by code the names that may be the same as this one."""
+        return {
+            code: called
+            for own in _abbreviable(name)
+            for code, called, other in self._by_initials.get(own.initials, ())
+            if own.is_whole or other.is_whole
+            if all(a == b or not a or not b for a, b in zip(own.words, other.words, strict=True))
+        }
+
+
+class _Reading(NamedTuple):
+    """A name word by word. A number is its own initial; an abbreviated word is empty."""
+
+    initials: tuple[str, ...]
+    words: tuple[str, ...]
+    is_whole: bool
+
+
+@lru_cache(maxsize=16_384)
+def _abbreviable(name: str) -> frozenset[_Reading]:
+    """Return the readings of a name, whole and without its kind.
+
+    Letters that form no syllable are initials. «CA» in capitals is read both ways.
+    """
+    spaced = re.sub(r"\b[A-ZĐ]{2,}\b", lambda letters: " ".join(letters[0]), name)
+    readings = set()
+    for whole, *parts in map(_forms, {name, spaced}):
+        for form in {whole, *parts}:
+            words = re.findall(r"\d+|[^\W\d]+", _IDLE.sub(" ", _unmarked(form)))
+            pairs: list[tuple[str, str]] = []
+            for n, word in enumerate(words, 1):
+                # A last letter («Mẫu A») and a Roman numeral stand for themselves.
+                is_letter = len(word) == 1 and n < len(words) and word not in "iv"
+                if word.isdigit():
+                    pairs.append((word, word))
+                elif is_letter or (len(word) > 1 and not _SYLLABLE.fullmatch(word)):
+                    pairs += ((letter, "") for letter in word)
+                else:
+                    pairs.append((word[0], word))
+            if pairs:
+                initials, written = zip(*pairs, strict=True)
+                readings.add(_Reading(initials, written, form == whole))
+    return frozenset(readings)
+
+
+def numbers_differ(name: str, other: str) -> bool:
+    """Tell whether two names both have numbers, and not the same: «số 5» is not «số 6»."""
+    own, others = (re.findall(r"0*(\d+)", one) for one in (name, other))
+    return bool(own and others) and own != others
 
 
 def unit_named(name: str, units: Mapping[str, str]) -> str | None:

@@ -274,6 +274,19 @@ def test_a_unit_that_leaves_the_cluster_leads_no_longer(computing):
     assert line(computing, A) == Decimal("300.00")
 
 
+def test_a_unit_that_is_merged_and_leaves_leads_no_longer(computing):
+    submit(computing, A, "110")
+    submit(computing, C, "60")
+    merged = computing.put(
+        "unit.reorganise", CITY, date(2024, 10, 1), to_day="2024-09-30", document=PAPER,
+        transfers=[{"predecessor": C, "successor": A}], end_memberships=True,
+    )  # fmt: skip
+    [left] = (event for event in merged.events if event.stream == "cluster/C1")
+    moved = recomputed(computing, A)[-1].facts
+    assert line(computing, A) == Decimal("400.00")
+    assert (moved.because_of, moved.moved_by) == (left.position, C)
+
+
 def test_a_card_closed_as_not_assessed_leads_no_longer(computing):
     submit(computing, A, "110")
     submit(computing, C, "60")

@@ -425,3 +425,62 @@ def test_a_committee_that_ended_still_rates_on_paper_until_that_is_put_right(off
     office.put("body.dissolve", STANDING, body="QU", to_day="2024-06-30", document=PAPER)
     (told,) = body_lineage(office.stand.ledger, "QU").organisations
     assert [o.stream for o in told.open] == [f"party-organisation/DB-{u}" for u in UNITS]
+
+
+@pytest.mark.clause("A.I.1")
+@pytest.mark.parametrize(("by", "behalf"), [(STANDING, "TP"), (CITY, None)])
+def test_on_request_the_units_that_end_leave_their_cluster_and_its_lead(office, by, behalf):
+    day = date(2024, 6, 30)
+    transfers = [*TRANSFERS, {"predecessor": HEAD_UNIT, "successor": "PM1"}]
+    first, *others = reorganised(
+        office, by, transfers=transfers, to_day=day, end_memberships=True
+    ).events
+    of_cluster = [e for e in others if e.stream == "cluster/C1"]
+    assert [(e.topic, e.facts.unit) for e in of_cluster] == [
+        ("cluster.member-left.v1", A),
+        ("cluster.member-left.v1", B),
+        ("cluster.member-left.v1", HEAD_UNIT),
+        ("cluster.leadership-ended.v1", HEAD_UNIT),
+    ]
+    assert {(e.causation, e.on_behalf_of, e.facts.to_day) for e in of_cluster} == {
+        (first.position, behalf, day)
+    }
+
+
+def test_a_dissolved_unit_leaves_its_cluster_on_request_only(office):
+    ending = {"to_day": LAST, "document": NQ}
+    assert len(office.put("unit.dissolve", STANDING, unit=A, **ending).events) == 1
+    events = office.put("unit.dissolve", STANDING, unit=B, end_memberships=True, **ending).events
+    assert [e.topic for e in events] == ["unit.dissolved.v1", "cluster.member-left.v1"]
+    answer = office.refused(
+        Refused, "unit.dissolve", STANDING, unit=C, to_day=LAST, end_memberships=True
+    )
+    assert [fault.path for fault in answer.errors] == [("document",)]
+
+
+def test_a_membership_after_the_last_day_is_named_and_another_councils_is_not_ended(office):
+    second_council(office)
+    office.put("cluster.leave", CITY, cluster="C1", unit=A, to_day=LAST, document=PAPER)
+    office.put(
+        "cluster.establish", CITY, code="C8", name="Cụm Bên Kia", kind="CUM", council="HD2",
+        from_day=NEXT, document=PAPER,
+    )  # fmt: skip
+    office.put("cluster.admit", CITY, cluster="C8", unit=A, from_day=NEXT, document=PAPER)
+    ending = {"unit": A, "document": NQ, "end_memberships": True}
+    office.refused(NotAllowed, "unit.dissolve", STANDING, on=LAST, to_day=NEXT, **ending)
+    [notice] = office.put("unit.dissolve", STANDING, LAST, to_day=LAST, **ending).notices
+    assert "còn được ghi là thành viên của Cụm Bên Kia từ ngày 01/07/2025" in notice
+
+
+def test_a_new_unit_or_cluster_that_may_be_a_duplicate_is_recorded_with_a_notice(office):
+    ending, staying = unit(office, A).names.last, unit(office, D).names.last
+    new = [{"code": "PM1", "name": ending}, {"code": "PM2", "name": staying.upper()}]
+    assert reorganised(office, new=new).notices == (
+        f"«{staying.upper()}» có thể trùng với «{staying}»",
+    )
+    cluster = {"kind": "CUM", "council": "HD", "from_day": NEXT, "document": PAPER}
+    notices = [
+        office.put("cluster.establish", CITY, code=code, name=name, **cluster).notices
+        for code, name in (("C8", "Cụm thi đua số 8"), ("C9", "Cụm 08"))
+    ]
+    assert notices == [(), ("«Cụm 08» có thể trùng với «Cụm thi đua số 8»",)]

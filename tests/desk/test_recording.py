@@ -357,3 +357,23 @@ def test_the_council_sees_on_its_board_which_awards_to_look_at_again(office, at_
         lines=[{"criterion": "II.1", "points": "100", "seen": "170"}], **office.of(A),
     )  # fmt: skip
     assert "Cờ thi đua Thành phố cần xem xét lại" in council.read(work).main.text
+
+
+def test_a_unit_that_may_be_there_already_is_recorded_only_with_the_box_ticked(clerk):
+    group = {**NEW, "name": "Tổ dân phố số 5"}
+    first = clerk.send(f"{DESK}/acts/unit.register", **group)
+    assert not first.main.all("input", name="_sure")
+    confirm(clerk, first)
+    head = clerk.recorded
+    check = clerk.send(f"{DESK}/acts/unit.register", **group | {"code": "PX51", "name": "TDP 5"})
+    assert "«TDP 5» có thể trùng với «Tổ dân phố số 5»" in check.main.text
+    assert "Hãy đánh dấu vào ô này" in confirm(clerk, check).main.text
+    assert clerk.recorded == head
+    confirm(clerk, check, _sure="1")
+    assert clerk.recorded == head + 1
+
+
+@pytest.mark.parametrize("act", ["unit.dissolve?unit=PX01", "unit.reorganise"])
+def test_the_form_that_ends_a_unit_proposes_to_end_its_membership(clerk, act):
+    form = clerk.read(f"{DESK}/acts/{act}").main
+    assert "checked" in form.one("input", name="end_memberships").attributes

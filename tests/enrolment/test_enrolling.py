@@ -204,3 +204,86 @@ def test_people_are_added_in_one_step_and_hand_over_with_their_drafts(ledger, mo
     to_nobody = {"role.VH:ADMIN": "1", "successor": "p-clerk"}
     refused = clerk.client.post(f"{ADMIN}/people/p-vh/successor", data=to_nobody, headers=HTML)
     assert (refused.status_code, "phải có tài khoản đăng nhập" in refused.text) == (422, True)
+
+
+GROUPS = "".join(f"Tổ dân phố số {n};Khối Tổ dân phố;;;;\n" for n in (4, 5))
+
+
+def answer(clerk: Clerk, value: str) -> str:
+    [question] = {n for n in clerk.named("") if n.startswith("chon-")}
+    return clerk.press("Trả lời", {question: value})
+
+
+def units(ledger) -> tuple[str, ...]:
+    return ledger.journal.streams("unit/")
+
+
+@pytest.mark.parametrize("known", [False, True], ids=["in one file", "beside the ledger's"])
+def test_a_unit_written_in_two_ways_is_asked_about_and_made_once(ledger, known):
+    clerk = seated(ledger)
+    if known:
+        send(clerk, GROUPS)
+        clerk.press("Ghi vào sổ")
+    more = "TDP số 5;Khối Tổ dân phố;;;;\nTổ dân phố số 6;Khối Tổ dân phố;;;;\n"
+    asked = send(clerk, GROUPS + more)
+    assert "là «Tổ dân phố số 5»" in asked
+    assert ("ở một dòng khác của tệp" in asked) is not known
+    assert not clerk.page.main.all("button", value="record")
+    answer(clerk, "TO-DAN-PHO-SO-5")
+    clerk.press("Ghi vào sổ")
+    assert units(ledger) == tuple(f"unit/TO-DAN-PHO-SO-{n}" for n in (4, 5, 6))
+
+
+def test_a_cluster_written_in_two_ways_is_asked_about_and_may_be_another(ledger):
+    clerk = seated(ledger)
+    assert "là «Khối Tổ dân phố»" in send(clerk, GROUPS + "Tổ Mới;Khối thi đua TDP;;;;\n")
+    assert "2 cụm, khối mới" in answer(clerk, "khong")
+
+
+def test_another_number_is_not_taken_for_a_unit_that_the_list_lacks(ledger):
+    clerk = seated(ledger)
+    send(clerk, GROUPS)
+    clerk.press("Ghi vào sổ")
+    assert "Đơn vị mới" in send(clerk, "Tổ dân phố số 6;Khối Phía Nam;;;;\n")
+
+
+def test_a_later_list_corrects_the_names_that_the_ledger_misspelt(ledger):
+    clerk = seated(ledger)
+    send(clerk, "Trường Tiểu học Lê Văn Tấm;Khối Trường hoc;;;;\n")
+    clerk.press("Ghi vào sổ")
+    before, right = head(ledger), "Trường Tiểu học Lê Văn Tám;Khối Trường học;;;;\n"
+    assert "sổ viết sai, sửa lại tên" in send(clerk, right)
+    radios = [i.attributes for i in clerk.page.main.all("input", type="radio")]
+    misspelt = {r["name"]: r["value"] for r in radios if r["value"].startswith("viet-sai")}
+    shown = clerk.press("Trả lời", misspelt)
+    assert "Sửa tên viết sai «Khối Trường hoc» thành «Khối Trường học»" in shown
+    clerk.press("Ghi vào sổ")
+    assert [(e.topic, e.facts.name, e.facts.from_day) for e in ledger.journal.since(before)] == [
+        ("fact.name-corrected.v1", "Khối Trường học", FIRST),
+        ("fact.name-corrected.v1", "Trường Tiểu học Lê Văn Tám", FIRST),
+    ]
+    assert "không phải ghi thêm gì" in send(clerk, right)
+
+
+def test_a_list_that_still_names_a_merged_unit_is_asked_about(ledger):
+    clerk = seated(ledger)
+    send(clerk, GROUPS)
+    clerk.press("Ghi vào sổ")
+    clerk.open(f"{OWN}/acts/unit.reorganise")
+    merger = {
+        "transfers.0.predecessor": "Tổ dân phố số 5", "transfers.0.successor": "Tổ dân phố số 4",
+        "to_day": "30/06/2026", "document.printed": "Nghị quyết số 5/NQ-HĐND",
+    }  # fmt: skip
+    clerk.press("Kiểm tra", merger)
+    clerk.press("Ghi vào sổ")
+    assert ledger.journal.at(head(ledger)).topic == "cluster.member-left.v1"
+
+    before = units(ledger)
+    for name in ("Tổ dân phố số 5", "TDP 05"):
+        asked = send(clerk, GROUPS.replace("Tổ dân phố số 5", name))
+        assert "đã nhập vào «Tổ dân phố số 4» sau ngày 30/06/2026: bỏ qua dòng này" in asked
+        assert "không phải ghi thêm gì" in answer(clerk, "TO-DAN-PHO-SO-5")
+    send(clerk, GROUPS)
+    answer(clerk, "khong")
+    clerk.press("Ghi vào sổ")
+    assert units(ledger) == (*before, "unit/TO-DAN-PHO-SO-5-2")

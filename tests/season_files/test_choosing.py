@@ -6,10 +6,13 @@ from types import SimpleNamespace
 
 import pytest
 
+from ledger.acts.judging import rehearsing
+from ledger.season_files import FaultyFiles, season_load
 from ledger.season_files.files import read_files
+from ledger.tables.questions import Answers
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.desk.test_season_files_page import clerk, load  # noqa: F401 — a fixture
-from tests.season_files.office import CRITERIA, UNITS
+from tests.season_files.office import CLUSTERS, CRITERIA, OFFICER, UNITS, refused
 from tests.season_files.test_kept_files import SUMS, folder, sums
 from tests.tables.test_misleading import MOST, OWN, form, workbook
 
@@ -60,3 +63,27 @@ def test_a_row_of_criteria_with_points_is_no_signature_and_a_total_is_a_check(di
     )
     signed = read_files(directory(criteria=f"{CRITERIA},P.2,,Thủ trưởng bị phê bình,10,penalty\n"))
     assert [(fault.column, fault.says) for fault in signed.faults] == [("cluster", "để trống")]
+
+
+@pytest.mark.parametrize("stand_of", ["founded", "loaded"])
+def test_a_unit_under_a_second_code_and_another_way_to_write_it_is_asked_about(
+    request, stand_of, directory
+):
+    ledger = request.getfixturevalue(stand_of).ledger
+    files = directory(units=f"{UNITS}MN09,Trường MN Mẫu 1,K2,2024-01-01,,MN\n")
+    (fault,) = refused(ledger, files).faults
+    assert dict(fault.asked.choices)["MN01"] == "là «Trường Mầm non Mẫu 01» (mã MN01)"
+
+    def loading(answer):
+        answers = Answers(chosen=((fault.question, answer),))
+        return season_load(rehearsing(ledger), files, by=OFFICER, answers=answers)
+
+    with pytest.raises(FaultyFiles, match="hãy dùng mã MN01"):
+        loading("MN01")
+    assert "unit/MN09" in {event.stream for event in loading("khong").events}
+
+
+def test_a_cluster_written_in_another_way_is_asked_about(loaded, directory):
+    files = directory(clusters=f"{CLUSTERS}K9,KHOI,Khối các trường Mẫu,Quyết định số 9/QĐ-UBND\n")
+    (fault,) = refused(loaded.ledger, files).faults
+    assert [code for code, _ in fault.asked.choices] == ["K2", "khong"]
