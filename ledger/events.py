@@ -387,9 +387,7 @@ class Chronicle(State):
                 field="position",
             )
         faults = Faults()
-        faults.check(
-            name != given.name, f"sổ đã viết đúng là «{name}»", field="name"
-        )
+        faults.check(name != given.name, f"sổ đã viết đúng là «{name}»", field="name")
         faults.reason(reason, "sửa tên viết sai")
         faults.refuse()
         return NameCorrected(

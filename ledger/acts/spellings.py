@@ -31,10 +31,22 @@ def correct_name(
     """Correct the spelling of the name that an event gave, for every day on which it is borne.
 
     The event registered or renamed a unit, body, cluster, council, party organisation or season, or
-    it corrected such a name before.
+    it corrected such a name before. An issued regulation keeps its words; a notice says if one
+    has the old spelling.
     """
     stream = desk.ledger.journal.at(position).stream
-    return desk.decide(Chronicle, stream, lambda c: c.correct_name(position, name, reason=reason))
+    receipt = desk.decide(
+        Chronicle, stream, lambda c: c.correct_name(position, name, reason=reason)
+    )
+    before, regulations = receipt.events[0].facts.before, desk.ledger.regulations
+    issued = [regulations.by_id(state.code(1)) for state in regulations.issued()]
+    replaced = {rules.replaces for rules in issued}
+    notices = (
+        f"«{rules.title}» vẫn viết «{before}»; muốn sửa cả ở đó thì ban hành bản thay thế"
+        for rules in issued
+        if rules.id not in replaced and before in rules.names.values()
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 def name_given(ledger: Ledger, recorded: AnyRecorded) -> str | None:

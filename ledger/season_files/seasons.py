@@ -132,8 +132,8 @@ def _same_season(check: Check, held: Season) -> None:
     for key in ("name", "kind", "starts_on", "ends_on", "council"):
         value = getattr(held, key)
         if given[key] is not None and given[key] != value:
-            way = by_correcting if key == "name" else by_declaring
-            check.season_differs(key, value, opened, way(opened))
+            way = by_correcting(opened) if key == "name" else by_declaring(opened)
+            check.season_differs(key, value, opened, way)
     adopted = held.regulation(held.starts_on or check.days[0])
     if adopted and given["regulation"] not in {None, adopted.regulation}:
         by = check.recorded(

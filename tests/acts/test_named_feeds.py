@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from ledger.events import spellings
 from ledger.journal.journal import Receipt
 from ledger.questions.feeds import FEEDS, feed, whole_feed
 from ledger.refusals import Unknown
@@ -110,6 +111,15 @@ def test_changes_applied_one_by_one_give_the_whole_of_every_feed(office):
     assert said(office, "changes", "body_name") == [("Phường Trưởng",)]
     office.put("cluster.rename", CITY, cluster="C1", name="Cụm Một", **JULY)
     office.declare(renamed)
+    named = {
+        f"unit/{A}": "unit_name", "cluster/C1": "cluster_name", "season/2024": "season_name",
+        "council/HD": "council_name",
+    }  # fmt: skip
+    for stream, column in named.items():
+        given = spellings(office.stand.journal.history(stream))[-1].position
+        office.put("event.correct-name", STANDING, position=given, name="Tên đúng", reason="nhầm")
+        assert {*said(office, "scores", column, unit=A)} == {("Tên đúng",)}
+    office.declare(office.last())
 
     reissue(office)
     reissued = office.last()

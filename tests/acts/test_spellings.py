@@ -1,5 +1,6 @@
 """A misspelt name is corrected from its beginning, by an event with a reason and no paper."""
 
+from contextlib import closing
 from datetime import date
 
 import pytest
@@ -8,15 +9,23 @@ from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.spellings import name_given
 from ledger.aggregates import KINDS
+from ledger.desk import papers
 from ledger.desk.choices import Choices
+from ledger.documents.drawing import WantedPaper
+from ledger.documents.kinds import PaperKind
+from ledger.documents.printing import printed
 from ledger.evidence.bundle import bundle
 from ledger.questions.body import body
 from ledger.questions.directory import names_over_time
 from ledger.questions.search import search
 from ledger.refusals import NotAllowed, Refused
+from ledger.reporting.keeping import ReportKeeper
 from tests.acts.conftest import CITY, FIRST, HEAD, INSPECTOR, PAPER, STANDING, A
 from tests.acts.test_evidence_bundles import ACT, MAKE, check, log, streams  # noqa: F401 — a fixture
 from tests.acts.test_misnamed import BEGUN
+from tests.documents.test_papers import texts
+from tests.regulations.test_taking_over import WARD
+from tests.reporting.reading import copied, fed
 
 JUNE = date(2024, 6, 1)
 CORRECT = "event.correct-name"
@@ -134,3 +143,39 @@ def test_a_bundle_carries_the_corrections_of_its_unit_and_season_and_is_accepted
     data = bundle(office.stand.ledger, made)
     assert {f"unit/{A}", "season/2024"} <= streams(data).keys()
     assert check(log, data).code == 0
+
+
+def test_schema_reports_follows_a_correction(office):
+    office.submitted(A)
+    with closing(ReportKeeper(office.stand.ledger, office.stand.service)) as keeper:
+        keeper.catch_up()
+        for stream in (f"unit/{A}", "cluster/C1", "season/2024", "council/HD"):
+            corrected(office, first_of(office, stream).position, f"Tên đúng của {stream}")
+            keeper.catch_up()
+            tables = copied(office.stand.owner)
+            assert tables == fed(office.stand.ledger)
+            assert f"Tên đúng của {stream}" in {v for row in tables["scores"] for _, v in row}
+
+
+def test_a_paper_of_an_earlier_point_in_time_keeps_its_bytes(office):
+    office.submitted(A)
+    before = office.stand.journal.head()[0]
+
+    def drawn(as_of):
+        drawing = papers.drawing(office.stand.ledger, "2024", as_of=as_of, valid_on=None)
+        paper = drawing.paper(WantedPaper(PaperKind.SELF_SCORE, A))
+        return "Phường Viết Đúng" in " ".join(texts(paper)), printed(paper, drawing.at)
+
+    issued = drawn(before)
+    corrected(office, first_of(office, f"unit/{A}").position, "Phường Viết Đúng")
+    assert drawn(before) == issued
+    assert (issued[0], drawn(None)[0]) == (False, True)
+
+
+def test_an_issued_regulation_that_has_the_old_spelling_is_named(office):
+    issue = office.put("regulation.issue", STANDING, text=WARD, document=PAPER).events[0]
+    rules = office.stand.ledger.regulations.by_id(issue.stream.partition("/")[2])
+    old, at = rules.names["DISTRICT"], first_of(office, "body/UBQ").position
+    assert not office.put(CORRECT, STANDING, position=at, name=old, reason="nhầm").notices
+    [notice] = office.put(CORRECT, STANDING, position=at, name="UBND Đúng", reason="nhầm").notices
+    assert notice.startswith(f"«{rules.title}» vẫn viết «{old}»")

@@ -119,8 +119,8 @@ def test_what_the_ledger_holds_otherwise_is_said_and_nothing_is_recorded(founded
         ),
         (
             "units.csv, dòng 2, cột name: «UBND phường Mẫu Một» khác với sổ cái: sự kiện số 11 ghi "
-            "«UBND phường Mẫu 01»; nếu sổ cái ghi sai thì làm việc «Tuyên bố sự kiện ghi nhầm» "
-            "(event.declare-error) đối với sự kiện số 11 rồi nạp lại; nếu đổi tên từ một ngày sau "
+            "«UBND phường Mẫu 01»; nếu sổ cái viết sai tên thì làm việc «Sửa tên viết sai» "
+            "(event.correct-name) đối với sự kiện số 11 rồi nạp lại; nếu đổi tên từ một ngày sau "
             "đó thì làm việc «Đổi tên đơn vị» (unit.rename), có văn bản"
         ),
         (
