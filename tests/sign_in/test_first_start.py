@@ -33,9 +33,11 @@ def clerk(stand, tmp_path) -> Clerk:
 
 def register_units(clerk: Clerk, ledger) -> None:
     """Register units and a block with neither a code nor a first day typed, and one with a code."""
-    for _ in range(2):
-        clerk.open(OWN, "Đăng ký đơn vị")
-        clerk.record({"name": "Trường Hoa Sen"})
+    clerk.open(OWN, "Đăng ký đơn vị")
+    clerk.record({"name": "Trường Hoa Sen"})
+    clerk.open(OWN, "Đăng ký đơn vị")
+    assert "có thể trùng" in clerk.press("Kiểm tra", {"name": "Trường Hoa Sen"})
+    clerk.press("Ghi vào sổ", {"_sure": "1"})
     clerk.open(OWN, "Đăng ký đơn vị")
     clerk.record({"name": "Trường Mai", "code": "TM"})
     onward = clerk.page.main.all("a", class_="button")[0]
