@@ -41,7 +41,7 @@ slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis
 	$(PYTEST) -n 2 --dist worksteal -m "(slow or browser) and not resting" -rs
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
-	$(PYTEST) -n 2 -m seeded
+	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act
 
 signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; in số liệu
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/signals/test_planted.py -k twenty

@@ -12,6 +12,7 @@ import hypothesis
 import pytest
 from psycopg.conninfo import make_conninfo
 
+from ledger.acts.act import ACTIONS
 from ledger.bootstrap import prepare
 from ledger.hosting.register import Register
 from ledger.journal.journal import Journal
@@ -21,6 +22,8 @@ from tests import server
 from tests.hosting.wards import registered
 from tests.opening import check_ledger, open_ledger
 from tests.refused import every_refusal_is_read
+from tests.season.not_played import NOT_REACHED
+from tests.seeds import REACHED
 
 __all__ = ["every_refusal_is_read"]
 
@@ -43,6 +46,23 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if item.path.parent.name in SLOW_FOLDERS and item.path.parent.parent.name == "tests":
             item.add_marker(pytest.mark.slow)
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    says = "fail unless the walks of tests/season, taken together, put every act"
+    parser.addoption("--every-act", action="store_true", help=says)
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    if not session.config.getoption("every_act") or hasattr(session.config, "workerinput"):
+        return
+    terminal = session.config.pluginmanager.get_plugin("terminalreporter")
+    told = (p for report in terminal.stats.get("passed", ()) for p in report.user_properties)
+    reached = {act for name, acts in told if name == REACHED for act in acts}
+    missed = sorted(ACTIONS.keys() - reached - NOT_REACHED.keys())
+    terminal.write_line(f"\nthe walks put {len(reached & ACTIONS.keys())} acts; never: {missed}")
+    if missed:
+        session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 PARTS = 12
+REACHED = "reached"
+"""The property in which a walk reports the acts that the ledger accepted."""
 
 
 def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:

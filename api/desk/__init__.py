@@ -14,6 +14,7 @@ from api.desk import (
     board,
     case_reports,
     cases,
+    corrections,
     council_sessions,
     criteria_tables,
     grade_sheet,
@@ -45,7 +46,7 @@ def join(app: FastAPI) -> None:
     """Add the desk's pages to an application."""
     for pages in (
         season_files, office_files, unit_list, newcomers,
-        slips, board, recording, accounts, hearings, reviews, self_scores, meetings,
+        slips, board, recording, corrections, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet,
         criteria_tables, editing, grade_sheet, backup_page, cases, case_reports, reading_passes,

@@ -63,7 +63,9 @@ def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     head, by, acts = ledger.journal.head()[0], hat.actor, dict[object, list[AnyRecorded]]()
     for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
         acts.setdefault((recorded.recorded_at, recorded.command), []).append(recorded)
-    own = (a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by))
+    own = (
+        a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by)
+    )
     listed = [act for act, _ in zip(own, range(_LISTED), strict=False)]
     names = names_now(ledger)
     firsts = described(ledger, [act[0] for act in listed], names)
@@ -85,10 +87,14 @@ def show(
     history = ledger.journal.history(named.stream)
     if position in (gone := voided(history)):
         declarations = (r for r in history if isinstance(r.facts, EnteredInError))
-        by = next(r for r in declarations if r.facts.position == position and r.position not in gone)
+        by = next(
+            r for r in declarations if r.facts.position == position and r.position not in gone
+        )
         return RedirectResponse(hat.link(f"/corrections/{by.position}"), HTTPStatus.SEE_OTHER)
     is_part = isinstance(named.facts, EnteredInError) or named.causation is not None
-    return _page(request, ledger, hat, named, along or ("ACT" if is_part else "DEPENDENT"), Filled())
+    return _page(
+        request, ledger, hat, named, along or ("ACT" if is_part else "DEPENDENT"), Filled()
+    )
 
 
 @router.post(_PATH + "/{position}")
@@ -209,7 +215,9 @@ def _page(
     )
 
 
-def _preview(ledger: Ledger, of: Falling, events: Sequence[AnyRecorded], names: dict[str, str]) -> _Preview:
+def _preview(
+    ledger: Ledger, of: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
+) -> _Preview:
     """Return what the declarations among some events take back; without any, what would fall."""
     meant = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
     going = ledger.journal.chosen(meant) if meant else of.declared
@@ -237,5 +245,5 @@ def _form_again(ledger: Ledger, hat: Hat, correction: Sequence[AnyRecorded]) -> 
     ledger.kept.look()  # the form proposes what the ledger has after the correction
     act, place, typed = refilled(ledger, hat, action, mistake)
     own = {"_opened": str(ledger.journal.head()[0]), "_page": new_id()}
-    form = stored_form(ledger, hat, act, Sent(typed, own, place, []))
+    form = stored_form(ledger, hat, act, Sent(own, place, typed, ()))
     return hat.link(f"/forms/{form.id}") + "?edit&again"

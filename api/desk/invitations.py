@@ -69,8 +69,12 @@ def invited_page(
     title: str,
     people: Sequence[Enrolled],
     says: Sequence[str] = (),
+    first: int | None = None,
 ) -> Response:
-    """Return what was recorded, with a slip for each invitation that no letter carries."""
+    """Return what was recorded, with a slip for each invitation that no letter carries.
+
+    `first` is the first event of an upload, which can be taken back as a whole.
+    """
     ledger.kept.look()
     service, today = service_address(request), ledger.today()
     slips = [
@@ -90,6 +94,7 @@ def invited_page(
         hat=hat,
         names=names_now(ledger),
         says=says,
+        first=first,
         people=people,
         slips=slips,
         warning=unreachable(service) if slips else "",

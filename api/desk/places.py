@@ -19,8 +19,7 @@ from ledger.acts.whole_cluster import ScoredLine
 from ledger.aggregates.reprimand import batch_named
 from ledger.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
 from ledger.desk.forms import Form
-from ledger.desk.long_lists import LONGEST
-from ledger.fields import NEW_CODE, Called, CodeOf, Topics, marks_in, marks_of
+from ledger.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of
 from ledger.ledger import Ledger
 
 NEW = "new."
@@ -157,8 +156,6 @@ def chosen(
         names, code = part.names, given.get(name) or given.get(f"{NEW}{name}", "")
         if part.is_batch and code:
             code = choices.free_batch(code)
-        if name == "position" and code not in names:
-            names = {**names, **choices.event(code)}  # pages of events lead here
         if not names and not part.is_new:
             place.lacking.append(part.label)
             place.made_by = _maker([name])
@@ -167,7 +164,7 @@ def chosen(
         proposed = code if stands else part.only or ("" if names else part.proposed)
         if again or not (stands or proposed):
             if names:
-                place.asked.append(part.field(proposed or part.likely, typed=code))
+                place.asked.append(part.field(proposed or part.likely))
             place.asked.extend(part.new_field(given.get(f"{NEW}{name}", "")))
         if proposed:
             place.codes[name] = proposed
@@ -288,12 +285,7 @@ class _Part:
         self.label = _label(name, action)
         self.is_new = NEW_CODE in marks
         kinds = next((m.kinds for m in marks if isinstance(m, CodeOf)), (name,))
-        topics = next((m for m in marks if isinstance(m, Topics)), None)
-        events = topics is not None or name == "position"
-        if name == "position" and topics:
-            self.groups = choices.grouped(choices.events(*topics.begin))
-        else:
-            self.groups = choices.grouped(choices.own_events()) if events else choices.of(*kinds)
+        self.groups = choices.of(*kinds)
         self.is_batch = self.is_new and name == "batch"
         """Whether it is a new batch of documents."""
         if self.is_batch:
@@ -310,15 +302,8 @@ class _Part:
             self.proposed = choices.group_before or self.proposed
         self.likely = next(iter(self.names), "") if action.name in _GO_ON else ""
 
-    def field(self, value: str, typed: str = "") -> FormField:
-        """Return the field in which it is chosen; one of many events is typed, with suggestions."""
-        if self.name == "position" and len(self.names) > LONGEST:
-            hint = "Gõ số sự kiện, hoặc gõ vài chữ rồi chọn trong các việc gần đây."
-            faults = ("Hãy ghi số của một sự kiện có trong sổ.",) if typed and not value else ()
-            return FormField(
-                self.name, "suggested", self.label, hint, required=True, value=value or typed,
-                groups=self.groups, faults=faults,
-            )  # fmt: skip
+    def field(self, value: str) -> FormField:
+        """Return the field in which it is chosen."""
         groups = self._choices.open_to_act(self.name, self.groups)
         if self.is_new:
             groups = (ChoiceGroup("", {"": "Chưa có trong sổ: lập mới"}), *groups)

@@ -100,7 +100,7 @@ def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     If a colleague records the form between the two, both go into a new one.
     """
     while True:
-        form = _kept(ledger, hat, act, sent)
+        form = stored_form(ledger, hat, act, sent)
         if all(
             uploads.keep(ledger, form, field, file.name, file.kind, file.body)
             for file in sent.files
@@ -114,7 +114,7 @@ def _stored_name(ledger: Ledger, form: Form, sent: Sent, name: str) -> str:
     return shared.stored_name(ledger, form, sent.typed, opened, name)
 
 
-def _kept(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
+def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     """Store what was typed: in the form that others share, or in the author's own."""
     action = action_of(act)
     place = {name: sent.place.get(name, "") for name in action.parameters}
@@ -185,7 +185,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         notices=[*(found.rehearsal.notices if found.rehearsal else ()), *_flaws(events)],
         files=files,
         details_read=details_read(found.typed),
-        events=_described(ledger, events, names),
+        events=described(ledger, events, names),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
@@ -270,7 +270,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         in_session=form.act in IN_SESSION,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
-        events=_described(ledger, events, names),
+        events=described(ledger, events, names),
         onward=next_matter(ledger, hat, form.act, form.place, names) or _to_prepare(ledger, hat),
         following=[] if adopted else _next_steps(ledger, hat, form),
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
@@ -315,7 +315,7 @@ def _place_of(
     return concerned(action, place, said, Choices(ledger, hat.actor, action, place))
 
 
-def _described(
+def described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> list[tuple[str, str, EventView]]:
     """Return events with the unit or cluster that each is about, by name, and their words.

@@ -5,6 +5,7 @@ event are called like those of its act, and its stream names the rest.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import zip_longest
 from typing import Any, NamedTuple, get_args, get_origin
 
 from pydantic import BaseModel
@@ -16,7 +17,11 @@ from api.desk.rows import APART
 from api.desk.sheets import new_form
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.falling import DERIVED
+from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.scope import named_by_stream, scope_of
+from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.organisation import Dissolved, Divided
+from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
 from ledger.desk.forms import Typed
 from ledger.events import AnyRecorded
 from ledger.fields import STREAM, fields_with
@@ -30,8 +35,11 @@ _OTHER_NAMES = {
     "code": ("inspection", "discipline", "prosecution", "shortcoming", "replacement", "matter"),
 }  # fmt: skip
 """What acts call a field of an event."""
-_OWN_CODE = ("code", "body", "organisation", "person", "batch", "group")
-"""What acts call the last part of a stream's id."""
+_OWN_CODE = {
+    "body": "body", "criteria": "group", "party-organisation": "organisation",
+    "party-rating": "organisation", "reprimand": "batch", "role": "person",
+}  # fmt: skip
+"""What acts call the last part of a stream's id, besides `code`, by the kind of stream."""
 _ROW_IS_ABOUT = ("unit", "criterion", "organisation", "cluster")
 
 
@@ -48,31 +56,40 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
     own = [r for r in events if not isinstance(r.facts, DERIVED)]
     topics = [r.topic.rpartition(".")[0] for r in own]
     acts = [a for a in ACTIONS.values() if topics and topics[0] in a.records and hat.may(a.name)]
-    if own[1:] and own[0].topic.endswith((".registered.v1", ".established.v1", ".opened.v1")):
+    if own[1:] and isinstance(own[0].facts, BEGINNINGS) and own[0].stream != own[-1].stream:
         return None
 
-    def fit(act: Action) -> tuple[int, bool, int]:
+    def fit(act: Action) -> tuple[int, ...]:
         is_on_many = not {"unit", "organisation"} & {*act.parameters}
-        return len({*act.records} & {*topics}), is_on_many == bool(own[1:]), -len(act.records)
+        is_its_kind = act.name.endswith(str(getattr(own[0].facts, "kind", "?")).lower())
+        shared = len({*act.records} & {*topics})
+        return shared, -len(act.records), is_its_kind, is_on_many == bool(own[1:])
 
     return max(acts, key=fit, default=None)
 
 
 def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
     """Return an act's form with what its events say, over what a new one proposes."""
-    known = [_known(r) for r in events if not isinstance(r.facts, DERIVED)]
-    first = events[0]
+    own, first = [r for r in events if not isinstance(r.facts, DERIVED)], events[0]
+    known = [_known(recorded) for recorded in own]
+    of_topic = {r.topic: one for r, one in reversed([*zip(own, known, strict=True)])}
     whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
-    for one in reversed(known):
-        whole |= one
-    whole |= {"on": first.on if first.dated else None, "on_behalf_of": first.on_behalf_of}
-    if "units" not in whole:
-        whole["units"] = tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one))
+    for topic in sorted(reversed(of_topic), key=lambda t: t.rpartition(".")[0] in action.records):
+        whole |= {name: value for name, value in of_topic[topic].items() if value is not None}
+    is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
+    whole["on"] = first.on if first.dated else None
+    whole["on_behalf_of"] = first.on_behalf_of if is_asked else None
+    whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
+    whole["continuing"] = tuple(_known(r)["code"] for r in own if isinstance(r.facts, Divided))
     place = {name: str(whole.get(name, "")) for name in action.parameters}
     typed = [*new_form(ledger, hat.actor, action, place)]
     for name, field in action.body.model_fields.items():
         if item := _row_model(field.annotation):
-            rows = [dict(row) for row in whole[name]] if name in whole else _rows(item, known)
+            tellers = known if "unit" in item.model_fields else [whole]
+            listed = [
+                {"unit": e.get("unit"), **dict(row)} for e in tellers for row in e.get(name) or ()
+            ]
+            rows = listed if name in whole else _rows(item, known)
             typed = _with_rows(typed, name, item, rows)
         elif name in whole and name != SEEN:
             others = [(n, v) for n, v in typed if n.partition(".")[0] != name]
@@ -82,14 +99,30 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
 
 def _known(recorded: AnyRecorded) -> Known:
     """Return what an event says, under the names that acts have for it."""
-    facts = {name: value for name, value in recorded.facts if value is not None}
-    streams = fields_with(type(recorded.facts), STREAM)
-    facts |= {name: facts[name].rpartition("/")[2] for name in streams if name in facts}
-    if "reprimand_code" in facts:
-        facts["document"] = facts["reprimand_code"]
-    matter = dict(facts.pop("matter", ()))
-    known = dict.fromkeys(_OWN_CODE, recorded.stream.rpartition("/")[2])
-    return known | _renamed(matter | facts) | named_by_stream(recorded.stream)
+    e, parts = recorded.facts, recorded.stream.split("/")
+    facts = dict(e)
+    facts |= {n: facts[n].rpartition("/")[2] for n in fields_with(type(e), STREAM) if facts[n]}
+    match e:
+        case ReprimandApplied():
+            facts["document"] = e.reprimand_code
+        case MeetingHeld() if e.cluster:
+            del facts["members"]  # only the council's are typed
+        case SelfScoreSubmitted():
+            notes = {one.criterion: one.note for one in e.notes or ()}
+            facts["lines"] = [{**dict(one), "note": notes.get(one.criterion)} for one in e.lines]
+        case Dissolved() | Divided():
+            shares = (
+                [(s.code, s.part) for s in e.shares]
+                if e.shares
+                else zip_longest(facts["successors"], ())
+            )
+            facts["transfers"] = [
+                {"predecessor": parts[-1], "successor": code, "part": part} for code, part in shares
+            ]
+    known = dict.fromkeys(("code", _OWN_CODE.get(parts[0], "code")), parts[-1])
+    return (
+        known | _renamed(dict(facts.pop("matter", ())) | facts) | named_by_stream(recorded.stream)
+    )
 
 
 def _renamed(facts: Known) -> Known:
@@ -108,7 +141,7 @@ def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
     needed = {name for name, field in item.model_fields.items() if field.is_required()} - {SEEN}
     fitting = [one for one in known if needed <= one.keys()]
     shared = [len(item.model_fields.keys() & one.keys()) for one in fitting]
-    return [one for one, n in zip(fitting, shared, strict=True) if n >= max(shared) - 1]
+    return [one for one, n in zip(fitting, shared, strict=True) if n == max(shared)]
 
 
 def _with_rows(

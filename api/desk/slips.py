@@ -36,6 +36,7 @@ from ledger.questions.directory import names_now, names_over_time
 from ledger.questions.inquiries import InquiryView, inquiries
 from ledger.questions.plain_words import for_officials
 from ledger.refusals import Unknown
+from ledger.values import position_written
 
 router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
 
@@ -66,6 +67,9 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     action, asked = action_of(act), dict(request.query_params)
     if action.stream == PASSES:  # a slip is stored as it is typed, and a secret must not be
         return RedirectResponse(hat.link("/reading-passes"), 303)
+    if "position" in action.parameters:  # nobody types a position
+        position = position_written(asked.get("position", ""))
+        return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
     place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=act in SHEETS)
     if place.asked or place.lacking:
         return render(

@@ -94,7 +94,7 @@ def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
         return _preview(request, ledger, hat, file, _changes(ledger, file, said), again=True)
     remove_file(ledger, file)
     says = f"Đã ghi theo danh sách: {sum(bool(u.changes) for u in changes.units.values())} đơn vị."
-    return invited_page(request, ledger, hat, "Đã ghi vào sổ", enrolled, [says])
+    return invited_page(request, ledger, hat, "Đã ghi vào sổ", enrolled, [says], changes.first)
 
 
 def _changes(ledger: Ledger, file: OfficeFile, said: Mapping[str, str]) -> UnitChanges:

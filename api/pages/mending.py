@@ -4,8 +4,16 @@ from typing import Protocol
 
 from ledger.actors import Role
 from ledger.acts.errors import ABOVE_THE_LOCK, FINAL
+from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
+from ledger.events import spellings
 from ledger.ledger import Ledger
 from ledger.questions.present_roles import PresentRole, at_work
+
+COMPUTED = frozenset(
+    kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged)
+)
+"""The topics of events that go with their causes."""
 
 
 class Author(Protocol):
@@ -18,6 +26,25 @@ class Author(Protocol):
     @property
     def role(self) -> str:
         """Return the role."""
+
+
+def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
+    """Return the topic, the stream and the author of an event."""
+
+    def ask() -> tuple[str, str, Author]:
+        recorded = ledger.journal.at(position)
+        return recorded.topic, recorded.stream, recorded.by
+
+    return ledger.kept.answer((), ("origin", position), ask)
+
+
+def registration_of(ledger: Ledger, unit: str) -> int | None:
+    """Return the position of the event that registered a unit; None if that was an error."""
+
+    def ask() -> int | None:
+        return next((s.position for s in spellings(ledger.journal.history(f"unit/{unit}"))), None)
+
+    return ledger.kept.answer({"unit"}, ("registration", unit), ask)
 
 
 def role_to_mend(ledger: Ledger, person: str, stream: str, by: Author | None) -> PresentRole | None:

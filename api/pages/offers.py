@@ -17,7 +17,7 @@ from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
 from ledger.desk.open_matters import UNTIL_AGREED, is_agreed
-from ledger.fields import Topics, marks_in, marks_of
+from ledger.fields import Topics, marks_of
 from ledger.ledger import Ledger
 from ledger.questions.directory import roles_of, standing_bodies
 from ledger.questions.present_roles import PresentRole, at_work
@@ -120,9 +120,8 @@ def _about(
         query = {name: about[name] for name in action.parameters}
         if topic:
             named = _naming(action, topic)
-            about_it = all(topic in t.begin for t in marks_in(action.hints.get("position"), Topics))
-            if named or ("position" in path and about_it):
-                yield action, query | ({named: about["position"]} if named else {})
+            if named:
+                yield action, query | {named: about["position"]}
         elif path - {"season"}:
             yield action, query
 

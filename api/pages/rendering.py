@@ -26,6 +26,7 @@ from starlette.responses import HTMLResponse
 
 from api.pages import words
 from api.pages.facts import rows
+from api.pages.mending import COMPUTED, origin_of, registration_of, role_to_mend
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
 from api.pages.short_names import short_names
@@ -41,6 +42,7 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.aggregates.year import Period
 from ledger.case_files.cases import inspecting_as
 from ledger.documents.period_facts import why_no_report
+from ledger.events import EnteredInError
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.clauses import rules_at_hand, rules_of_clause
@@ -453,6 +455,40 @@ def reader_inspects() -> bool:
     return bool(drawing and drawing.caller and inspecting_as(drawing.ledger, drawing.caller.person))
 
 
+def mend_link(
+    event: EventView | int | None, says: str = "Sửa sai", *, whole: bool = False
+) -> Markup:
+    """Return the link to the correction of an event, for a reader who may make it; else nothing.
+
+    `whole` means all that its act recorded. That of a void event leads to restoring it.
+    """
+    drawing = _DRAWN.get()
+    if not event or drawing.caller is None or drawing.page.as_of is not None:
+        return Markup()
+    ledger, position = drawing.ledger, event if isinstance(event, int) else event.position
+    if isinstance(event, int):
+        topic, stream, by = origin_of(ledger, position)
+    else:
+        topic, stream, by = event.topic, event.stream, event.by
+        says = "Lấy lại" if event.voided_by or topic == EnteredInError.topic else says
+    if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
+        return Markup()
+    return _MEND.format(position, "?along=ACT" if whole else "", says)
+
+
+_MEND = Markup(' <a class="mend" href="/events/{}/correction{}">{}</a>')
+
+
+def with_events(text: str) -> Markup:
+    """Return a sentence in which each event that it names leads to its page.
+
+    >>> with_events("đã ghi lại ở sự kiện số 12")
+    Markup('đã ghi lại ở <a class="event" href="/events/12">sự kiện số 12</a>')
+    """
+    linked = r'<a class="event" href="/events/\1">\g<0></a>'
+    return Markup(re.sub(r"sự kiện số (\d+)", linked, str(escape(text))))  # noqa: S704 — escaped
+
+
 def escaped(value: object) -> str:
     """Return a value as HTML text.
 
@@ -588,6 +624,7 @@ def _environment() -> Environment:
         paper_code=paper_code,
         sentence=sentence_about,
         with_names=with_names,
+        with_events=with_events,
         plain=plainly,
         led=led,
         item=lambda code, on=None: item_named(_DRAWN.get().ledger, code, on),
@@ -604,6 +641,8 @@ def _environment() -> Environment:
         report_lacking=report_lacking,
         regulation_title=regulation_title,
         out_of_date=out_of_date,
+        mend=mend_link,
+        registration_of=lambda code: registration_of(_DRAWN.get().ledger, code),
         clause_link=clause_link,
         event_clause=event_clause,
         reading_link=reading_link,

@@ -15,7 +15,7 @@ from markupsafe import Markup, escape
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, reader
+from api.asking import Asked, Sees, caller_of, reader
 from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, PageCut, address, escaped, render
 from api.pages.unit_course import UnitCourse, course_of, course_without_card, drawn_once, highest
@@ -155,7 +155,7 @@ def scorecard_page(
         common=named_for_most(explained.lines),
         course=course,
         own=own,
-        once=drawn_once(ledger, explained, own is not None, cut, around),
+        once=drawn_once(ledger, explained, (own is not None, _roles(request, ledger)), cut, around),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
         charged=whole.charged,
@@ -193,7 +193,11 @@ def history_page(
     events = answer.entries
     course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
     around = course._replace(rank=None)
-    once = drawn_once(ledger, whole.explained, to, cut, around) if whole else None
+    once = (
+        drawn_once(ledger, whole.explained, (to, _roles(request, ledger)), cut, around)
+        if whole
+        else None
+    )
     return render(
         request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
         whole=whole, course=course, once=once or (lambda _, caller: caller()),
@@ -304,3 +308,8 @@ def _page_of(
     if leaf != "scorecard":
         trail.append((what, f"{at}/{leaf}"))
     return Page(f"{what}: {name}, năm {season}", *cut, trail=tuple(trail))
+
+
+def _roles(request: Request, ledger: Ledger) -> tuple[PresentRole, ...]:
+    """Return the reader's roles, on which it depends what a page offers to correct."""
+    return at_work(ledger, caller_of(request).person, ledger.today()).roles

@@ -283,7 +283,6 @@ def standard_in_words(desk: Desk, standard: str, *path: str | int) -> None:
     "award.receive-file",
     OF_UNIT + "/files",
     says="Nhận hồ sơ đề nghị khen thưởng",
-    records="award.file-received",
     about="award.file",
     may=(STANDING_BODY,),
     stream=AWARD,

@@ -19,7 +19,7 @@ from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, SelfScoreSubmitted
 from ledger.aggregates.season import SeasonOpened
 from ledger.code_names import name_codes
-from ledger.events import STREAMS, TOPICS, AnyRecorded, EnteredInError, standing, voided
+from ledger.events import STREAMS, TOPICS, AnyRecorded, EnteredInError, voided
 from ledger.ledger import Ledger
 from ledger.questions.causes import Key, Need, gives, leanings, needs
 from ledger.questions.consequences import ExclusionCause
@@ -103,13 +103,21 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     meant = [named, *(r for r in others if not isinstance(r.facts, DERIVED))]
     after = voided(events, [r.position for r in meant])
     told = [r for r in events if not isinstance(r.facts, (EnteredInError, *DERIVED))]
-    restored = tuple(r for r in told if r.position in before - after)
-    counted = [r for r in told if r.position not in before & after]
+    restored = tuple(r for r in told if r.position in before and r.position not in after)
+    void = before & after
+    counted = [r for r in told if r.position not in void]
     fallen, leaning = _fallen(counted, after - before)
-    out = {*(after - before), *fallen}
-    touched = {s: h for s, h in histories.items() if any(r.position in out for r in h)}
-    staying = {**leaning, **resting(touched, out, standing(events))}
+    out = {r.position for r in counted if r.position in after or r.position in fallen}
+    touched = {
+        stream: [r for r in histories[stream] if _counts(r, void)]
+        for stream in {r.stream for r in counted if r.position in out}
+    }
+    staying = {**leaning, **resting(touched, out, counted)}
     return Falling(tuple(meant), fallen, staying, restored, {r.position: r for r in events})
+
+
+def _counts(recorded: AnyRecorded, void: Collection[int]) -> bool:
+    return recorded.position not in void and not isinstance(recorded.facts, EnteredInError)
 
 
 def obstacles(of: Falling) -> dict[int, ExclusionCause]:

@@ -119,6 +119,8 @@ class UnitChanges:
         self.new_clusters: list[str] = []
         self.shares_party = False
         self.new_people = 0
+        self.first: int | None = None
+        """The position of the first event, once it is recorded."""
         self._enrolling: Enrolling | None = None
         self._respelt: dict[str, str] = {}
         """The corrected names in words, by code, until the first row that has them shows them."""
@@ -171,13 +173,14 @@ class UnitChanges:
         clusters = [s.partition("/")[2] for s in touched if s.startswith("cluster/")]
         under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
         first = not ever_linked(self._ledger)
-        record_of_clusters(
+        receipt = record_of_clusters(
             Desk(self._ledger, under, scope),
             [code for code in clusters if code not in new],
             [*plan.acts(), *of_people],
             relies_on=relies_on,
             beside=writes,
         )
+        self.first = receipt.events[0].position if receipt.events else None
         if first:
             end_sessions_if_invited(self._ledger, enrolled)
         return enrolled

@@ -1,11 +1,11 @@
 """Query: what is a unit, office, council or cluster called, and who has worked there?"""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import date
 
-from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.cluster import Cluster, LeadershipAssigned, MemberAdmitted
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.events import spellings
+from ledger.events import AnyRecorded, spellings, standing
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
 from ledger.questions.answer import Answer, cut_view
@@ -45,6 +45,8 @@ class MemberOf(Value):
     cluster: str
     from_day: date
     to_day: date | None = None
+    position: int | None = None
+    """The event that admitted it."""
 
 
 class TermLed(Value):
@@ -55,6 +57,8 @@ class TermLed(Value):
     title: str
     from_day: date
     to_day: date | None = None
+    position: int | None = None
+    """The event that began the term."""
 
 
 class BodyView(Answer):
@@ -87,6 +91,7 @@ def body(ledger: Ledger, code: str) -> BodyView:
     # What was registered in error bears no name, and is shown under the last one recorded.
     borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
     histories = ledger.journal.histories(worked) if worked else {}
+    rosters = ledger.journal.histories([f"cluster/{m.cluster}" for m in clusters])
     return BodyView(
         as_of=cut_view(at),
         code=code,
@@ -102,10 +107,26 @@ def body(ledger: Ledger, code: str) -> BodyView:
             if b.what.body == code
         ),
         member_of=tuple(
-            MemberOf(cluster=m.cluster, from_day=m.from_day, to_day=m.to_day) for m in clusters
+            MemberOf(
+                cluster=m.cluster,
+                from_day=m.from_day,
+                to_day=m.to_day,
+                position=_begun(
+                    standing(rosters[f"cluster/{m.cluster}"]), MemberAdmitted, code, m.from_day
+                ),
+            )
+            for m in clusters
         ),
         led=_terms(ledger, {code}) if named[0][0] == "cluster" else terms_led(ledger, code),
         seasons=tuple(seasons),
+    )
+
+
+def _begun(events: Sequence[AnyRecorded], kind: type, unit: str, first: date) -> int | None:
+    """Return the position of the event by which a unit's membership or term began on a day."""
+    of_kind = (r for r in reversed(events) if isinstance(r.facts, kind))
+    return next(
+        (r.position for r in of_kind if (r.facts.unit, r.facts.from_day) == (unit, first)), None
     )
 
 
@@ -123,6 +144,7 @@ def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
     found = [
         TermLed(
             cluster=state.code(1),
+            position=_begun(state.past, LeadershipAssigned, term.what.unit, term.from_day),
             unit=term.what.unit,
             title=leader_title(state, term.what.role),
             from_day=term.from_day,

@@ -27,14 +27,9 @@ from ledger.questions.directory import people
 from ledger.questions.present_roles import at_work
 from ledger.refusals import LedgerError
 from ledger.values import viet_day
+from tests.season.not_played import NOT_REACHED
 from tests.season.oracle import Put
 from tests.season.starts import REGULATIONS
-
-NOT_REACHED = {
-    "log.begin": "needs a ledger from before signed entries; tests/format_1",
-    "app-key.replace": "needs a second key on the service's disk; tests/format_1",
-}
-"""The acts that no walk puts, and why."""
 
 THE_YEAR = (
     *["scorecard.submit", "scorecard.enter"] * 4, "cluster.submit-scores", "reprimand.forward",
@@ -100,6 +95,15 @@ class Clerk:
         return any(r.role is by.role for r in rights_among(present_scopes(self.ledger, by), act))
 
     def _filled_in(self, by: Actor, action: Action) -> Put | None:
+        if "position" in action.parameters:  # a name is corrected on the page «Sửa sai»
+            streams = [
+                s
+                for kind in ("unit/", "cluster/", "body/", "season/")
+                for s in self.ledger.journal.streams(kind)
+            ]
+            path = {"position": self.ledger.journal.history(self.rng.choice(streams))[0].position}
+            body = {"name": f"Tên đúng {self.rng.randrange(1000)}", "reason": "viết sai"}
+            return Put(action.name, path, body, (by.person, by.body, by.role.value), None)
         asked: dict[str, str] = {}
         while (place := chosen(self.ledger, by, action, asked)).asked and not place.lacking:
             field = place.asked[0]
@@ -144,7 +148,11 @@ class _Typing:
 
     def all(self, fields: Sequence[FormField], *, wanted: bool = True) -> Iterator[tuple[str, str]]:
         for field in fields:
-            needed = bool(field.faults) or (wanted and field.required and not field.filled)
+            needed = (
+                bool(field.faults)
+                or field.name.startswith("approver.")
+                or (wanted and field.required and not field.filled)
+            )
             chance = 0.85 if field.kind == "document" or field.name.endswith("reason") else 0.2
             may = wanted and self.first and not field.seldom and not field.filled
             yield from self.field(field, anew=needed or (may and self.rng.random() < chance))
@@ -162,7 +170,9 @@ class _Typing:
             marked = self.rng.sample(known, min(many, len(known))) if anew else field.values
             yield from ((field.name, code) for code in marked)
         elif field.kind != "upload":
-            dropped = field.faults and field.value and not field.required and self.rng.random() < 0.5
+            dropped = (
+                field.faults and field.value and not field.required and self.rng.random() < 0.5
+            )
             if not dropped:
                 yield field.name, self.value(field) if anew else field.value
 
@@ -176,6 +186,9 @@ class _Typing:
             yield from self.all(row.fields, wanted=wanted)
 
     def value(self, field: FormField) -> str:  # noqa: PLR0911 — one case for each kind of field
+        if field.name.startswith("approver."):  # its three fields must name one role
+            second = [by for by in roles_today(self.clerk.ledger) if by.role == "COUNCIL"]
+            return str(getattr(second[0], field.name.partition(".")[2])) if second else ""
         if field.choices:
             return self.clerk._one_of(field)
         match field.kind:
@@ -212,7 +225,10 @@ class _Typing:
 
     def text(self, name: str) -> str:
         self.clerk.typed += 1
-        last, n = name.rpartition(".")[2], f"{self.clerk.ledger.journal.head()[0]}{self.clerk.typed}"
+        last, n = (
+            name.rpartition(".")[2],
+            f"{self.clerk.ledger.journal.head()[0]}{self.clerk.typed}",
+        )
         own = {
             "printed": f"Quyết định số {n}/QĐ-UBND",
             "name": f"Tên {n}",

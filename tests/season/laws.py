@@ -18,11 +18,19 @@ from urllib.parse import parse_qsl
 
 from openpyxl import load_workbook
 
+from api.desk.refilling import act_that_records, refilled
+from api.desk.trying import tried
+from api.pages.hat import Hat
+from ledger.acts.act import ACTIONS
+from ledger.acts.falling import DERIVED
+from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.desk.forms import Form
 from ledger.documents.drawing import Drawing, WantedPaper
 from ledger.documents.kinds import PaperKind
 from ledger.documents.office import OfficeSettings
 from ledger.events import AnyRecorded, standing
+from ledger.fields import EVENT, fields_with
 from ledger.ledger import Ledger
 from ledger.questions.award_register import AWARD_STATUSES, award_register
 from ledger.questions.calendar import calendar, findings_of_season
@@ -35,11 +43,12 @@ from ledger.questions.scorecard import scorecard
 from ledger.questions.standings import standings
 from ledger.refusals import LedgerError
 from ledger.season_reports.query import REPORTS, season_report
-from ledger.values import viet
+from ledger.values import DocumentRef, Value, viet
 from tests.opening import open_ledger
 from tests.pages.reading import Read
 from tests.reporting.reading import copied, fed
 from tests.season.comparing import same
+from tests.season.oracle import Put
 from tests.season.readers import Addresses
 
 Probe = Callable[[Any], None]
@@ -144,8 +153,11 @@ def _report(season: str, name: str, ledger: Ledger) -> Sequence[Any]:
 
 
 _OF_FLAGS = {"MOVED_AFTER_AWARD"}
-_HISTORY = re.compile(r"positions?|\w+_at|cured_by|done_by|rests_on|decided|\w*flagged|moved_by|points_on")
+_HISTORY = re.compile(
+    r"positions?|\w+_at|(cured|done|reminded)_by|rests_on|decided|\w*flagged|moved_by|points_on"
+)
 """Fields that point into the history, or flag an award."""
+_POINTING = re.compile(r"(?<=kiện) số \d+(, \d+)*|; căn cứ ở sự kiện .* nay không còn")
 
 
 def _present(value: Any) -> Any:
@@ -158,7 +170,44 @@ def _present(value: Any) -> Any:
         return {name: _present(v) for name, v in value.items() if not _HISTORY.fullmatch(name)}
     if isinstance(value, list | tuple):
         return [_present(one) for one in value]
-    return re.sub(r"kiện số \d+(, \d+)*", "kiện", value) if isinstance(value, str) else value
+    return _POINTING.sub("", value) if isinstance(value, str) else value
+
+
+def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> None:
+    """The form of an act that was taken back would record the same again, if nothing is changed."""
+    ledger, by = walk.ledger, made[0].by
+    topic = made[0].topic.rpartition(".")[0]
+    if topic not in ACTIONS[mistake.name].records or is_computed(made[0]):
+        return
+    hat = Hat(by, scopes=(scope_of(ledger, made[0], made[0].on),))
+    action = act_that_records(hat, made)
+    assert action, f"no form records {mistake}"
+    act, place, typed = refilled(ledger, hat, action, made)
+    head, at = ledger.journal.head()
+    found = tried(ledger, Form("", by, act, place, typed, 0, at, None, head))
+    assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"
+    both = (
+        [decided(r) for r in one if not is_computed(r)] for one in (found.rehearsal.events, made)
+    )
+    alike(f"{mistake.name} {{ opened as {act}", *both)
+
+
+def is_computed(recorded: AnyRecorded) -> bool:
+    return isinstance(recorded.facts, DERIVED)
+
+
+def decided(value: Any) -> Any:
+    """Return what an event says, without positions and without the total of its card."""
+    if isinstance(value, tuple):
+        return sorted((decided(one) for one in value), key=repr)
+    if isinstance(value, DocumentRef):
+        return value.printed  # a form reads the rest from this line
+    if not isinstance(value, Value):
+        return value
+    if hasattr(value, "facts"):
+        return value.stream, value.topic, decided(value.facts)
+    apart = {*fields_with(type(value), EVENT), "total"}
+    return {name: decided(one) for name, one in value if name not in apart}
 
 
 # 3. Whoever follows has what a fresh reader has
@@ -179,7 +228,9 @@ def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Ite
 def follows(feed: str, walk: Any) -> None:
     name, _, only = feed.partition("?")
     fresh = rows_of(walk.ledger, name, **dict(parse_qsl(only)))
-    both = ([r | {"position": 0} for r in rows] for rows in (walk.readers.follow(feed).values(), fresh))
+    both = (
+        [r | {"position": 0} for r in rows] for rows in (walk.readers.follow(feed).values(), fresh)
+    )
     alike(f"a follower of {feed}, and a fresh reader", *both)
 
 
@@ -254,7 +305,11 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
             alike(
                 f"verdicts on {unit} in {season}, and their feed",
                 [(v.requested, v.headline, v.award) for v in found.verdicts],
-                [(r["requested"], r["headline"], r["award"]) for r in fed_rows if r["unit"] == unit],
+                [
+                    (r["requested"], r["headline"], r["award"])
+                    for r in fed_rows
+                    if r["unit"] == unit
+                ],
             )
 
 
@@ -263,7 +318,9 @@ def printed(season: str, cluster: str, walk: Any) -> None:
     get, of = partial(walk.readers.get, walk.readers.anybody()), f"/seasons/{season}"
     rows = [row for row in standings(walk.ledger, season, cluster).rows if row.rank]
     table = Read(get(f"{of}/clusters/{cluster}/standings")).main.all("tr")
-    book = load_workbook(BytesIO(get(f"{of}/clusters/{cluster}/results.xlsx").content), data_only=True)
+    book = load_workbook(
+        BytesIO(get(f"{of}/clusters/{cluster}/results.xlsx").content), data_only=True
+    )
     cells = [line for sheet in book for line in sheet.iter_rows(values_only=True)]
     summary = None
     with suppress(LedgerError):  # it is not drawn before its step
@@ -303,7 +360,10 @@ def awards(season: str, walk: Any) -> None:
         [(one.unit, one.level, one.status) for one in listed if one.status != "PREPARED"],
         [(r["unit"], r["level"], r["status"]) for r in fed_rows if r["status"] in _BEGUN],
     )
-    counted, reported = Counter(one.status for one in listed), _report(season, "awards", walk.ledger)
+    counted, reported = (
+        Counter(one.status for one in listed),
+        _report(season, "awards", walk.ledger),
+    )
     for column, statuses in _COUNTED.items():
         there = sum(getattr(row, column) for row in reported)
         same(f"{column} in the report", there, sum(counted[status] for status in statuses))

@@ -36,7 +36,13 @@ def another_unit(walk: Any) -> Iterator[Put]:
     first, day = season_listed(walk.ledger, season).starts_on, walk.season and walk.season.day
     code = f"TRUNG{len(walk.steps)}-1"
     for clerk in _in_role(walk, "STANDING_BODY"):
-        yield Put("unit.register", {}, {"code": code, "name": f"Đơn vị {code}", "from_day": first}, clerk, day)
+        yield Put(
+            "unit.register",
+            {},
+            {"code": code, "name": f"Đơn vị {code}", "from_day": first},
+            clerk,
+            day,
+        )
     for city in _in_role(walk, "CITY"):
         body = {"unit": code, "from_day": first, "document": paper(7)}
         yield Put("cluster.admit", {"cluster": cluster}, body, city, day)
@@ -47,7 +53,9 @@ def a_list(walk: Any) -> Iterator[Put]:
     for season, _ in clusters_of(walk.ledger)[:1]:
         n, known = len(walk.steps), units_listed(walk.ledger, season)
         rows = [f"Hợp tác xã Lạ {n};Khối Lạ {n};Trưởng"]
-        rows += [f"{name};Khối Lạ {n};" for name, _, _ in walk.rng.sample(known, min(len(known), n % 2))]
+        rows += [
+            f"{name};Khối Lạ {n};" for name, _, _ in walk.rng.sample(known, min(len(known), n % 2))
+        ]
         text = "\n".join(["Đơn vị;Cụm, khối;Trưởng, phó", *rows])
         for clerk in _in_role(walk, "STANDING_BODY"):
             yield from [Put(UNIT_LIST, {"season": season}, {"text": text}, clerk, None)] * 2

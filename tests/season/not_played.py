@@ -1,4 +1,4 @@
-"""Acts that no season plays: who may put each, and why the oracle has no rule for it.
+"""Acts that the oracle does not judge: who may put each, and why the oracle has no rule for it.
 
 Who may put the others is said in `oracle_rights.WHO`.
 """
@@ -106,3 +106,9 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
 }
 """The roles that may put each act, and the reason."""
+
+NOT_REACHED = {
+    "log.begin": "needs a ledger from before signed entries; tests/format_1",
+    "app-key.replace": "needs a second key on the service's disk; tests/format_1",
+}
+"""The acts that no walk puts, and why."""

@@ -259,7 +259,7 @@ def walk(every: Iterable[Any], code: str, end: int) -> set[Any]:
 def establish(history: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
     stead(known, act, scope, no)
     code = act.body["code"]
-    if known_as(history, code):
+    if known_as(known, code):
         no(409)
     return [fact(f"council/{code}", "council established", council=code)]
 

@@ -82,7 +82,9 @@ def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
         return []
     topics = [e.topic for e in events]
     if judged.objections:
-        raise DisagreementError(f"accepted as {topics} in {events[0].stream}, not {judged.objections}: {act}")
+        raise DisagreementError(
+            f"accepted as {topics} in {events[0].stream}, not {judged.objections}: {act}"
+        )
     append(history, act, events, judged.facts)
     return events
 

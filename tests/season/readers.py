@@ -13,6 +13,8 @@ from fastapi.dependencies.utils import get_flat_params
 from fastapi.routing import APIRoute
 from starlette.testclient import TestClient
 
+from api.desk.filling import KINDS
+from api.desk.sheets import SHEETS
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import may_read
@@ -69,7 +71,11 @@ class Readers:
         return self.client.get(address)
 
     def anybody(self) -> str:
-        return next(p.person for p in people(self.ledger) if may_read(self.ledger, p.person, self.ledger.today()))
+        return next(
+            p.person
+            for p in people(self.ledger)
+            if may_read(self.ledger, p.person, self.ledger.today())
+        )
 
     def follow(self, feed: str) -> dict[tuple, Any]:
         """Return the rows that the follower of a feed has, once it has read on by its token."""
@@ -112,10 +118,11 @@ class Addresses:
         self.codes["any"] = [code for kind in STREAMS for code in self.codes.get(kind, ())]
 
     def every(self) -> Iterator[tuple[str, str]]:
-        """Yield who reads what: each route twice, each of its kinds, each role's own pages."""
+        """Yield who reads what: each route thrice, each of its kinds, each role's own pages."""
         for route in routes():
             listed = next((n for n in ("act", "paper", "feed") if f"{{{n}}}" in route.path), None)
-            for given in [{listed: code} for code in self.codes[listed]] if listed else [{}, {}]:
+            kinds = self.codes[listed] if listed and "/loads/" not in route.path else ()
+            for given in [{listed: code} for code in kinds] or [{}] * 3:
                 yield self.of(route, given)
         for by in {by.role: by for by in self.rng.sample(self.roles, len(self.roles))}.values():
             for page in ("/", f"/desk/{_hat(by)}", f"/desk/{_hat(by)}/work"):
@@ -131,7 +138,13 @@ class Addresses:
         given = {name: given.get(name) or self.code(name) for name in route.param_convertors}
         if "about" in given:
             given["about"] = self.code(PaperKind(given["paper"]).trait.about)
-        by = self.reader(given.get("act"))
+        if "/loads/" in route.path:
+            given["act"] = self.rng.choice([*KINDS])
+        sheets = (act for act, sheet in SHEETS.items() if route.path.endswith(sheet.path))
+        by = self.reader(given.get("act") or next(sheets, None))
+        given |= (
+            {"unit": by.body} if by.role == "MEMBER" and "unit" in given and "hat" in given else {}
+        )
         path = route.path_format.format(**given | {"hat": _hat(by)})
         asked = [p for p in get_flat_params(route.dependant) if p.field_info.in_.value == "query"]
         query = {p.alias: self.code(p.alias) for p in asked if p.field_info.is_required()}
@@ -145,7 +158,9 @@ class Addresses:
         """Return a role; for an act's form, one that may put the act."""
         by = self.rng.choice(self.roles)
         roles = {r.role for r in rights_among(present_scopes(self.ledger, by), act)} if act else ()
-        role = self.rng.choice([*{one.role: 0 for one in self.roles if one.role in roles}] or [None])
+        role = self.rng.choice(
+            [*{one.role: 0 for one in self.roles if one.role in roles}] or [None]
+        )
         role = role or self.rng.choice([*{one.role: 0 for one in self.roles}, *_BUSY])
         return self.rng.choice([one for one in self.roles if one.role == role] or [by])
 
@@ -155,7 +170,7 @@ class Addresses:
         return str(self.rng.choice(near if near and self.rng.random() < 0.7 else known))
 
 
-_BUSY = ("STANDING_BODY", "HEAD") * 4
+_BUSY = ("STANDING_BODY", "STANDING_BODY", "HEAD", "ADMIN", "INSPECTOR") * 3
 
 
 def _hat(by: Actor) -> str:

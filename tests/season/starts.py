@@ -15,7 +15,7 @@ from tests.season.world import ADMIN, actor, bodies, bound, member, paper, party
 
 _OWN = Path(__file__).parent.parent / "regulations"
 REGULATIONS = (
-    WARD, SCHOOLS, PROVINCE,
+    WARD, SCHOOLS, PROVINCE, PROVINCE.replace("[scoring]", "[scoring]\nself = false"),
     *(file.read_text("utf-8") for file in (_OWN / "federation.toml", *sorted(_OWN.glob("real/*")))),
 )  # fmt: skip
 LATE_IN_2026 = date(2026, 12, 20)

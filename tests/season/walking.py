@@ -16,6 +16,7 @@ from typing import Any
 from ledger.acts.act import ACTIONS
 from ledger.acts.falling import falling
 from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.acts.lookups import BEGINNINGS
 from ledger.events import AnyRecorded, EnteredInError, voided
 from ledger.fields import EVENT, fields_with
 from ledger.questions.feeds import FEEDS
@@ -23,7 +24,15 @@ from ledger.values import Value
 from tests.season.acts import Season
 from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import compare, compare_lineage, compare_year
-from tests.season.laws import LAWS, Probe, clusters_of
+from tests.season.laws import (
+    LAWS,
+    Probe,
+    answers,
+    clusters_of,
+    decided,
+    is_computed,
+    opens_as_it_was,
+)
 from tests.season.mistakes import a_list, another_unit, spoilt
 from tests.season.oracle import Put
 from tests.season.playing import UNIT_LIST, follow_correction, set_up, to_both, told
@@ -79,6 +88,7 @@ class Walk:
                 assert events, f"setting up: {says} {act}"
         self.begun = self.ledger.journal.head()[0]
         self.in_twin = {position: position for position in range(1, self.begun + 1)}
+        self.computed: dict[int, int] = {}
         self.left_out = frozenset(self.rng.sample([*ACTIONS], self.rng.choice((0, 15, 40, 80))))
         self.season = Season(self.rng, self.history, self.left_out) if self.history else None
         self.clerk = Clerk(self.rng, self.ledger, self.left_out)
@@ -122,7 +132,8 @@ class Walk:
 
     def _next(self, near: Sequence[str] = ()) -> Iterator[Taken]:
         act = self.season.next(near) if self.season else self.clerk.next(near)
-        yield from [Taken(act)] if act else []
+        if act and (self.held is not None or not self.twin or renumbered(act, self.in_twin)):
+            yield Taken(act)  # else it is about a mistake that the twin never made
 
     def _mistake(self) -> Iterator[Taken]:
         kind = self.rng.choice(("error", "error", "again", "unit", "list", *["slip"] * 5))
@@ -186,6 +197,7 @@ class Walk:
             events = to_both(self.ledger, self.history, act)
         elif (events := told(self.ledger, act)[0]) and self.history:
             follow_correction(self.history, act, events)
+        self.computed |= {r.position: r.position for r in events if is_computed(r)}
         self.accepted |= {act.name} if events else set()
         return events
 
@@ -198,6 +210,9 @@ class Walk:
         for feed in self.feeds if self.lawful else ():  # followers see the mistake
             self.readers.follow(feed)
         staying = _staying(self.ledger, made[0].position)
+        if self.lawful:
+            page = f"/events/{made[0].position}/correction?along=ACT"
+            self.probe(partial(answers, mistake.by[0], page))
         events = self._take_back(made)
         if not events:  # it stays, so the twin makes it too
             if self.season and mistake.name == DECLARE:
@@ -205,24 +220,38 @@ class Walk:
             self._release()
             return
         self.held, self.mended = None, self.mended + 1
+        if self.lawful and not later and mistake.name in ACTIONS:
+            self.probe(partial(opens_as_it_was, mistake, made))
         for act, own in later if self.twin else ():
-            self._after_the_mistake(act, own, mistake, staying)
+            self._after_the_mistake(act, own, mistake, made, staying)
         self.check(events)
 
     def _after_the_mistake(
-        self, act: Put, events: list[AnyRecorded], mistake: Put, staying: set[int]
+        self,
+        act: Put,
+        events: list[AnyRecorded],
+        mistake: Put,
+        made: list[AnyRecorded],
+        staying: set[int],
     ) -> None:
+        """Give the twin an act that stays; take it back too, if the twin would record another.
+
+        One that the twin refuses must have been named as staying, unless for its author's role, or
+        for a code that only the request had.
+        """
         if not self.twin:
             return
-        own = [r for r in events if not _is_computed(r)]
+        own = [r for r in events if not is_computed(r)]
         gone = voided([r for s in {r.stream for r in own} for r in self.ledger.journal.history(s)])
         left = [r for r in own if r.position not in gone]
         would, kind, says = self._in_twin(act)
-        is_same = [*map(_decided, own)] == [_decided(r) for r in would if not _is_computed(r)]
+        is_same = [*map(decided, own)] == [decided(r) for r in would if not is_computed(r)]
         if left == own and is_same:
             self._to_twin(act, events)
             return
-        by_itself = DECLARE not in {mistake.name, act.name}
+        begun = (r.stream.rpartition("/")[2] for r in made if isinstance(r.facts, BEGINNINGS))
+        in_passing = any(code in str(act) and code not in repr(own) for code in begun)
+        by_itself = DECLARE not in {mistake.name, act.name} and not in_passing
         if left == own and kind not in {0, 403} and by_itself:
             named = staying & {r.position for r in own}
             assert named, f"{act}\nstays without a word, but rests on {mistake}: {says}"
@@ -235,8 +264,11 @@ class Walk:
 
     def _in_twin(self, act: Put) -> tuple[list[AnyRecorded], int, str]:
         """Return what the twin would say to an act."""
-        if act.name == UNIT_LIST or (moved := renumbered(act, self.in_twin)) is None:
-            return [], 403 if act.name == UNIT_LIST else 404, "it names an event that never was"
+        if act.name == UNIT_LIST:
+            return [], 0, ""
+        if (moved := renumbered(act, self.in_twin)) is None:
+            is_on_a_flag = renumbered(act, self.in_twin | self.computed)  # which stays
+            return [], 0 if is_on_a_flag else 404, "it names an event that never was"
         try:
             events, kind, _, says = told(rehearsing(self.twin.ledger), replace(moved, version=None))
         except NotRehearsed:
@@ -259,7 +291,7 @@ class Walk:
             self.twin = None
             return
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
-        ours, theirs = ([r.position for r in one if not _is_computed(r)] for one in (events, there))
+        ours, theirs = ([r.position for r in one if not is_computed(r)] for one in (events, there))
         self.in_twin |= dict(zip(ours, theirs, strict=False))
 
     # What must hold
@@ -301,28 +333,6 @@ class Walk:
 _BY_TOPIC = "select array_agg(at_position order by at_position) from reading.event group by topic order by topic"
 _ALONG = (None, None, "DEPENDENT", "ACT")
 _ABOVE = ("STANDING_BODY", "COUNCIL")
-_COMPUTED = {
-    "scorecard.line-recomputed.v1", "scorecard.recomputation-flagged.v1", "award.review-flagged.v1",
-}  # fmt: skip
-_POSITIONS = frozenset(
-    {"position", *(name for a in ACTIONS.values() for name in fields_with(a.body, EVENT))}
-)
-
-
-def _is_computed(recorded: AnyRecorded) -> bool:
-    return recorded.topic in _COMPUTED and recorded.facts.because_of < recorded.position
-
-
-def _decided(value: Any) -> Any:
-    """Return what an event says, without positions and without the total of its card."""
-    if isinstance(value, tuple):
-        return [_decided(one) for one in value]
-    if not isinstance(value, Value):
-        return value
-    if hasattr(value, "facts"):
-        return value.stream, value.topic, _decided(value.facts)
-    apart = {*fields_with(type(value), EVENT), "total"}
-    return {name: _decided(one) for name, one in value if name not in apart}
 
 
 def _staying(ledger: Any, position: int) -> set[int]:
@@ -343,13 +353,15 @@ def _said(probe: Any) -> str:
 
 def renumbered(act: Put, positions: dict[int, int]) -> Put | None:
     """Return an act that names the same events in another ledger; None if one is not there."""
+    body = ACTIONS[act.name].body if act.name in ACTIONS else Value
+    named = {"position", "explanation", *fields_with(body, EVENT)}
 
     def moved(value: Any, name: str = "") -> Any:
         if isinstance(value, dict):
             return {key: moved(one, key) for key, one in value.items()}
         if isinstance(value, list | tuple):
             return [moved(one, name) for one in value]
-        return positions[value] if name in _POSITIONS and type(value) is int else value
+        return positions[value] if name in named and type(value) is int else value
 
     try:
         return replace(act, path=moved(act.path), body=moved(act.body))
@@ -381,9 +393,9 @@ def shortest(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe:
 
 def _fails(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe) -> bool:
     """Tell whether the same probe fails along these steps only."""
-    is_a_step = getattr(probe, "func", probe) in {Walk.put, Walk.mend}
+    is_a_step = getattr(probe, "func", probe) in {Walk.put, Walk.mend, opens_as_it_was}
     with walk_on(stands, seed, start) as walk:
-        walk.lawful, now = False, dict(walk.in_twin)
+        walk.lawful, now = is_a_step, dict(walk.in_twin)
         try:
             for step in steps:
                 if isinstance(step, str):

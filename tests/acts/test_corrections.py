@@ -1,0 +1,215 @@
+"""A mistake is taken back in one act with all that rests on it, and one act restores it."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from ledger.acts.falling import falling
+from ledger.events import EnteredInError
+from ledger.questions.calendar import findings_of_season
+from ledger.questions.feeds import feed
+from ledger.questions.standings import standings
+from ledger.refusals import NotAllowed, Refused
+from ledger.season_reports.query import season_report
+from tests.acts.conftest import (
+    ADMIN,
+    CITY,
+    COUNCIL,
+    FIRST,
+    HEAD,
+    PAPER,
+    STANDING,
+    UNITS,
+    A,
+    lines,
+    member,
+)
+
+DECLARE = "event.declare-error"
+C1 = {"season": "2024", "cluster": "C1"}
+YK = {"season": "2024", "dispute": "YK1"}
+LAST = UNITS[-1]
+
+
+def take_back(office, position, by=STANDING, along="DEPENDENT"):
+    return office.put(DECLARE, by, position=position, reason="ghi nhầm", along=along)
+
+
+def refused(office, kind, position, by=STANDING, along="DEPENDENT"):
+    return office.refused(kind, DECLARE, by, position=position, reason="nhầm", along=along).says
+
+
+def voided(office, receipt):
+    """The topics of what a correction declared errors, each checked to be in its own stream."""
+    declared = [e for e in receipt.events if isinstance(e.facts, EnteredInError)]
+    meant = [office.stand.journal.at(e.facts.position) for e in declared]
+    assert [e.stream for e in declared] == [e.stream for e in meant]
+    return sorted(e.topic.removesuffix(".v1") for e in meant)
+
+
+def first_of(office, stream):
+    return office.stand.journal.history(stream)[0].position
+
+
+def ranks(office):
+    return [(r.unit, r.rank, r.figure) for r in standings(office.stand.ledger, "2024", "C1").rows]
+
+
+def adjusted(office, points="11", seen="120"):
+    line = {"criterion": "I.2", "points": points, "seen": seen, "reason": "đối chiếu"}
+    return office.put("scorecard.adjust", HEAD, **line, documents=[PAPER], **office.of(A))
+
+
+def raised(office):
+    told = {"kind": "SCORE", "unit": A, "criterion": "I.2", "claimed": "125", "reason": "chưa đúng"}
+    return office.put("dispute.raise", member(A), code="YK1", **told, **C1).position
+
+
+def as_administrator_too(office):
+    role = {"body": "PNV", "role": "ADMIN", "from_day": FIRST}
+    office.put("role.grant", ADMIN, FIRST, person=STANDING.person, **role)
+
+
+def test_a_duplicate_unit_goes_with_its_membership_role_party_and_card_and_comes_back(office):
+    office.reviewed(LAST)
+    as_administrator_too(office)
+    before = ranks(office)
+    receipt = take_back(office, first_of(office, f"unit/{LAST}"))
+    assert voided(office, receipt) == [
+        "cluster.member-admitted", "party-organisation.unit-covered", "role.granted",
+        "scorecard.review-completed", "scorecard.review-opened", "scorecard.self-score-submitted",
+        "unit.registered",
+    ]  # fmt: skip
+    assert {e.by.role for e in receipt.events if e.stream.startswith("role/")} == {"ADMIN"}
+    assert [unit for unit, _, _ in ranks(office)] == [*UNITS[:-1]]
+    restored = take_back(office, receipt.events[-1].position, along="ACT")
+    assert {e.facts.position for e in restored.events} == {e.position for e in receipt.events}
+    assert ranks(office) == before
+
+
+def test_nothing_goes_if_the_author_may_not_take_back_one_of_them(office):
+    says = refused(office, NotAllowed, first_of(office, f"unit/{LAST}"))
+    assert "người quản trị" in says
+    assert f"sự kiện số {first_of(office, f'role/n-{LAST}')}" in says
+
+
+def test_a_lock_stops_the_cluster_but_not_the_standing_body(office):
+    office.agreed(A)
+    opened = office.stand.journal.history(f"scorecard/2024/{A}")[1].position
+    refused(office, NotAllowed, opened, HEAD)
+    assert len(voided(office, take_back(office, opened))) == 3
+    assert office.card(A).stage == "SUBMITTED"
+
+
+def test_without_the_option_only_the_event_itself_goes(office):
+    office.reviewed(A)
+    sent = first_of(office, f"scorecard/2024/{A}")
+    assert len(office.put(DECLARE, STANDING, position=sent, reason="nhầm").events) == 1
+
+
+def test_what_only_went_by_a_wrong_figure_stays_and_is_named(office):
+    office.reviewing(A)
+    wrong = adjusted(office).position
+    completed = office.put("scorecard.complete-review", HEAD, **office.of(A)).position
+    disputed = raised(office)
+    assert falling(office.stand.ledger, wrong, "DEPENDENT").staying.keys() == {completed, disputed}
+    assert voided(office, take_back(office, wrong, HEAD)) == ["scorecard.criterion-adjusted"]
+    assert office.total(A, "review") == Decimal("947.50")
+
+
+def test_a_whole_meeting_goes_as_one_and_its_head_can_restore_a_meeting(office):
+    office.agreed(A)
+    held = first_of(office, f"meeting/2024/TB-{A}")
+    assert voided(office, take_back(office, held)) == ["meeting.held", "scorecard.scores-agreed"]
+    own = first_of(office, f"meeting/2024/{office.prepared()}")
+    take_back(office, take_back(office, own, HEAD).position, HEAD, "ACT")
+
+
+def test_a_decision_of_the_council_stops_it_and_is_named(office):
+    office.agreed(A)
+    began = raised(office)
+    office.put("dispute.escalate", HEAD, reason="chưa thống nhất", **YK)
+    effects = [{"unit": A, "criterion": "I.2", "points": "125", "seen": "120"}]
+    decided = office.put(
+        "dispute.decide", COUNCIL, effects=effects, document=PAPER, reasons="có", **YK
+    )
+    decision = decided.events[0].position
+    assert f"sự kiện số {decision}" in refused(office, Refused, began)
+    assert voided(office, take_back(office, decision, COUNCIL)) == [
+        "dispute.council-decision-issued", "scorecard.council-score-determined",
+    ]  # fmt: skip
+    assert voided(office, take_back(office, began)) == [
+        "dispute.disagreement-escalated", "dispute.disagreement-raised",
+    ]  # fmt: skip
+
+
+def test_a_granted_award_stays_and_is_flagged_once(office):
+    office.verified(A)
+    office.rated(A)
+    office.granted(A)
+    receipt = take_back(office, first_of(office, f"scorecard/2024/{A}"))
+    flags = [e.topic for e in receipt.events if e.stream.startswith("award/")]
+    assert flags == ["award.review-flagged.v1"]
+
+
+def test_what_was_recorded_anew_or_lost_its_ground_is_not_restored(office):
+    office.reviewing(A)
+    first = take_back(office, adjusted(office).position).position
+    anew = adjusted(office, "119").position
+    assert f"đã ghi lại ở sự kiện số {anew}" in refused(office, Refused, first, along="ACT")
+    sent = first_of(office, f"scorecard/2024/{A}")
+    take_back(office, sent)
+    assert f"sự kiện số {sent}" in refused(office, Refused, first, along="ACT")
+
+
+def test_an_act_on_many_cards_goes_whole_or_for_one_card(office):
+    for unit in UNITS[:3]:
+        office.put("scorecard.submit", member(unit), lines=lines(), **office.of(unit))
+    opened = office.put("cluster.open-reviews", HEAD, **C1).events
+    assert len(take_back(office, opened[1].position, HEAD).events) == 1
+    assert len(take_back(office, opened[0].position, HEAD, "ACT").events) == 2
+
+
+# What stored ledgers have: errors on which something still rests
+
+
+def test_findings_are_told_after_an_admission_was_an_error(office):
+    admitted = office.stand.journal.history("cluster/C1")[1].position
+    office.put(DECLARE, STANDING, position=admitted, reason="nhầm")
+    rows = [row.says for row in findings_of_season(office.stand.ledger, "2024").findings]
+    assert rows
+    assert not [says for says in rows if A in says]
+
+
+def test_a_disagreement_whose_raising_was_an_error_is_in_no_feed(office):
+    office.reviewed(A)
+    began = raised(office)
+    office.put("dispute.escalate", HEAD, reason="chưa thống nhất", **YK)
+    gone = office.put(DECLARE, member(A), position=began, reason="nhầm").position
+    assert [row["stage"] for row in feed(office.stand.ledger, "disagreements").rows] == [None]
+    office.put(DECLARE, member(A), position=gone, reason="không nhầm")
+    assert [row["stage"] for row in feed(office.stand.ledger, "disagreements").rows] == [
+        "ESCALATED"
+    ]
+
+
+@pytest.mark.parametrize(("nominated", "waiting"), [(True, [1]), (False, [])])
+def test_an_award_waits_only_while_its_nomination_stands(office, nominated, waiting):
+    office.verified(A)
+    held = {"kind": "YEAREND", "chair": HEAD.body, "present": UNITS}
+    office.put("meeting.hold", HEAD, date(2024, 12, 22), meeting="TK", **held, **C1)
+    level = {"level": "CITY_MERIT", **office.of(A)}
+    nomination = office.put("award.nominate", HEAD, meeting="TK", **level).position
+    days = {"first_day": "2024-12-20", "last_day": "2024-12-30", "place": "Cổng thông tin"}
+    office.put("award.publish", STANDING, document=PAPER, **days, **level)
+    if not nominated:
+        take_back(office, nomination)
+    assert [r.waiting for r in season_report(office.stand.ledger, "2024", "awards").rows] == waiting
+
+
+def test_the_document_of_a_cancelled_award_is_the_one_that_cancels_it(office):
+    office.granted(A)
+    cancelling = {"document": {"printed": "QĐ 99"}, "reason": "khai man", "ground": "FRAUD"}
+    office.put("award.cancel", CITY, level="CITY_FLAG", **cancelling, **office.of(A))
+    assert [row["document"] for row in feed(office.stand.ledger, "awards").rows] == ["QĐ 99"]
