@@ -59,7 +59,7 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
 
 @router.get(_PATH)
 def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
-    """Return the latest acts that a role may correct, each with its first event and their number."""
+    """Return the latest acts that a role may correct, each as its first event and a count."""
     head, by, acts = ledger.journal.head()[0], hat.actor, dict[object, list[AnyRecorded]]()
     for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
         acts.setdefault((recorded.recorded_at, recorded.command), []).append(recorded)

@@ -74,7 +74,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     known = [_known(recorded) for recorded in own]
     of_topic = {r.topic: one for r, one in reversed([*zip(own, known, strict=True)])}
     whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
-    for topic in sorted(reversed(of_topic), key=lambda t: t.rpartition(".")[0] in action.records):
+    by_weight = sorted(of_topic, key=lambda t: t.rpartition(".")[0] not in action.records)
+    for topic in reversed(by_weight):
         whole |= {name: value for name, value in of_topic[topic].items() if value is not None}
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
     whole["on"] = first.on if first.dated else None
@@ -147,7 +148,7 @@ def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
 def _with_rows(
     typed: Typed, name: str, item: type[BaseModel], rows: Sequence[Known]
 ) -> list[tuple[str, str]]:
-    """Return a form with rows in a list; each takes the place of the proposed one that it is about."""
+    """Return a form with rows in a list; each replaces the proposed row on the same thing."""
     filled, about = Filled(typed), [n for n in _ROW_IS_ABOUT if n in item.model_fields]
     numbers = filled.rows(name) if about or not rows else []
     proposed = {tuple(filled.value(f"{name}.{n}.{a}") for a in about): n for n in numbers}

@@ -373,8 +373,8 @@ def called(code: str | None, names: Mapping[str, str], on: date | None = None) -
         return "—"
     if on is not None and isinstance(names, NamesView):
         borne = names.on(code, on)
-        return _authority(code) if borne == code else borne
-    return names[code] if code in names else _authority(code)
+        return _authority(code) if borne in {code, ""} else borne
+    return names.get(code) or _authority(code)
 
 
 def _authority(code: str) -> str:

@@ -235,8 +235,8 @@ def act(  # noqa: PLR0913 — each is a fact of the table
 
     `about` is the topic of the regulation that covers the act; `clause` names a clause directly.
     `locks` says in Vietnamese what nobody can do any more afterwards; `then` names the acts that
-    usually come next. `stages` are those of the scorecard in which the act is possible. `records` are
-    the topics of its events, without versions and with spaces between them.
+    usually come next. `stages` are those of the scorecard in which the act is possible. `records`
+    are the topics of its events, without versions and with spaces between them.
     """
     clause = clause_about(about) if about else clause
 

@@ -323,14 +323,14 @@ def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int
 
     Refused: after them, a unit would belong to two clusters on one day.
     """
-    if not (acts := [act for act in acts if act.stream.startswith("cluster/")]):
+    if not (acts := [one for one in acts if one.stream.startswith("cluster/")]):
         return {}
     histories, made = desk.ledger.journal.below("cluster/"), imagined(desk, acts)
     after = {
         stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
         for stream, history in histories.items()
     }
-    for stream in {act.stream for act in acts}:
+    for stream in {one.stream for one in acts}:
         before = {*Cluster.folded(stream, histories[stream]).memberships}
         for b, there in product({*after[stream].memberships} - before, after.values()):
             if there.stream != stream and there.memberships.clash(b.what, b.from_day, b.to_day):

@@ -121,7 +121,7 @@ def _counts(recorded: AnyRecorded, void: Collection[int]) -> bool:
 
 
 def obstacles(of: Falling) -> dict[int, ExclusionCause]:
-    """Return the events that cannot count again: they were recorded anew, or their ground is void."""
+    """Return the events that cannot count again: recorded anew, or resting on a void one."""
     if not (restored := {r.position: r for r in of.restored}):
         return {}
     events = [r for r in of.events.values() if not isinstance(r.facts, (EnteredInError, *DERIVED))]

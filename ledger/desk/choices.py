@@ -57,6 +57,8 @@ LATEST = 200
 """How many events a list offers at most, the latest first."""
 _QUOTED = 160
 """So many letters of an event's free text are shown where it is chosen."""
+_LOOKED_BACK = 2_000
+"""In how many of the latest events the own ones are looked for."""
 
 
 class ChoiceGroup(NamedTuple):
@@ -306,6 +308,19 @@ class Choices(KnownPlace):
     def _quoted(self, recorded: AnyRecorded) -> str:
         text = " ".join((reason_of(recorded.facts) or "").split())
         return f": «{shorten(text, _QUOTED, placeholder='…')}»" if text else ""
+
+    def event(self, position: str) -> Names:
+        """Return one event, told in words; nothing if this is not the number of one."""
+        found = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
+        return {str(r.position): self._numbered(r) for r in found}
+
+    def own_events(self) -> Names:
+        """Return the latest events that the role recorded; for roles above others, all of them."""
+        head, _ = self._ledger.journal.head()
+        recorded = self._ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK)
+        me = (self._by.body, self._by.role)
+        own = [r for r in recorded if self._councils or (r.by.body, r.by.role) == me]
+        return {str(r.position): self._numbered(r) for r in reversed(own[-LATEST:])}
 
     def _said(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""

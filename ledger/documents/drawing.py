@@ -209,7 +209,7 @@ class Drawing:
             raise Unknown("vào ngày được hỏi, sổ chưa có cơ quan ban hành văn bản này")
         if office == self._season.council:
             return OfficeSettings(
-                over=self._district,
+                over=self._district or None,
                 name=name,
                 signs_as=(f"TM. {name}", "Chủ tịch"),
                 receivers=filed,
@@ -219,9 +219,9 @@ class Drawing:
         known = self._known(office)
         if not known.rules.scoring.review:
             return OfficeSettings(
-                name=known.standing_body, signs_as=("Thủ trưởng cơ quan",), receivers=filed
+                name=known.standing_body or None, signs_as=("Thủ trưởng cơ quan",), receivers=filed
             )
-        head = self._names.get(known.head_unit or "")
+        head = self._names.get(known.head_unit or "") or None
         return OfficeSettings(
             over=head, name=short_name(name), signs_as=(known.titles[Role.HEAD],), receivers=filed
         )

@@ -237,7 +237,8 @@ def ranked(
     for unit, left_on in members:
         score = scores.get(unit, NO_SCORE)
         row = Standing(
-            rank=None, unit=unit, name=names.get(unit, ""), stage=score.stage, own=score.own,
+            rank=None, unit=unit, name=names.get(unit) or f"{unit} (đăng ký đã bị bỏ)",
+            stage=score.stage, own=score.own,
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
             position=score.position, out_of=score.scale,

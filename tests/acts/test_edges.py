@@ -188,7 +188,7 @@ def test_a_card_of_which_nothing_is_left_is_told(office):
     declare(office, submission, by=member(A))
     (row,) = fed(office, "standings", submission)
     assert (row["stage"], row["figure"], row["rank"], row["position"]) == (
-        "EMPTY",
+        None,
         None,
         None,
         last(office),

@@ -111,7 +111,7 @@ class Consumer:
             except Unknown:
                 continue
             for r in rows:
-                if r.position is not None:
+                if r.position is not None and r.stage != "EMPTY":
                     left_on = r.left_on.isoformat() if r.left_on else None
                     found[season, cluster, r.unit] = (
                         r.rank, r.stage, points(r.own), points(r.review), points(r.agreed),

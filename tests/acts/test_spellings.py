@@ -5,7 +5,6 @@ from datetime import date
 
 import pytest
 
-from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.spellings import name_given
 from ledger.aggregates import KINDS
@@ -126,12 +125,7 @@ def test_a_correction_needs_the_right_a_reason_and_an_event_that_gave_a_name(off
     ended = office.put("unit.dissolve", STANDING, unit=A, to_day=JUNE, document=PAPER).events[0]
     office.refused(Refused, CORRECT, STANDING, position=ended.position, name="Khác", reason="nhầm")
     assert name_given(office.stand.ledger, ended) is None
-
-    def is_offered(position):
-        offered = offers(office.stand.ledger, STANDING.person, {"position": str(position)})
-        return ACTIONS[CORRECT].says in {offer.says for offer in offered}
-
-    assert (is_offered(at), is_offered(ended.position)) == (True, False)
+    assert name_given(office.stand.ledger, first_of(office, f"unit/{A}"))
 
 
 def test_a_bundle_carries_the_corrections_of_its_unit_and_season_and_is_accepted(office, log):  # noqa: F811

@@ -29,13 +29,11 @@ def test_no_list_of_choices_is_long_without_headings(postgres, template):
                         for name, count in lists_in(main)
                         if count > LONGEST
                     }
-    assert {"event.declare-error", "dispute.raise", "party-rating.record", "erasure.order"} <= seen
+    assert {"dispute.raise", "party-rating.record", "erasure.order"} <= seen
     assert not too_long
 
 
-def test_a_form_offers_only_what_it_can_go_on_with_and_takes_any_event_by_number(
-    postgres, template
-):
+def test_a_form_offers_only_what_it_can_go_on_with_and_leads_to_corrections(postgres, template):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
         visit, acts = Visit(ledger, client.app, client), f"/desk/{CLERK.acting_as[0]}/acts"
@@ -49,8 +47,10 @@ def test_a_form_offers_only_what_it_can_go_on_with_and_takes_any_event_by_number
         assert {"PA", "PB"} <= units("award.cancel") < every - {"PG"}
         assert 0 < len(units("conduct.end-prosecution")) < 3 < LONGEST < len(every)
         for typed in ("abc", "9" * 30):
-            wrong = visit.read(f"{acts}/event.declare-error?position={typed}").main
-            assert "số của một sự kiện" in wrong.one(class_="fault").text
+            assert (
+                visit.read(f"{acts}/event.declare-error?position={typed}").main.one("h1").text
+                == "Sửa sai"
+            )
         assert visit.read(f"{acts}/event.declare-error?position=900").main.all(name="reason")
         visit.sign_in(OF_UNITS["PC"].id)
         for season, is_open in (("2024", False), ("NAM-NAY", True)):

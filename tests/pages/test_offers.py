@@ -49,10 +49,10 @@ def test_whoever_only_reads_is_offered_nothing(visit):
 
 def test_an_event_offers_to_declare_it_an_error_to_whoever_recorded_it_only(stranger):
     stranger.sign_in("p-011")
-    path = "/desk/PA:HEAD/acts/event.declare-error?position=49"
-    assert path in offered(stranger.read("/events/49"))
+    assert "/events/49/correction" in stranger.read("/events/49").links
+    assert stranger.client.get("/events/49/correction").url.path == "/desk/PA:HEAD/corrections/49"
     stranger.sign_in("p-013")
-    assert not any("declare-error" in path for path in offered(stranger.read("/events/49")))
+    assert not any("correction" in path for path in stranger.read("/events/49").links)
 
 
 def test_an_event_is_filled_into_the_act_that_answers_it(stranger):

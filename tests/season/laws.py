@@ -52,7 +52,7 @@ from tests.season.oracle import Put
 from tests.season.readers import Addresses
 
 Probe = Callable[[Any], None]
-Law = Callable[[Any, Sequence[AnyRecorded], bool], Iterator[Probe]]
+Law = Callable[..., Iterator[Probe]]
 LAWS: list[Law] = []
 
 
@@ -85,7 +85,7 @@ def alike(what: str, ours: Sequence[Any], theirs: Sequence[Any]) -> None:
 
 
 @law
-def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     addresses = Addresses(walk.ledger, walk.sampling, near)
     for person, address in addresses.every() if whole else addresses.some(4):
         yield partial(answers, person, address)
@@ -102,7 +102,9 @@ def answers(person: str, address: str, walk: Any) -> None:
 
 
 @law
-def a_mistake_leaves_nothing(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+def a_mistake_leaves_nothing(
+    walk: Any, _: Sequence[AnyRecorded], *, whole: bool
+) -> Iterator[Probe]:
     if walk.is_mended:
         whole = walk.is_over
         feeds = few(walk, [name for name in FEEDS if name != "changes"], 1, whole=whole)
@@ -214,7 +216,7 @@ def decided(value: Any) -> Any:
 
 
 @law
-def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     yield from (partial(follows, one) for one in few(walk, walk.feeds, 1, whole=walk.is_over))
     many = 12 if whole else walk.sampling.choice((0, 1))
     for person, address in few(walk, walk.readers.seen[-12:], many, whole=False):
@@ -264,7 +266,7 @@ def is_verified(walk: Any) -> None:
 
 
 @law
-def one_figure_everywhere(walk: Any, _: Sequence[AnyRecorded], whole: bool) -> Iterator[Probe]:
+def one_figure_everywhere(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     clusters = clusters_of(walk.ledger)
     probes = [partial(probe, *of) for of in clusters for probe in (totals, verdicts, printed)]
     for season in dict(clusters):

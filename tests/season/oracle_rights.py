@@ -184,7 +184,7 @@ NAMED = {
 """What an act names in its body that says whose affair it is."""
 
 
-def unknown(  # noqa: C901, PLR0911, PLR0912 — one case per thing an act can name
+def unknown(  # noqa: C901, PLR0911, PLR0912, PLR0915 — one case per thing an act can name
     history: list[Fact], known: list[Fact], act: Any
 ) -> Any:
     """Return what an act concerns, or the status when something it names does not exist: 404 for

@@ -311,7 +311,7 @@ class Walk:
         meant = [r.facts.position for r in near if isinstance(r.facts, EnteredInError)]
         near = self.ledger.journal.chosen(meant)
         for law in LAWS:
-            for probe in law(self, near, whole):
+            for probe in law(self, near, whole=whole):
                 self.probe(probe)
 
     def beside_the_oracle(self, on: date | None) -> None:
