@@ -203,7 +203,7 @@ def _page(
         hindrances=[says for one in hindrances.values() for says in one],
         notices=seen.notices if seen else (),
         totals=[one for one in totals_moved(ledger, events) if one.before != one.after],
-        awards=awards_moved(ledger, events),
+        awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
         follows=described(ledger, [r for r in events if isinstance(r.facts, DERIVED)], names),
         caused=findings_caused(ledger, events),
         raised=signals_raised(ledger, events),
