@@ -26,13 +26,14 @@ from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.acts.spellings import name_given
 from ledger.desk.forms import new_id
-from ledger.events import AnyRecorded, EnteredInError, voided
+from ledger.events import AnyRecorded, EnteredInError, NameCorrected, voided
 from ledger.ledger import Ledger
-from ledger.questions.directory import names_now, names_over_time
-from ledger.questions.foreseen import awards_moved, totals_moved
+from ledger.questions.answer import event_view
+from ledger.questions.directory import NamesView, names_now, names_over_time
+from ledger.questions.foreseen import awards_moved, declared_errors, totals_moved
 from ledger.questions.foreseen_findings import findings_caused
 from ledger.questions.plain_words import for_officials
-from ledger.refusals import LedgerError, NotAllowed
+from ledger.refusals import LedgerError, NotAllowed, Unknown
 from ledger.signals.query import signals_raised
 from ledger.values import LAST_POSITION
 
@@ -101,9 +102,12 @@ def show(
 def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentForm) -> Response:
     """Record what the page showed, or a name's right spelling; sent twice, it records once."""
     named, filled, do = ledger.journal.at(position), Filled(sent.typed), sent.own.get("_do")
-    act, command = RESPELL if do == "respell" else DECLARE, f"desk-{sent.own.get('_id', '')[:16]}"
-    place = {"position": position}
-    if not (events := ledger.journal.of_command(hat.actor.person, command)):
+    act, place = RESPELL if do == "respell" else DECLARE, {"position": position}
+    content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
+    command = f"desk-{sha256(content).hexdigest()[:16]}"
+    if events := ledger.journal.of_command(hat.actor.person, command):
+        do = None  # its form may have been worked on since
+    else:
         body, faults = read_as(ACTIONS[act].body, filled)
         seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
         if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
@@ -126,8 +130,13 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
 @router.get(_PATH + "/{position}/receipt")
 def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Response:
     """Return what a correction recorded."""
-    events, names = ledger.journal.with_its_act(ledger.journal.at(position)), names_now(ledger)
-    mistake = _mistake(ledger, events)
+    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    if not isinstance(events[0].facts, EnteredInError | NameCorrected):
+        raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
+    mistake, (gone, back) = _mistake(ledger, events), _effects(ledger, events)
+    names = _names(ledger, gone)
+    others = [r for r in events if not isinstance(r.facts, EnteredInError)]
+    lists = {"Đã bỏ vì ghi nhầm": gone, "Đã khôi phục": back, "Đã ghi": others}
     return render(
         request,
         "desk/corrected.html",
@@ -135,7 +144,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         hat=hat,
         names=names,
         action=ACTIONS[DECLARE],
-        events=described(ledger, events, names),
+        first=event_view(events[0]),
+        lists={title: described(ledger, some, names) for title, some in lists.items() if some},
         again=act_that_records(hat, mistake),
     )
 
@@ -183,10 +193,11 @@ def _page(
     request: Request, ledger: Ledger, hat: Hat, named: AnyRecorded, along: Along, filled: Filled
 ) -> Response:
     """Return the page of a correction, with what was typed into it."""
-    hat, names = hat.about(named_by_stream(named.stream).get("season")), names_now(ledger)
+    hat = hat.about(named_by_stream(named.stream).get("season"))
     body = ACTIONS[DECLARE].body(reason="xem trước", along=along)
     seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
+    names = _names(ledger, of.restored)
     whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
     return render(
         request,
@@ -219,8 +230,7 @@ def _preview(
     ledger: Ledger, of: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
 ) -> _Preview:
     """Return what the declarations among some events take back; without any, what would fall."""
-    meant = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
-    going = ledger.journal.chosen(meant) if meant else of.declared
+    going = _effects(ledger, events)[0] if events else of.declared
     staying = [of.events[position] for position in sorted(of.staying)]
     whys = [of.staying[r.position].why for r in staying]
     return _Preview(
@@ -228,6 +238,27 @@ def _preview(
         described(ledger, of.restored, names),
         [*zip(described(ledger, staying, names), whys, strict=True)],
     )
+
+
+def _effects(
+    ledger: Ledger, events: Sequence[AnyRecorded]
+) -> tuple[list[AnyRecorded], list[AnyRecorded]]:
+    """Return the facts that some declarations void, and those that they restore."""
+    effects, depth = (list[AnyRecorded](), list[AnyRecorded]()), 0
+    while events := [*declared_errors(ledger, events).values()]:
+        effects[depth % 2].extend(r for r in events if not isinstance(r.facts, EnteredInError))
+        depth += 1
+    return effects
+
+
+def _names(ledger: Ledger, void: Sequence[AnyRecorded]) -> NamesView:
+    """Return the present names, and those that only void events give."""
+    names = names_now(ledger)
+    for recorded in (r for r in void if r.facts.named_from):
+        code = recorded.stream.rpartition("/")[2]
+        if not names.get(code) and not recorded.stream.startswith("season/"):
+            names[code] = getattr(recorded.facts, "name", code)
+    return names
 
 
 def _mistake(ledger: Ledger, correction: Sequence[AnyRecorded]) -> list[AnyRecorded]:

@@ -23,7 +23,7 @@ from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
 from ledger.desk.forms import Typed
-from ledger.events import AnyRecorded
+from ledger.events import TOPICS, AnyRecorded
 from ledger.fields import STREAM, fields_with
 from ledger.ledger import Ledger
 
@@ -101,8 +101,10 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
 def _known(recorded: AnyRecorded) -> Known:
     """Return what an event says, under the names that acts have for it."""
     e, parts = recorded.facts, recorded.stream.split("/")
-    facts = dict(e)
-    facts |= {n: facts[n].rpartition("/")[2] for n in fields_with(type(e), STREAM) if facts[n]}
+    facts, kind = dict(e), TOPICS[recorded.topic]
+    facts |= {n: facts[n].rpartition("/")[2] for n in fields_with(kind, STREAM) if facts[n]}
+    if parts[0] == "unit" and not e.named_from:  # only an event that gives a name had it typed
+        facts.pop("name", None)
     match e:
         case ReprimandApplied():
             facts["document"] = e.reprimand_code

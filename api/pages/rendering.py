@@ -470,7 +470,7 @@ def mend_link(
         topic, stream, by = origin_of(ledger, position)
     else:
         topic, stream, by = event.topic, event.stream, event.by
-        says = "Lấy lại" if event.voided_by or topic == EnteredInError.topic else says
+        says = "Khôi phục" if event.voided_by or topic == EnteredInError.topic else says
     if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
         return Markup()
     return _MEND.format(position, "?along=ACT" if whole else "", says)

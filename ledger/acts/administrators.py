@@ -29,19 +29,22 @@ class _Term(NamedTuple):
     signs_in: bool
 
 
-def keep_administrator(desk: Desk, change: Act[Any], field: str) -> dict[str, int]:
+def keep_administrator(
+    desk: Desk, change: Act[Any], field: str, also: Sequence[Act[Any]] = ()
+) -> dict[str, int]:
     """Return the versions that a change of somebody's roles or accounts relies on.
 
     Refused: today or a later day would lose its last administrator, or its last one with an
     account. Two changes at once cannot both pass, because each relies on the other's stream.
+    `also` are the changes of other people that are recorded with it.
     """
     journal, today = desk.ledger.journal, desk.ledger.today()
     own = journal.histories([f"role/{change.stream.partition('/')[2]}"])
     if not _terms(own):
         return {stream: len(history) for stream, history in own.items()}
     known = {**journal.below("role/"), **journal.below("account/")}
-    changed = (*known.get(change.stream, ()), *imagined(desk, [change]))
-    before, after = _terms(known), _terms({**known, change.stream: changed})
+    changed = {c.stream: (*known.get(c.stream, ()), *imagined(desk, [c])) for c in (change, *also)}
+    before, after = _terms(known), _terms({**known, **changed})
     if day := _first_lost(before, after, today):
         raise Refused(
             f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "

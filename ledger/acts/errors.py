@@ -134,12 +134,11 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
     """Check each event, then record all declarations with the lines and flags that follow."""
     named, *others = declared = to_declare(of)
     _must_be_declarable(desk, named)
-    authors = {} if alone else _authors(desk, of, others)
+    authors, read = ({}, {}) if alone else (_authors(desk, of, others), _versions_read(of))
     positions: dict[str, list[int]] = {}
     for recorded in declared:
         positions.setdefault(recorded.stream, []).append(recorded.position)
-    relies_on = {recorded.stream: recorded.version for recorded in of.events.values()}
-    relies_on, again = ({} if alone else relies_on), _with_shared_cases(desk, of, positions, reason)
+    relies_on, again = dict[str, int](), _with_shared_cases(desk, of, positions, reason)
     acts = [
         Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
         for n, (s, at) in enumerate(positions.items())
@@ -156,10 +155,20 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
         desk,
         [stream.partition("/")[2] for stream in positions if stream.startswith("cluster/")],
         [*acts, *again.acts],
-        relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts),
+        relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts) | read,
         cards=[c for c in (*units, *again.cards) if f"award/{c[0]}/{c[1]}" not in undone],
         cause=next((CAUSES[k] for k in map(kind_of, positions) if k in CAUSES), "SCORE_MOVED"),
     )
+
+
+def _versions_read(of: Falling) -> dict[str, int]:
+    """Return the versions of the streams about what falls; a falling unit's new card is one."""
+    codes = {recorded.stream.rpartition("/")[2] for recorded in of.declared}
+    read = {recorded.stream: recorded.version for recorded in of.events.values()}
+    seasons = [stream.partition("/")[2] for stream in read if kind_of(stream) == "season"]
+    units = [r.stream.partition("/")[2] for r in of.declared if kind_of(r.stream) == "unit"]
+    cards = {f"scorecard/{season}/{unit}": 0 for season, unit in product(seasons, units)}
+    return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
 
 
 def to_declare(of: Falling) -> list[AnyRecorded]:
@@ -210,7 +219,7 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
             field="position",
         )
     for position, cause in obstacles(of).items():
-        says = f"chưa lấy lại được «{of.events[position].facts.words()}»: {cause.why}"
+        says = f"chưa khôi phục được «{of.events[position].facts.words()}»: {cause.why}"
         desk.faults.check(False, says, field="position")  # noqa: FBT003
     desk.faults.refuse()
     held = roles_of(ledger, by.person).held(on)
@@ -275,7 +284,12 @@ def _guarded(
         case "regulation":
             return _not_adopted(desk, stream.partition("/")[2], own, positions)
         case "role":
-            return keep_administrator(desk, own, "position")
+            others = [
+                Act(Chronicle, s, _declaring(at, "ghi nhầm"))
+                for s, at in positions.items()
+                if kind_of(s) == "role" and s != stream
+            ]
+            return keep_administrator(desk, own, "position", others)
         case "scorecard":
             return _below_the_lock(desk, meant)
     if isinstance(meant.facts, MeetingHeld):

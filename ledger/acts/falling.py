@@ -145,14 +145,15 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
 
 def _thing(recorded: AnyRecorded) -> Key:
     """Return what an event is about, as far as one that replaces it is about the same."""
-    names = ("code", "unit", "criterion", "level", "role", "body", "kind")
+    names = ("code", "unit", "criterion", "level", "role", "body", "kind", "stated_by")
     return recorded.stream, recorded.topic, *(getattr(recorded.facts, n, None) for n in names)
 
 
 def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
     """Return where events can be that go on from these: anywhere, unless all are a unit's own."""
     named = [named_by_stream(r.stream) for r in meant]
-    if not all({"season", "unit"} <= names.keys() for names in named):
+    restores = any(isinstance(r.facts, EnteredInError) for r in meant)  # on any ground
+    if restores or not all({"season", "unit"} <= names.keys() for names in named):
         return [""]
     seasons = {names["season"] for names in named}
     kinds = (kind for kind in STREAMS if kind != "scorecard")
@@ -253,7 +254,10 @@ def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
             yield ("member", season, code), "của đơn vị vào cụm, khối tại sự kiện số {}"
 
 
-_LOOSE = {DisagreementRaised: ("disputed",), GradeDecided: ("replaces",)}
+_LOOSE: Mapping[type, tuple[str, ...]] = {
+    DisagreementRaised: ("disputed",),
+    GradeDecided: ("replaces",),
+}
 """Fields that name an event without which the event is true all the same."""
 
 

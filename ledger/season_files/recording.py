@@ -22,7 +22,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import RegulationAdopted
-from ledger.events import AnyRecorded
+from ledger.events import AnyRecorded, voided
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.ledger import Ledger
@@ -146,8 +146,12 @@ def season_load(
         regulation=of_season["regulation"],
     )
     content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
-    if season and (first := ledger.journal.first_answer(mandate, content)):
-        return Loaded(season, first.events, again=True)
+    while season and (first := ledger.journal.first_answer(mandate, content)):
+        begun = first.events[0]
+        if command or begun.position not in voided(ledger.journal.history(begun.stream)):
+            return Loaded(season, first.events, again=True)
+        # That load was taken back, so this one is another command.
+        mandate = replace(mandate, command=f"{SEASON_LOAD.act}.{begun.position}.{digest[:32]}")
     council = of_season["council"]
     if council and ledger.journal.history(f"council/{council}"):  # otherwise the files have errors
         scope = Scope(season=season, council=council)

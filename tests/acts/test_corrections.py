@@ -213,3 +213,22 @@ def test_the_document_of_a_cancelled_award_is_the_one_that_cancels_it(office):
     cancelling = {"document": {"printed": "QĐ 99"}, "reason": "khai man", "ground": "FRAUD"}
     office.put("award.cancel", CITY, level="CITY_FLAG", **cancelling, **office.of(A))
     assert [row["document"] for row in feed(office.stand.ledger, "awards").rows] == ["QĐ 99"]
+
+
+def test_a_wide_correction_keeps_an_administrator(office):
+    of_body = {"name": "Tổ tin học", "kind": "OTHER", "from_day": FIRST}
+    office.put("body.register", STANDING, FIRST, code="CNTT", **of_body)
+    for one in ("q-02", "q-20"):
+        office.put(
+            "role.grant", ADMIN, FIRST, person=one, body="CNTT", role="ADMIN", from_day=FIRST
+        )
+    office.put(DECLARE, ADMIN, position=first_of(office, "role/q-01"), reason="nhầm")
+    assert "không còn người quản trị" in refused(office, Refused, first_of(office, "body/CNTT"))
+
+
+def test_a_card_is_not_restored_for_a_void_unit(office):
+    as_administrator_too(office)
+    office.submitted(LAST)
+    gone = take_back(office, first_of(office, f"scorecard/2024/{LAST}")).position
+    take_back(office, first_of(office, f"unit/{LAST}"))
+    assert "đang là ghi nhầm" in refused(office, Refused, gone, along="ACT")
