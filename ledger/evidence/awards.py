@@ -127,6 +127,8 @@ class ReplayedCase:
         for grounds in (getattr(self, name) for name in moved):
             if code in grounds and change is not None:
                 grounds[code].update(change(facts, unit))
+                if grounds[code].get("annulled"):  # whichever unit it is attributed to later
+                    grounds[code]["counts"] = False
 
 
 _BEGIN = {
@@ -147,7 +149,7 @@ _CHANGES: dict[str, tuple[tuple[str, ...], Callable[[dict[str, Any], str], Groun
     "remediation-completed.v1": (_INSPECTIONS, lambda *_: {"status": "REMEDIATED"}),
     "deferral-exception-approved.v1": (_INSPECTIONS, lambda *_: {"excepted": True}),
     "deferral-exception-revoked.v1": (_INSPECTIONS, lambda *_: {"excepted": False}),
-    "discipline-annulled.v1": (_CASES[:1], lambda *_: {"counts": False}),
+    "discipline-annulled.v1": (_CASES[:1], lambda *_: {"annulled": True}),
     "prosecution-advanced.v1": (_CASES[1:], lambda facts, _: {"stage": facts["after"]}),
     "prosecution-ended.v1": (_CASES[1:], lambda facts, _: {"ended": facts["outcome"]}),
     "attributed.v1": (_CASES, lambda facts, unit: {"counts": facts["after"] == unit}),
