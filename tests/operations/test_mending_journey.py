@@ -1,11 +1,13 @@
 """A clerk who began with `thidua start` mends four mistakes, each in at most four clicks."""
 
 from contextlib import contextmanager
+from urllib.parse import urljoin
 
 import pytest
 
 from tests.operations.test_office_journey import (
     BLOCKS,
+    YEAR,
     Official,
     adopt_regulation,
     found_office,
@@ -22,6 +24,7 @@ __all__ = ["browser", "printed_address"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 SCHOOLS, QUARTERS = BLOCKS
+CODES = {SCHOOLS: "KHOI-CAC-TRUONG-HOC", QUARTERS: "KHOI-CAC-TO-DAN-PHO"}
 
 
 @contextmanager
@@ -40,7 +43,9 @@ def upload_scores(clerk: Official, block: str, units: list[str]) -> None:
 
 
 def standings(clerk: Official, block: str) -> str:
-    return clerk.home("Tổng quan", block.removeprefix("Khối các ").capitalize())
+    clerk.page.goto(urljoin(clerk.page.url, f"/seasons/{YEAR}/clusters/{CODES[block]}/standings"))
+    assert BLOCKS[block][0] in clerk.sees
+    return clerk.sees
 
 
 def a_wrong_upload(clerk: Official) -> None:
@@ -79,9 +84,9 @@ def a_duplicate_unit(clerk: Official) -> None:
     with in_four_clicks(clerk):
         assert "Sẽ bỏ cùng lúc" in clerk.click("Đơn vị ghi trùng, sai tên?")
         clerk.type("Nhầm ở chỗ nào?", "Đây là Tổ dân phố số 5")
-        assert "Đơn vị Xóm Đình là thành viên" in clerk.click("Bỏ ")
+        assert "Xóm Đình là thành viên" in clerk.click("Bỏ 2 việc này")
     assert "Xóm Đình" in clerk.click("Sửa nhầm? Trở lại như trước")
-    for button, says in (("Khôi phục", "Đã khôi phục"), ("Bỏ ", "Đã bỏ vì ghi nhầm")):
+    for button, says in (("Khôi phục", "Đã khôi phục"), ("Bỏ 2 việc này", "Đã bỏ vì ghi nhầm")):
         clerk.page.fill("#reason", "Xem lại danh sách")
         assert says in clerk.click(button)
         clerk.click("Sửa nhầm? Trở lại như trước")
