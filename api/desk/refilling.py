@@ -26,6 +26,7 @@ from ledger.desk.forms import Typed
 from ledger.events import TOPICS, AnyRecorded
 from ledger.fields import STREAM, fields_with
 from ledger.ledger import Ledger
+from ledger.questions.directory import directory
 
 Known = dict[str, Any]
 
@@ -82,6 +83,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     whole["on_behalf_of"] = first.on_behalf_of if is_asked else None
     whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
     whole["continuing"] = tuple(_known(r)["code"] for r in own if isinstance(r.facts, Divided))
+    if "season" in action.parameters and "for_season" in action.body.model_fields:
+        whole["season"] = _recorded_in(ledger, first, whole.get("for_season")) or whole["season"]
     place = {name: str(whole.get(name, "")) for name in action.parameters}
     typed = [*new_form(ledger, hat.actor, action, place)]
     for name, field in action.body.model_fields.items():
@@ -96,6 +99,14 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
             others = [(n, v) for n, v in typed if n.partition(".")[0] != name]
             typed = [*others, *_fields(action.body, {name: whole[name]}, "")]
     return Refilled(action.name, place, typed)
+
+
+def _recorded_in(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> str | None:
+    """Return the season of an act whose events name the coming one."""
+    meeting = getattr(recorded.facts, "meeting", None) or ""
+    named = [named_by_stream(s).get("season") for s in (recorded.stream, meeting) if "/" in s]
+    begun = [one.season for one in directory(ledger).seasons if one.starts_on <= recorded.on]
+    return next(filter(None, [*named, *(code for code in begun if code != coming)]), None)
 
 
 def _known(recorded: AnyRecorded) -> Known:
