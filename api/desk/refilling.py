@@ -163,6 +163,8 @@ def _with_rows(
 ) -> list[tuple[str, str]]:
     """Return a form with rows in a list; each replaces the proposed row on the same thing."""
     filled, about = Filled(typed), [n for n in _ROW_IS_ABOUT if n in item.model_fields]
+    if about == ["cluster"] and "level" in item.model_fields:  # a cluster has a quota for each
+        about.append("level")
     numbers = filled.rows(name) if about or not rows else []
     proposed = {tuple(filled.value(f"{name}.{n}.{a}") for a in about): n for n in numbers}
     fields = [(n, v) for n, v in typed if numbers or not n.startswith(f"{name}.")]
