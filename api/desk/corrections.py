@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from hashlib import sha256
 from http import HTTPStatus
-from typing import Annotated, NamedTuple
+from typing import Annotated, NamedTuple, get_args
 
 from fastapi import APIRouter, Depends, Path, Query
 from pydantic import BaseModel
@@ -120,7 +120,9 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
                 faults = {"": [answer.says]}
         if not events:
             again = Filled([*sent.typed, ("act", act)], faults or {"": [_CHANGED]})
-            along = filled.value("along") if filled.value("along") in _WIDTHS else "DEPENDENT"
+            along = (
+                filled.value("along") if filled.value("along") in get_args(Along) else "DEPENDENT"
+            )
             return _page(request, ledger, hat, named, along, again)  # type: ignore[arg-type]
     if do == "again" and (to := _form_again(ledger, hat, events)):
         return RedirectResponse(to, HTTPStatus.SEE_OTHER)
@@ -157,7 +159,6 @@ def form_again(ledger: Asked, hat: Worn, position: At) -> Response:
     return RedirectResponse(_form_again(ledger, hat, events) or hat.link(), HTTPStatus.SEE_OTHER)
 
 
-_WIDTHS = ("NOTHING", "DEPENDENT", "ACT")
 _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."
 
 
