@@ -3,6 +3,7 @@
 What happens to a slip once it is sent is in `recording`.
 """
 
+from collections.abc import Mapping
 from dataclasses import replace
 from urllib.parse import urlencode
 
@@ -67,9 +68,8 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     action, asked = action_of(act), dict(request.query_params)
     if action.stream == PASSES:  # a slip is stored as it is typed, and a secret must not be
         return RedirectResponse(hat.link("/reading-passes"), 303)
-    if "position" in action.parameters:  # nobody types a position
-        position = position_written(asked.get("position", ""))
-        return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
+    if "position" in action.parameters:
+        return _to_correction(hat, asked)
     place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=act in SHEETS)
     if place.asked or place.lacking:
         return render(
@@ -110,9 +110,17 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     return slip(request, ledger, hat, form, Filled(typed))
 
 
+def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
+    """Lead from the form of an act on an event to «Sửa sai», where nobody types a position."""
+    position = position_written(place.get("position", ""))
+    return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
+
+
 def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
     """Return the page of a slip as far as it is filled in, with what is wrong."""
     action, names = action_of(form.act), names_over_time(ledger, None, None)
+    if "position" in action.parameters:
+        return _to_correction(hat, form.place)
     filled.faults = {
         n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
     }

@@ -38,7 +38,7 @@ from ledger.values import DocumentRef, Value, viet, viet_day
 
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
-_TECHNICAL = re.compile(r"[0-9a-f]{64}|R-\d\d")
+_TECHNICAL = re.compile(r"[0-9a-f]{64}|[\w+/]{43}=|R-\d\d")
 """A digest, or the number of a reading."""
 
 _OPEN_NAMES = {

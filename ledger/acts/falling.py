@@ -15,6 +15,7 @@ from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.cluster import MemberAdmitted
 from ledger.aggregates.dispute import DisagreementRaised, HearingFileFrozen
+from ledger.aggregates.evidence_bundle import EvidenceBundleMade
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, SelfScoreSubmitted
 from ledger.aggregates.season import SeasonOpened
@@ -235,6 +236,8 @@ for _first, *_fields in (step for steps in _GOES_ON_FROM.values() for step in st
 def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
     """Yield what an event could not have been recorded without."""
     facts = recorded.facts
+    if isinstance(facts, EvidenceBundleMade):  # it was handed over, whatever it was about
+        return
     loose = {("event", getattr(facts, name, None)) for name in _LOOSE.get(type(facts), ())}
     yield from (need for need in needs(recorded, givers) if need[0] not in loose)
     if isinstance(facts, SelfScoreSubmitted):

@@ -88,6 +88,16 @@ def test_a_duplicate_unit_goes_with_its_membership_role_party_and_card_and_comes
     assert ranks(office) == before
 
 
+def test_a_bundle_that_was_handed_over_does_not_go_with_its_unit(office):
+    office.reviewed(LAST)
+    as_administrator_too(office)
+    made = office.put("evidence-bundle.make", STANDING, **office.of(LAST)).position
+    assert made in falling(office.stand.ledger, first_of(office, f"unit/{LAST}"), "ACT").staying
+    assert "evidence-bundle.made" not in voided(
+        office, take_back(office, first_of(office, f"unit/{LAST}"))
+    )
+
+
 def test_nothing_goes_if_the_author_may_not_take_back_one_of_them(office):
     says = refused(office, NotAllowed, first_of(office, f"unit/{LAST}"))
     assert "người quản trị" in says

@@ -44,6 +44,7 @@ from ledger.questions.standings import standings
 from ledger.refusals import LedgerError
 from ledger.season_reports.query import REPORTS, season_report
 from ledger.values import DocumentRef, Value, viet
+from ledger.workbooks.results import STANDINGS
 from tests.opening import open_ledger
 from tests.pages.reading import Read
 from tests.reporting.reading import copied, fed
@@ -89,13 +90,24 @@ def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) 
     addresses = Addresses(walk.ledger, walk.sampling, near)
     for person, address in addresses.every() if whole else addresses.some(4):
         yield partial(answers, person, address)
+        if re.match(r"/desk/[^/]+/acts/", address):
+            yield partial(is_checked, person, address)
+
+
+def is_checked(person: str, address: str, walk: Any) -> None:
+    _is_answered(walk.readers.send(person, address), walk)
 
 
 def answers(person: str, address: str, walk: Any) -> None:
     response = walk.readers.get(person, address)
-    assert response.status_code < 500, f"{address} answers {person} {response.status_code}"
+    _is_answered(response, walk)
     if response.status_code == 200 and address.startswith(("/seasons/", "/v1/seasons/")):
         walk.readers.seen.append((person, address))
+
+
+def _is_answered(response: Any, walk: Any) -> None:
+    if response.is_server_error:
+        raise walk.readers.failure or AssertionError(f"{response.url}: {response.status_code}")
 
 
 # 2. A mistake that is taken back leaves nothing in the present
@@ -323,7 +335,8 @@ def printed(season: str, cluster: str, walk: Any) -> None:
     book = load_workbook(
         BytesIO(get(f"{of}/clusters/{cluster}/results.xlsx").content), data_only=True
     )
-    cells = [line for sheet in book for line in sheet.iter_rows(values_only=True)]
+    cells = [*book["Xếp hạng"].iter_rows(values_only=True)]
+    heads = next(line for line in cells if _RANKED[0] in line)
     summary = None
     with suppress(LedgerError):  # it is not drawn before its step
         drawing = Drawing(walk.ledger, season, lambda _: OfficeSettings())
@@ -332,9 +345,12 @@ def printed(season: str, cluster: str, walk: Any) -> None:
         what = f"{row.figure} of {row.unit} in {season}"
         own = [line for line in table if f"/units/{row.unit}/" in repr(line)]
         assert any(viet(row.figure) in line.text for line in own), f"{what} is not on the page"
-        own = [line for line in cells if row.name in line]
-        assert any(float(row.figure) in line for line in own), f"{what} is not in the workbook"
+        own = [[line[heads.index(h)] for h in _RANKED] for line in cells if row.unit in line]
+        same(f"{what} in the workbook", own, [[row.rank, float(row.figure)]])
         assert summary is None or viet(row.figure) in summary, f"{what} is not on the summary"
+
+
+_RANKED = (STANDINGS[0].name, STANDINGS[3].name)
 
 
 def disagreements(season: str, walk: Any) -> None:

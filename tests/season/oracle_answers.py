@@ -6,7 +6,7 @@ from typing import Any
 
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_conduct import count, record_of
-from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships
+from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
 from tests.season.oracle_figures import card_of, point, summed, total
 from tests.season.oracle_papers import rating_for
 from tests.season.oracle_registers import matters
@@ -52,6 +52,8 @@ def standings(history: list[Fact], cluster: str, upto: int | None = None) -> lis
     """Return the units of a cluster, the first first: equal points share a rank, who has none or
     left has no rank."""
     known = counting(history, upto)
+    if not of(known, "season opened"):
+        return []
     rows = [m for m in memberships(known) if m["cluster"] == cluster and meets(m, STARTS, ENDS)]
     left = {m["unit"]: m["to"] if m["to"] and m["to"] < ENDS else None for m in rows}
     by = {unit: ranked_by(history, unit, upto) for unit in left}

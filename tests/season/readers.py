@@ -55,20 +55,34 @@ class Readers:
 
     def __init__(self, ledger: Ledger) -> None:
         self.ledger = ledger
-        self.client = TestClient(web(), headers=HTML)
+        self.client = TestClient(self._served, headers=HTML)
+        self.failure: Exception | None = None
+        """The error behind the last response."""
         self.cookies: dict[str, str] = {}
         self.followed: dict[str, tuple[str | None, dict[tuple, Any]]] = {}
         self.seen: list[tuple[str, str]] = []
         """Who read which address, so that its answer may be cached."""
 
+    async def _served(self, scope: Any, receive: Any, send: Any) -> None:
+        await web()(scope, receive, send)
+        self.failure = scope["state"].get("failure")
+
     def get(self, person: str, address: str, ledger: Ledger | None = None) -> Any:
         """Return the response to a person; `ledger` is the same one, opened anew."""
+        return self._as(person, ledger).get(address)
+
+    def send(self, person: str, address: str) -> Any:
+        """Return the response to the form at an address, sent with nothing but its place."""
+        path, _, place = address.partition("?")
+        return self._as(person).post(path, data={f"o.{n}": code for n, code in parse_qsl(place)})
+
+    def _as(self, person: str, ledger: Ledger | None = None) -> TestClient:
         web().state.ledger = web().state.identity.sessions.ledger = ledger or self.ledger
         if person not in self.cookies:
             self.cookies[person] = sessions.begin(self.ledger, person)
         self.client.cookies.clear()
         self.client.cookies.set("thidua-session", self.cookies[person])
-        return self.client.get(address)
+        return self.client
 
     def anybody(self) -> str:
         return next(

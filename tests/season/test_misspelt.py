@@ -16,6 +16,7 @@ from ledger.acts.act import ACTIONS, put
 from ledger.acts.judging import Sound, judging
 from ledger.refusals import LedgerError
 from tests.season import playing
+from tests.season.walking import play
 from tests.seeds import rotating
 
 WRONG = "KHONG-CO"
@@ -120,7 +121,7 @@ def silent(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> set[str]:
 
     monkeypatch.setattr(playing, "told", trying)
     with stands() as stand:
-        for _ in playing.play(stand, seed, 150):
+        for _ in play(stand, seed, 150):
             pass
     assert len(tried) > 30
     return {field for field, accepted in tried.items() if accepted}

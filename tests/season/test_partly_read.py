@@ -17,6 +17,7 @@ from ledger.acts.partly_read import bases, refused_besides
 from ledger.json_input import faults_of_form
 from tests.season import playing
 from tests.season.test_misspelt import taken
+from tests.season.walking import play
 from tests.seeds import rotating
 
 UNREADABLE = {"không": "đọc được"}
@@ -75,7 +76,7 @@ def untrue(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> list[Any]
 
     monkeypatch.setattr(playing, "told", trying)
     with stands() as stand:
-        for _ in playing.play(stand, seed, 150):
+        for _ in play(stand, seed, 150):
             pass
     assert len(tried) > 200
     return found
