@@ -146,7 +146,7 @@ LIGHT = WorkQueue(at_once=THREADS, waiting=400, lapses=1.0)
 OPENING = WorkQueue(at_once=2, waiting=400, lapses=3.0)
 """Checking and opening one of many ledgers."""
 FILES = WorkQueue(at_once=2, waiting=20)
-"""Making papers, workbooks and bundles, and reading the files that people send."""
+"""Making papers, workbooks and bundles; reading files that people send; corrections."""
 PASSWORDS = WorkQueue(at_once=2, waiting=100)
 """Hashing passwords. Anybody can ask for it, so it has a queue of its own; the next likewise."""
 LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
@@ -163,6 +163,7 @@ _QUEUES = {
     r"(GET|POST) /desk/.*/(season-files|loads/\{act\})/.*": FILES,
     r"POST /desk/.*/(season-files|loads/\{act\})": FILES,
     r"(GET|POST) /desk/.*/unit-list/.*|POST /desk/.*/unit-list": FILES,
+    r"(GET|POST) /desk/.*/corrections/\{position\}": FILES,
     r"POST /(sign-in/(password|invitations/.*)|account/(password|email|codes))": PASSWORDS,
     r"POST /sign-in/unsent": LARGE_BODIES,
 }

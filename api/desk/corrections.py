@@ -233,7 +233,7 @@ def _preview(
     """Return what the declarations among some events take back; without any, what would fall."""
     going = _effects(ledger, events)[0] if events else of.declared
     staying = [of.events[position] for position in sorted(of.staying)]
-    whys = [of.staying[r.position].why for r in staying]
+    whys = [of.staying[r.position].why.replace("theo giả định", "sau khi sửa") for r in staying]
     return _Preview(
         described(ledger, [r for r in going if not isinstance(r.facts, EnteredInError)], names),
         described(ledger, of.restored, names),

@@ -19,6 +19,7 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.falling import DERIVED
 from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.scope import named_by_stream, scope_of
+from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
@@ -83,6 +84,7 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     whole["on_behalf_of"] = first.on_behalf_of if is_asked else None
     whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
     whole["continuing"] = tuple(_known(r)["code"] for r in own if isinstance(r.facts, Divided))
+    whole["end_memberships"] = any(isinstance(r.facts, MemberLeft) for r in own)
     if "season" in action.parameters and "for_season" in action.body.model_fields:
         whole["season"] = _recorded_in(ledger, first, whole.get("for_season")) or whole["season"]
     if "present" in whole and "guests" not in action.body.model_fields:  # one list has both

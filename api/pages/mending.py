@@ -6,8 +6,10 @@ from ledger.actors import Role
 from ledger.acts.errors import ABOVE_THE_LOCK, FINAL
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
-from ledger.events import spellings
+from ledger.events import EnteredInError, standing
 from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
+from ledger.questions.answer import EventView, event_view
 from ledger.questions.present_roles import PresentRole, at_work
 
 COMPUTED = frozenset(
@@ -38,13 +40,28 @@ def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
     return ledger.kept.answer((), ("origin", position), ask)
 
 
-def registration_of(ledger: Ledger, unit: str) -> int | None:
-    """Return the position of the event that registered a unit; None if that was an error."""
+def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
+    """Return the position of the first valid event of a stream that has these facts, if any."""
 
     def ask() -> int | None:
-        return next((s.position for s in spellings(ledger.journal.history(f"unit/{unit}"))), None)
+        for recorded in standing(ledger.journal.history(stream)):
+            if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
+                return recorded.position
+        return None
 
-    return ledger.kept.answer({"unit"}, ("registration", unit), ask)
+    return ledger.kept.answer({kind_of(stream)}, ("entry", stream, *facts.items()), ask)
+
+
+def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
+    """Return the fact that a declaration of error is about, and whether it restores that fact."""
+
+    def ask() -> tuple[EventView, bool]:
+        recorded, restores = ledger.journal.at(position), True
+        while isinstance(recorded.facts, EnteredInError):
+            recorded, restores = ledger.journal.at(recorded.facts.position), not restores
+        return event_view(recorded), restores
+
+    return ledger.kept.answer((), ("meant", position), ask)
 
 
 def role_to_mend(ledger: Ledger, person: str, stream: str, by: Author | None) -> PresentRole | None:

@@ -26,7 +26,7 @@ from starlette.responses import HTMLResponse
 
 from api.pages import words
 from api.pages.facts import rows
-from api.pages.mending import COMPUTED, origin_of, registration_of, role_to_mend
+from api.pages.mending import COMPUTED, entry_of, meant_by, origin_of, role_to_mend
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
 from api.pages.short_names import short_names
@@ -642,7 +642,8 @@ def _environment() -> Environment:
         regulation_title=regulation_title,
         out_of_date=out_of_date,
         mend=mend_link,
-        registration_of=lambda code: registration_of(_DRAWN.get().ledger, code),
+        entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),
+        meant_by=lambda position: meant_by(_DRAWN.get().ledger, position),
         clause_link=clause_link,
         event_clause=event_clause,
         reading_link=reading_link,

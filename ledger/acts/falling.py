@@ -271,5 +271,5 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
         yield ("event", position), "dựa vào sự kiện số {}"
     written = recorded.facts.model_dump_json() if lost else ""
     yield from (
-        (key, "có kể đến điều ghi tại sự kiện số {}") for key in lost if f'"{key[-1]}"' in written
+        (key, "có nhắc đến nơi đã ghi ở sự kiện số {}") for key in lost if f'"{key[-1]}"' in written
     )

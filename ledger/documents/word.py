@@ -137,13 +137,13 @@ def _add_table(document: Document, part: PrintedTable) -> None:
     rest = (_WIDTH - sum(width or 0 for width in part.widths)) / (shared or 1)
     widths = [rest if width is None else width for width in part.widths]
     _set_widths(table, widths)
-    grid = [list(row.cells) for row in table.rows]
+    grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
     for top, left, cell in _placed(part, len(widths)):
         there = grid[top][left]
         if cell.across > 1 or cell.down > 1:
             there = there.merge(grid[top + cell.down - 1][left + cell.across - 1])
         there.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
-        _fill(there.paragraphs[0], cell, part.size)
+        _fill(there.paragraphs[0], cell, part.size, style)
         there.paragraphs[0].paragraph_format.keep_with_next = part.together
     for n, row in enumerate(table.rows):
         properties = row._tr.get_or_add_trPr()  # noqa: SLF001 — the library has no other way
@@ -170,8 +170,8 @@ def _placed(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]
             }
 
 
-def _fill(paragraph: WordParagraph, cell: Cell, size: float) -> None:
-    paragraph.style = "Cell"
+def _fill(paragraph: WordParagraph, cell: Cell, size: float, style: str) -> None:
+    paragraph._p.style = style  # noqa: SLF001 — the public way searches all styles for each cell
     paragraph.alignment = _ALIGNED[cell.align]
     run = paragraph.add_run(cell.text)
     run.bold, run.italic, run.font.size = cell.bold, cell.italic, Pt(size)

@@ -91,7 +91,7 @@ def test_a_duplicate_unit_goes_with_its_membership_role_party_and_card_and_comes
 def test_a_bundle_that_was_handed_over_does_not_go_with_its_unit(office):
     office.reviewed(LAST)
     as_administrator_too(office)
-    made = office.put("evidence-bundle.make", STANDING, **office.of(LAST)).position
+    made = office.put("evidence-bundle.make", STANDING, reason="gửi", **office.of(LAST)).position
     assert made in falling(office.stand.ledger, first_of(office, f"unit/{LAST}"), "ACT").staying
     assert "evidence-bundle.made" not in voided(
         office, take_back(office, first_of(office, f"unit/{LAST}"))

@@ -76,3 +76,15 @@ def test_an_excess_that_was_entered_in_error_leaves_no_finding(stand):
     ward, graded = too_many_graded(stand)
     ward.put("event.declare-error", COUNCIL, position=graded.position, reason="nhầm")
     assert against(stand) == {}
+
+
+def test_a_regulation_and_its_adoption_lead_to_their_correction(stand):
+    under(stand, SCHOOLS)
+    reader = Readers(stand.ledger)
+    of = {r.topic: r for r in stand.journal.all()}
+    issued, adopted = of["regulation.issued.v1"], of["season.regulation-adopted.v1"]
+    for page, event in (
+        (f"/regulations/{adopted.facts.regulation}", issued),
+        ("/seasons/2026", adopted),
+    ):
+        assert f"/events/{event.position}/correction" in reader.get(STANDING.person, page).text

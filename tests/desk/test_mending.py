@@ -1,0 +1,75 @@
+"""«Sửa sai» without a browser: the links to it, and the form that it opens again."""
+
+from datetime import date
+
+import pytest
+
+from tests.acts.conftest import ADMIN, FIRST, HEAD, PAPER, STANDING, UNITS, A, member
+from tests.acts.test_corrections import adjusted, first_of, take_back
+
+DESK = "/desk/PNV:STANDING_BODY"
+
+
+def leads_to(page, position):
+    return page.main.all("a", href=f"/events/{position}/correction")
+
+
+def mend(browser, position, do="again"):
+    """Return what sends the page of a correction as it was shown."""
+    page = browser.read(f"/events/{position}/correction")
+    hidden = (one.attributes for one in page.main.all("input", type="hidden"))
+    typed = {one["name"]: one["value"] for one in hidden}
+    return lambda: browser.send(page.response.url.path, **typed, reason="nhầm", _do=do)
+
+
+def test_a_season_and_a_role_lead_to_their_correction_for_those_who_may(office, at_desk):
+    clerk, admin, unit = (at_desk(by.person) for by in (STANDING, ADMIN, member(A)))
+    opened, granted = first_of(office, "season/2024"), first_of(office, f"role/n-{A}")
+    assert leads_to(clerk.read("/seasons/2024"), opened)
+    assert not leads_to(unit.read("/seasons/2024"), opened)
+    for page in (f"/bodies/{A}", f"/persons/n-{A}"):
+        assert leads_to(admin.read(page), granted)
+        assert not leads_to(clerk.read(page), granted)
+
+
+def test_the_course_of_a_unit_names_what_was_taken_back_and_restored(office, at_desk):
+    office.reviewing(A)
+    adjusted(office)
+    done = office.put("scorecard.complete-review", HEAD, **office.of(A)).position
+    clerk, card = at_desk(STANDING.person), f"/seasons/2024/units/{A}/scorecard"
+    declared = take_back(office, done).position
+    assert "Bỏ vì ghi nhầm: Hoàn thành" in clerk.read(card).main.text
+    take_back(office, declared, along="ACT")
+    assert "Khôi phục: Hoàn thành" in clerk.read(card).main.text
+
+
+@pytest.mark.parametrize("act", ["event.declare-error", "event.correct-name"])
+def test_an_unfinished_form_on_an_event_leads_to_its_correction(office, at_desk, act):
+    position = first_of(office, f"unit/{A}")
+    page = at_desk(STANDING.person).send(f"{DESK}/acts/{act}", **{"o.position": str(position)})
+    assert page.response.url.path == f"{DESK}/corrections/{position}"
+
+
+def test_a_correction_that_is_sent_twice_records_once_and_opens_one_form(office, at_desk):
+    made = office.put("unit.register", STANDING, code="MOI", name="Tổ Mới", from_day=FIRST)
+    clerk = at_desk(STANDING.person)
+    send = mend(clerk, made.position)
+    assert send().main.one("input", name="name").attributes["value"] == "Tổ Mới"
+    head = clerk.recorded
+    assert send().response.url.path.endswith("/receipt")
+    assert clerk.recorded == head
+
+
+def test_a_merger_opens_with_its_own_rows_and_an_empty_box_stays_empty(office, at_desk):
+    *_, heir, merged = UNITS
+    made = office.put(
+        "unit.reorganise", STANDING, to_day=date(2024, 7, 1), document=PAPER,
+        transfers=[{"predecessor": merged, "successor": heir}],
+    )  # fmt: skip
+    form = mend(at_desk(STANDING.person), made.events[0].position)().main
+    assert "checked" not in form.one("input", name="end_memberships").attributes
+    rows = [s for s in form.all("select") if s.attributes["name"].endswith(".predecessor")]
+    chosen = [
+        o.attributes["value"] for s in rows for o in s.all("option") if "selected" in o.attributes
+    ]
+    assert [*filter(None, chosen)] == [merged]

@@ -1,0 +1,33 @@
+"""`verify.py.xz` is the verifier of commit e148952b, as an outsider kept it."""
+
+import lzma
+import subprocess
+import sys
+from pathlib import Path
+
+from ledger.evidence.bundle import bundle
+from tests.acts.conftest import COUNCIL, INSPECTOR, STANDING, A
+from tests.acts.test_corrections import as_administrator_too, first_of, take_back
+from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
+from tests.desk.conftest import office, stand  # noqa: F401 — fixtures
+
+
+def test_it_accepts_a_bundle_after_wide_corrections_and_a_corrected_name(office, log, tmp_path):  # noqa: F811
+    scored(office, log)
+    as_administrator_too(office)
+    journal, unit = office.stand.journal, first_of(office, f"unit/{A}")
+    decided = next(r for r in journal.history("dispute/2024/YK1") if "decision-issued" in r.topic)
+    take_back(office, decided.position, COUNCIL)
+    take_back(office, take_back(office, unit).events[0].position, along="ACT")
+    office.put("event.correct-name", STANDING, position=unit, name="Tên đúng", reason="viết sai")
+    review = take_back(office, journal.history(f"scorecard/2024/{A}")[1].position)
+    assert len(review.events) > 5
+
+    made = office.put(MAKE, INSPECTOR, unit=A, **ACT).position
+    log.publish()
+    kept = lzma.decompress(Path(__file__).with_name("verify.py.xz").read_bytes())
+    (tmp_path / "verify.py").write_bytes(kept)
+    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made))
+    command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
+    ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert ran.returncode == 0, ran.stdout + ran.stderr
