@@ -16,7 +16,7 @@ from pydantic import Field
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.clusters import EndsMemberships, record_with_departures
 from ledger.acts.faults import named_by
-from ledger.acts.lookups import registered, registered_units, taken, unused, with_namesakes
+from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
 from ledger.acts.needed import Paper
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, REGISTRY
@@ -243,9 +243,7 @@ def _acts(
                     *_giving(state, given.get(code), to_day, paper, goes_on=code in continuing),
                     *_taking(state, taken_over.get(code), to_day, paper),
                 ]
-            if state.version:
-                raise taken(state.stream)
-            registered = starts[code](state)
+            registered = new(starts[code])(state)
             first = to_day + ONE_DAY
             begun = replace(state, from_day=first, names=Names().borne(registered.name, first))
             return [registered, *_taking(begun, taken_over[code], to_day, paper)]

@@ -319,7 +319,7 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
             stream.split("/")[2]: _reason(r)
             for stream, history in cards.items()
             for r in history
-            if r.position == scores[stream.split("/")[2]].position
+            if r.position == scores.get(stream.split("/")[2], NO_SCORE).position
         },
         flagged=_flagged(histories),
         decided={

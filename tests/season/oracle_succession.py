@@ -155,7 +155,7 @@ def reorganise(kind: str) -> Any:
         heirs = dict.fromkeys(t["successor"] for t in b["transfers"])
         sides(kind, b, (old, heirs), no)
         for code in new:
-            if known_as(history, code) or code == "HD":
+            if known_as(known, code) or code == "HD":
                 no(409)
         if any(
             not of(known, REGISTERED[kind], **{kind: c}) for c in [*old, *heirs] if c not in new
