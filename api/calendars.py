@@ -129,9 +129,7 @@ def feed(
 
     So does the address of a person who holds no role any more.
     """
-    stream = f"calendar-feed/{season}/{cluster}"
-    history = ledger.journal.histories([stream])[stream]
-    person = CalendarFeed.folded(stream, history).taken_by(secret)
+    person = ledger.state(CalendarFeed, season, cluster).taken_by(secret)
     if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
     answer = calendars.subscribed(ledger, season, cluster)

@@ -102,6 +102,5 @@ def caller_on_open_path(request: Request) -> Caller | None:
 
 
 def _administers(ledger: Ledger, caller: Caller) -> bool:
-    stream = f"role/{caller.person}"
-    roles = RoleBinding.folded(stream, ledger.journal.histories([stream])[stream])
+    roles = ledger.state(RoleBinding, caller.person)
     return any(held.role is Role.ADMIN for held in roles.held(ledger.today()))

@@ -279,6 +279,10 @@ class State:
 
     stream_kind: ClassVar[str] = ""
     """The first part of the ids of its streams."""
+    stream_key: ClassVar[tuple[str, ...]] = ()
+    """What the further parts name."""
+    stream_template: ClassVar[str] = ""
+    """The id with those names in braces, as `@act` takes it."""
     stream_name: ClassVar[str] = ""
     """The Vietnamese name of such a stream; the numbers stand for the codes in its id."""
 
@@ -288,12 +292,28 @@ class State:
     past: tuple[AnyRecorded, ...] = field(default=(), compare=False, repr=False)
     """The valid events, in order."""
 
-    def __init_subclass__(cls, kind: str = "", called: str = "") -> None:
-        """Support `class Thing(State, kind="thing", called="việc {0}")`."""
+    def __init_subclass__(cls, kind: str = "", called: str = "", key: tuple[str, ...] = ()) -> None:
+        """Support `class Thing(State, kind="thing", key=("code",), called="việc {0}")`."""
         super().__init_subclass__()
         if kind:
-            cls.stream_kind, cls.stream_name = kind, called
+            cls.stream_kind, cls.stream_key, cls.stream_name = kind, key, called
+            cls.stream_template = cls.stream_id(*(f"{{{name}}}" for name in key))
             STREAMS[kind] = cls
+
+    @classmethod
+    def stream_id(cls, *codes: str | None) -> str:
+        """Return the id of the stream with these codes, in the order of `stream_key`."""
+        return "/".join((cls.stream_kind, *map(str, codes)))
+
+    @classmethod
+    def stream_prefix(cls, *codes: str | None) -> str:
+        """Return how the ids of all streams begin whose first codes are these."""
+        return cls.stream_id(*codes, "")
+
+    @classmethod
+    def owns(cls, stream: str) -> bool:
+        """Tell whether a stream is of this kind."""
+        return stream.startswith(f"{cls.stream_kind}/")
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the state after one more event. It never refuses: every history must replay."""

@@ -5,13 +5,13 @@ from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from datetime import date, datetime
 from hashlib import sha256
-from typing import Any, NamedTuple, Self
+from typing import Any, NamedTuple, Self, TypeVar
 
 from psycopg import Connection
 
 from ledger.actors import Actor
 from ledger.aggregates.criteria import CriteriaSetIssued
-from ledger.events import AnyRecorded
+from ledger.events import AnyRecorded, State
 from ledger.journal import document_files
 from ledger.journal.application import LedgerApplication, bound
 from ledger.journal.event_rows import MOMENT
@@ -27,6 +27,8 @@ from ledger.kept import Kept
 from ledger.log.view import LogView
 from ledger.refusals import Refused, Unknown
 from ledger.values import VIETNAM, end_of_day
+
+S = TypeVar("S", bound=State)
 
 ISSUED_KEPT = 1_024
 """How many criteria sets are cached, with all their versions."""
@@ -129,6 +131,17 @@ class Ledger:
             if valid_on is None or cut.keeps(recorded):
                 histories[recorded.stream].append(recorded)
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
+
+    def state(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
+        """Return the state of the stream with these codes, now or at a point in time."""
+        stream = kind.stream_id(*codes)
+        return kind.folded(stream, self.journal.histories([stream], until)[stream])
+
+    def states(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> dict[str, S]:
+        """Return the states of all streams whose first codes are these, by the rest of the id."""
+        prefix = kind.stream_prefix(*codes)
+        histories = self.journal.below(prefix, until=until)
+        return {s.removeprefix(prefix): kind.folded(s, history) for s, history in histories.items()}
 
     def issued(self, stream: str, version: int, before: int) -> CriteriaSetIssued | None:
         """Return the criteria set that had this version number at a position.

@@ -25,6 +25,7 @@ from ledger.acts.falling import DERIVED, Along, Falling, falling
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.acts.spellings import name_given
+from ledger.aggregates.season import Season
 from ledger.desk.forms import new_id
 from ledger.events import AnyRecorded, EnteredInError, NameCorrected, voided
 from ledger.ledger import Ledger
@@ -257,7 +258,7 @@ def _names(ledger: Ledger, void: Sequence[AnyRecorded]) -> NamesView:
     names = names_now(ledger)
     for recorded in (r for r in void if r.facts.named_from):
         code = recorded.stream.rpartition("/")[2]
-        if not names.get(code) and not recorded.stream.startswith("season/"):
+        if not names.get(code) and not Season.owns(recorded.stream):
             names[code] = getattr(recorded.facts, "name", code)
     return names
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from api.desk.fields import Filled, FormField, FormRow
 from ledger.acts.new_codes import NewCodes
+from ledger.aggregates.season import Season
 from ledger.desk.forms import Typed
 from ledger.ledger import Ledger
 from ledger.questions.accounts import started_by_page
@@ -108,6 +109,9 @@ def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
 def _season_code(ledger: Ledger, starts_on: str) -> str:
     """Return the year of a typed day, numbered if a season has that code already."""
     typed = re.search(r"[0-9]{4}", starts_on)
-    year, taken = typed[0] if typed else str(ledger.today().year), ledger.journal.streams("season/")
+    year, taken = (
+        typed[0] if typed else str(ledger.today().year),
+        ledger.journal.streams(Season.stream_prefix()),
+    )
     codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
-    return next(code for code in codes if f"season/{code}" not in taken)
+    return next(code for code in codes if Season.stream_id(code) not in taken)

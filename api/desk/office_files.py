@@ -263,8 +263,7 @@ class _Understood:
         answers = answered(file.answers)
         self.before = _begun(ledger, hat, self.action, file.place)
         self.choices = Choices(ledger, hat.actor, self.action, file.place)
-        stream = f"season/{self.choices.season}"
-        season = Season.folded(stream, ledger.journal.history(stream))
+        season = ledger.state(Season, self.choices.season)
         years = years_of(season.starts_on, season.ends_on)
         self.table: OfficeTable = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years

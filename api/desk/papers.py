@@ -69,7 +69,7 @@ class PaperProgress(NamedTuple):
 def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: CutAsked) -> Response:
     """Return the papers of the council, and the way to those of each cluster."""
     found = disputes(ledger, season, **cut._asdict()).disputes
-    known = Season.folded(stream := f"season/{season}", ledger.journal.history(stream))
+    known = Season.folded(stream := Season.stream_id(season), ledger.journal.history(stream))
     names = names_in_season(ledger, season, **cut._asdict())
     of_council = kinds_about("council", rules_at_hand(ledger, season))
     wanted = [WantedPaper(kind, known.council) for kind in of_council]

@@ -24,7 +24,7 @@ from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
 from ledger.desk.forms import Typed
-from ledger.events import TOPICS, AnyRecorded
+from ledger.events import STREAMS, TOPICS, AnyRecorded
 from ledger.fields import STREAM, fields_with
 from ledger.ledger import Ledger
 from ledger.questions.directory import directory
@@ -37,11 +37,6 @@ _OTHER_NAMES = {
     "code": ("inspection", "discipline", "prosecution", "shortcoming", "replacement", "matter"),
 }  # fmt: skip
 """What acts call a field of an event."""
-_OWN_CODE = {
-    "body": "body", "criteria": "group", "party-organisation": "organisation",
-    "party-rating": "organisation", "reprimand": "batch", "role": "person",
-}  # fmt: skip
-"""What acts call the last part of a stream's id, besides `code`, by the kind of stream."""
 _ROW_IS_ABOUT = ("unit", "criterion", "organisation", "cluster")
 
 
@@ -137,7 +132,7 @@ def _known(recorded: AnyRecorded) -> Known:
             facts["transfers"] = [
                 {"predecessor": parts[-1], "successor": code, "part": part} for code, part in shares
             ]
-    known = dict.fromkeys(("code", _OWN_CODE.get(parts[0], "code")), parts[-1])
+    known = dict.fromkeys(("code", STREAMS[parts[0]].stream_key[-1]), parts[-1])
     return (
         known | _renamed(dict(facts.pop("matter", ())) | facts) | named_by_stream(recorded.stream)
     )

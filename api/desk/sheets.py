@@ -83,8 +83,7 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
 
 def _term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
     """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
-    stream = f"cluster/{place.get('cluster')}"
-    terms = Cluster.folded(stream, ledger.journal.histories([stream])[stream]).leadership.terms
+    terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
     own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
     ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
     return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

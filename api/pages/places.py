@@ -17,6 +17,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
 from ledger.aggregates import KINDS
+from ledger.aggregates.scorecard import Scorecard
 from ledger.case_files.cases import INSPECTING
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
@@ -198,7 +199,7 @@ def _links(ledger: Ledger, role: PresentRole, season: str | None, work: str) -> 
 def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[str, str]]:
     """Yield the pages of a unit, as far as the season has something to show on them."""
     unit = role.body
-    card = f"scorecard/{season}/{unit}"
+    card = Scorecard.stream_id(season, unit)
     has_card = card in ledger.journal.streams(card)
     if has_card:
         yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"

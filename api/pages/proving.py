@@ -115,7 +115,7 @@ def verifier() -> Response:
 
 def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentRole]:
     """Return the roles in which a person may make a bundle on a unit's score today."""
-    today, stream = ledger.today(), f"role/{person}"
+    today, stream = ledger.today(), RoleBinding.stream_id(person)
     scope = resolve(ledger, {"season": season, "unit": unit}, today, strict=False)
     binding = RoleBinding.folded(stream, ledger.journal.history(stream))
     standing = standing_bodies(ledger, today)

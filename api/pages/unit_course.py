@@ -14,6 +14,8 @@ from api.pages.rendering import PageCut
 from api.pages.step_chart import Claim, StepChart, step_chart
 from api.pages.timeline import TimelineDay, TimelineMonth, TimelineRow, days_of, months_of, rows_of
 from ledger.aggregates import KINDS
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.card_page import CardPage, verdicts_on_card
@@ -60,7 +62,7 @@ class UnitCourse(NamedTuple):
 
 def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
     """Return an answer about a unit that no other unit's card changes."""
-    rests_on = (*_BUT_CARDS, f"scorecard/{card.season}/{card.unit}")
+    rests_on = (*_BUT_CARDS, Scorecard.stream_id(card.season, card.unit))
     asked = (key, card.season, card.unit, card.valid_on, ledger.today())
     return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
 
@@ -123,7 +125,7 @@ def course_of(
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground = against[-1] if against else None
     disagreements: tuple[OwnDisagreement, ...] = ()
-    if any(event.stream.startswith("dispute/") for event in events):
+    if any(Dispute.owns(event.stream) for event in events):
         disagreements = kept_for(
             ledger, card, "disagreements",
             lambda: own_disagreements(ledger, season, unit, as_of=at, valid_on=valid_on),
@@ -155,7 +157,7 @@ def _total_when_raised(
     dispute: str, events: Sequence[HistoryEntry], rows: Sequence[TimelineRow]
 ) -> Decimal | None:
     """Return the total before a disagreement's first event; it may change later that day."""
-    of_it = (e for e in events if e.stream.startswith("dispute/"))
+    of_it = (e for e in events if Dispute.owns(e.stream))
     raised = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
     if raised is None:
         return None
@@ -188,7 +190,7 @@ def _rank(ledger: Ledger, card: Explanation, cut: PageCut, rules: Regulation) ->
     members = ledger.kept.answer(_BUT_CARDS, ("members", *asked), ask, at=at)
     cards = ["scorecard"]  # a place may depend on earlier years too
     if not depends_on_cluster(rules):
-        cards = [f"scorecard/{season}/{unit}" for unit in members]
+        cards = [Scorecard.stream_id(season, unit) for unit in members]
     ranks = ledger.kept.answer((*_BUT_CARDS, *cards), ("ranks", *asked), ask, at=at)
     given, own = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
     return Rank(own, len(given), given.count(own) > 1) if own else None

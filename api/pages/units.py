@@ -214,7 +214,7 @@ def _own_desk(
     role = next((r for r in roles if r.role is Role.MEMBER and r.body == unit), None)
     if role is None:
         return None
-    card = Scorecard.folded(f"scorecard/{season}/{unit}", whole.history)
+    card = Scorecard.folded(Scorecard.stream_id(season, unit), whole.history)
     return OwnDesk(role, card, [one.row for one in course.disagreements])
 
 

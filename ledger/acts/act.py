@@ -37,6 +37,7 @@ from ledger.acts.policy import (
 )
 from ledger.acts.scope import resolve, scope_of
 from ledger.acts.steps import holders, lacks, needs_first_points
+from ledger.aggregates.scorecard import Scorecard
 from ledger.events import State, viet_stream
 from ledger.fields import Called, CodeOf, fields_with
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
@@ -421,7 +422,7 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     if lacking_step := lacks(scope.rules, action.name):
         raise Refused(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
     if needs_first_points(scope, action.name) and not ledger.journal.history(
-        f"scorecard/{scope.season}/{scope.unit}"
+        Scorecard.stream_id(scope.season, scope.unit)
     ):
         raise Refused(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
     if mandate.on != ledger.today():

@@ -39,10 +39,13 @@ def keep_administrator(
     `also` are the changes of other people that are recorded with it.
     """
     journal, today = desk.ledger.journal, desk.ledger.today()
-    own = journal.histories([f"role/{change.stream.partition('/')[2]}"])
+    own = journal.histories([RoleBinding.stream_id(change.stream.partition("/")[2])])
     if not _terms(own):
         return {stream: len(history) for stream, history in own.items()}
-    known = {**journal.below("role/"), **journal.below("account/")}
+    known = {
+        **journal.below(RoleBinding.stream_prefix()),
+        **journal.below(Accounts.stream_prefix()),
+    }
     changed = {c.stream: (*known.get(c.stream, ()), *imagined(desk, [c])) for c in (change, *also)}
     before, after = _terms(known), _terms({**known, **changed})
     if day := _first_lost(before, after, today):
@@ -68,7 +71,7 @@ def _terms(histories: _Histories) -> list[_Term]:
         kind, _, person = stream.partition("/")
         for days in RoleBinding.folded(stream, history).bindings if kind == "role" else ():
             if days.what.role is Role.ADMIN:
-                accounts = f"account/{person}"
+                accounts = Accounts.stream_id(person)
                 linked = Accounts.folded(accounts, histories.get(accounts, ())).linked
                 terms.append(_Term(person, days, bool(linked)))
     return terms

@@ -8,8 +8,13 @@ from ledger.acts.act import Desk
 from ledger.acts.recomputing import imagined, recomputations, recomputations_of_clusters
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
+from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.grade import grade_stream
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Event
 from ledger.journal.journal import Act, Decided, Receipt
 from ledger.journal.statements import Write
@@ -32,16 +37,16 @@ def histories_about(desk: Desk, season: str, unit: str) -> Histories:
     absence has a concurrency conflict if one is recorded.
     """
     journal = desk.ledger.journal
-    organisations = journal.streams("party-organisation/")
-    ratings = {f"party-rating/{season}/{o.partition('/')[2]}" for o in organisations}
+    organisations = journal.streams(PartyOrganisation.stream_prefix())
+    ratings = {PartyRating.stream_id(season, o.partition("/")[2]) for o in organisations}
     return journal.histories(
         [
-            f"season/{season}",
-            f"scorecard/{season}/{unit}",
-            f"conduct/{season}/{unit}",
-            f"matter/{season}/{unit}",
+            Season.stream_id(season),
+            Scorecard.stream_id(season, unit),
+            Conduct.stream_id(season, unit),
+            Matters.stream_id(season, unit),
             grade_stream(season, unit),
-            *sorted(ratings.union(journal.streams(f"party-rating/{season}/"))),
+            *sorted(ratings.union(journal.streams(PartyRating.stream_prefix(season)))),
         ]
     )
 
@@ -77,7 +82,7 @@ def verdict_now(desk: Desk, season: str, unit: str, level: Level) -> tuple[Relie
     """Return the verdict on a unit from everything known, and the versions it relies on."""
     histories = histories_about(desk, season, unit)
     of = case_of(season, unit, histories, desk.mandate.on)
-    award = desk.state(Award, f"award/{season}/{unit}")
+    award = desk.ledger.state(Award, season, unit)
     rules = desk.ledger.regulations.by_id(of.regulation)
     return relied(of, level, award, rules), {**versions(histories), award.stream: award.version}
 
@@ -92,7 +97,7 @@ def on_card(
     criteria: Sequence[str] = (),
 ) -> Receipt:
     """Record a decision that may change a card's figures and, as a result, those of other cards."""
-    card = Act(Scorecard, f"scorecard/{season}/{unit}", decision)
+    card = Act(Scorecard, Scorecard.stream_id(season, unit), decision)
     return record_with_reviews(
         desk,
         season,
@@ -156,7 +161,7 @@ def _record_flagged(
     relies_on: dict[str, int],
     beside: Sequence[Write] = (),
 ) -> Receipt:
-    streams = [f"award/{season}/{unit}" for season, unit in dict.fromkeys(cards)]
+    streams = [Award.stream_id(season, unit) for season, unit in dict.fromkeys(cards)]
     awards = desk.states(Award, streams) if streams else []
     reliance = {**relies_on, **{a.stream: a.version for a in awards}}
     flags: list[Act[Any]] = []

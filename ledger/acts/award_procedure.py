@@ -105,7 +105,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     if meeting is None:
         return _ballot(desk, season, level, "COUNCIL", (members, present, in_writing), results,
                        None, document)  # fmt: skip
-    held = held_meeting(desk, f"meeting/{season}/{meeting}", MeetingKind.COUNCIL)
+    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.COUNCIL)
     desk.faults.check(
         members == len(held.members),
         f"Hội đồng có {len(held.members)} thành viên theo biên bản cuộc họp {meeting}",
@@ -137,7 +137,7 @@ def record_cluster_ballot(
 ) -> Receipt:
     """Record how a cluster's year-end conference voted, by the attendance in its minutes."""
     del cluster
-    held = held_meeting(desk, f"meeting/{season}/{meeting}", MeetingKind.YEAREND)
+    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
     for n, result in enumerate(results):
         desk.faults.check(
             result.unit in held.members,
@@ -357,7 +357,7 @@ def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str 
 
     Until the guidance lists any documents, all are accepted.
     """
-    guidance = desk.state(Guidance, f"guidance/{season}")
+    guidance = desk.ledger.state(Guidance, season)
     asked = {item.code: item.name for item in guidance.items}
     listed = "; ".join(f"{code} ({name})" for code, name in asked.items())
     for n, paper in enumerate(papers):

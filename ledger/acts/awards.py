@@ -37,6 +37,7 @@ from ledger.aggregates.award.terms import (
     body_name,
 )
 from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.party_rating import PartyRating
 from ledger.fields import Called
 from ledger.journal.journal import Receipt
 from ledger.refusals import Faults, NotAllowed, Refused
@@ -52,7 +53,7 @@ from ledger.terms import (
 )
 from ledger.topics import clause_about
 
-AWARD = "award/{season}/{unit}"
+AWARD = Award.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/award"
 LAW = clause_about("award.standards")
 
@@ -330,7 +331,7 @@ def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulat
     by = desk.mandate.by.role
     mine = own.get(by)
     if mine is None and (stead := desk.mandate.on_behalf_of):
-        kind = desk.state(Body, f"body/{stead}").kind
+        kind = desk.ledger.state(Body, stead).kind
         of_kind: dict[BodyKind | None, Authority] = {
             BodyKind.CITY: "CITY",
             BodyKind.DISTRICT: "DISTRICT",
@@ -368,7 +369,7 @@ def flag_review(
     about = {
         event.position
         for stream, history in histories_about(desk, season, unit).items()
-        if not stream.startswith("party-rating/")
+        if not PartyRating.owns(stream)
         or any(unit in recorded.facts.concerns() for recorded in history)
         for event in history
     }

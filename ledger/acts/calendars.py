@@ -11,7 +11,7 @@ from ledger.journal.journal import Receipt
 from ledger.refusals import NotAllowed
 from ledger.terms import ClusterCode, SeasonCode
 
-FEED = "calendar-feed/{season}/{cluster}"
+FEED = CalendarFeed.stream_template
 OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
 
 

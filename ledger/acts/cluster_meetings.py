@@ -333,7 +333,7 @@ def _meet(  # noqa: PLR0913 — each is a fact of the meeting
             )
         present = [*members]
     head = state.holder("HEAD", day, season) if state else None
-    host = desk.state(Meeting, f"meeting/{season}/{meeting}").host
+    host = desk.ledger.state(Meeting, season, meeting).host
     parts = {one.unit: one.came for one in attendance}
     with whole.part() as part:
         detail(
@@ -380,7 +380,7 @@ def _are_members(desk: Desk, members: Sequence[str], attendance: Sequence[Attend
 
 def _as_seen(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -> None:
     """Refuse cards whose total is no longer the one that the meeting saw."""
-    known = desk.states(Scorecard, [f"scorecard/{season}/{card.unit}" for card in cards])
+    known = desk.states(Scorecard, [Scorecard.stream_id(season, card.unit) for card in cards])
     totals = {card.code(2): card.sum(Layer.AGREED)[0] for card in known}
     for n, card in enumerate(cards):
         total = totals[card.unit]

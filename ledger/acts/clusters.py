@@ -30,7 +30,7 @@ from ledger.terms import ClusterCode, CouncilCode, FromDay, Name, NewCode, ToDay
 from ledger.topics import clause_about
 from ledger.values import DocumentRef, viet_day
 
-CLUSTER = "cluster/{cluster}"
+CLUSTER = Cluster.stream_template
 DISSOLVE = "Giải thể cụm, khối"
 MERGE = "Sáp nhập cụm, khối"
 LEAVE = "Đưa đơn vị ra khỏi cụm, khối"
@@ -184,7 +184,7 @@ def _ended(
     coming: dict[str, list[str]] = {}
     for move in (m for of_one in moves.values() for m in of_one):
         coming.setdefault(move.cluster, []).append(move.unit)
-    known = {c.code(1): c for c in desk.states_below(Cluster, "cluster/")}
+    known = {c.code(1): c for c in desk.states_below(Cluster, Cluster.stream_prefix())}
     named = [*moves, *coming]
     if strange := [c for c in named if c not in known or (c in moves and c in coming)]:
         raise Refused(
@@ -243,7 +243,7 @@ def admit(
     set up meanwhile cannot have the unit yet.
     """
     stream = CLUSTER.format(cluster=cluster)
-    others = [s for s in desk.ledger.journal.streams("cluster/") if s != stream]
+    others = [s for s in desk.ledger.journal.streams(Cluster.stream_prefix()) if s != stream]
     clusters = desk.states(Cluster, others)
     joins, relied = _joining(desk, [unit], from_day, to_day, document, clusters)
     reliance = {**relied, **{c.stream: c.version for c in clusters}}
@@ -263,7 +263,7 @@ def _joining(
 
     Refused: another cluster has one of them.
     """
-    joining = desk.states(Unit, [f"unit/{unit}" for unit in units])
+    joining = desk.states(Unit, [Unit.stream_id(unit) for unit in units])
     if strange := [u.code(1) for u in joining if not u.exists(from_day)]:
         raise Refused(
             f"ngày {viet_day(from_day)} không có đơn vị {', '.join(strange)}",
@@ -339,7 +339,7 @@ def record_with_departures(
     if not units or document is None:  # without a document, the acts themselves refuse
         return desk.record(acts, relies_on=relies_on)
     ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
-    clusters = desk.states_below(Cluster, "cluster/")
+    clusters = desk.states_below(Cluster, Cluster.stream_prefix())
     departures: dict[str, Act[Cluster]] = {}
     for cluster in clusters:
         if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
@@ -358,7 +358,7 @@ def record_with_departures(
         desk, departures, [*acts, *departures.values()], relies_on=reliance
     )
     later = (
-        f"{desk.state(Unit, f'unit/{b.what}').names.last} còn được ghi là thành viên của "
+        f"{desk.ledger.state(Unit, b.what).names.last} còn được ghi là thành viên của "
         f"{cluster.names.last} {b.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
         for cluster in clusters
         for b in cluster.memberships

@@ -12,7 +12,7 @@ from ledger.acts.policy import TABLE
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.cluster.terms import DelegatedAct, DelegatedScope, DelegationAt, DeputyUnit
-from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.journal.journal import Receipt
 from ledger.rulebook.leadership import LeadingRole
 from ledger.terms import (
@@ -27,7 +27,7 @@ from ledger.terms import (
 )
 from ledger.topics import clause_about
 
-CLUSTER = "cluster/{cluster}"
+CLUSTER = Cluster.stream_template
 _ALSO_CALLED = {"thống nhất kết quả chấm điểm tại họp trừ bị": "cluster.agree-scores"}
 """Further names by which a delegation may give an act."""
 
@@ -69,7 +69,7 @@ def introduce(
     document: Document | None = None,
 ) -> Receipt:
     """Introduce a member to lead a coming season, at this season's year-end conference."""
-    held = held_meeting(desk, f"meeting/{season}/{meeting}", MeetingKind.YEAREND)
+    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
     on = held.held_on or desk.mandate.on
     return desk.decide(
         Cluster,

@@ -11,7 +11,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.lookups import new, registered, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, standing_body
-from ledger.aggregates.award import AwardCancelled, AwardDecided
+from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.complaint import Complaint, Matter
 from ledger.aggregates.complaint.terms import (
@@ -35,7 +35,7 @@ from ledger.refusals import Refused
 from ledger.terms import Addressees, Document, NewCode, ReasonText, ReceivedOn, SeasonCode, UnitCode
 from ledger.values import Code
 
-COMPLAINT = "complaint/{season}/{complaint}"
+COMPLAINT = Complaint.stream_template
 OF_COMPLAINT = "seasons/{season}/complaints/{complaint}"
 
 FOR_SETTLER = standing_body(BodyKind.DISTRICT, BodyKind.CITY, BodyKind.OTHER, council=True)
@@ -76,7 +76,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     decided = desk.ledger.journal.at(against)
     of_award = isinstance(decided.facts, AwardDecided | AwardCancelled)
     desk.faults.check(
-        of_award and decided.stream == f"award/{season}/{unit}",
+        of_award and decided.stream == Award.stream_id(season, unit),
         f"sự kiện số {against} không phải là quyết định khen thưởng hay hủy khen thưởng về {unit}",
         field="against",
     )

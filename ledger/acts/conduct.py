@@ -53,7 +53,7 @@ from ledger.terms import (
 from ledger.topics import clause_about
 from ledger.values import Code
 
-CONDUCT = "conduct/{season}/{unit}"
+CONDUCT = Conduct.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/conduct"
 DEFERRAL = clause_about("award.defer")
 EXCLUSION = clause_about("conduct.exclude")

@@ -37,7 +37,7 @@ from ledger.terms import ClusterCode, CriterionCode, Document, ReasonText, Seaso
 from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef
 
-CRITERIA = "criteria/{season}/{cluster}/{group}"
+CRITERIA = CriteriaSet.stream_template
 OF_GROUP = "seasons/{season}/clusters/{cluster}/criteria/{group}"
 
 IssueReason = Annotated[ReasonText | None, NeededWhen("khi ban hành lại bộ tiêu chí đã có")]
@@ -137,15 +137,14 @@ def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
     """Return the context in which the standing body records on behalf of a cluster's head."""
     if desk.mandate.by.role is not Role.STANDING_BODY or not desk.scope.rules.scoring.review:
         return desk
-    state = desk.state(Cluster, f"cluster/{cluster}")
+    state = desk.ledger.state(Cluster, cluster)
     head = state.holder("HEAD", desk.scope.day(desk.mandate.on), season)
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head))
 
 
 def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
     """Return the season's other clusters that have members and no table."""
-    histories = ledger.journal.below(f"criteria/{season}/")
-    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
+    sets = [*ledger.states(CriteriaSet, season).values()]
     served = {but, *(one.code(2) for one in sets if one.latest)}
     return [cluster for cluster in units_in_season(ledger, season) if cluster not in served]
 
@@ -236,7 +235,7 @@ def _issue(
     season, cluster, group = where
     stream = CRITERIA.format(season=season, cluster=cluster, group=group)
     of_cluster(desk, draft.units, "units")
-    streams = desk.ledger.journal.streams(f"criteria/{season}/{cluster}/")
+    streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, cluster))
     others = desk.states(CriteriaSet, [s for s in streams if s != stream])
     elsewhere = {u: s.code(3) for s in others if s.latest for u in s.sets[s.latest].units}
     of_all = [s.code(3) for s in others if s.latest and not s.sets[s.latest].units]

@@ -55,8 +55,7 @@ def _leads_elsewhere(ledger: Ledger, lead: Leads, unit: str, on: date, scope: Sc
     other = cluster_of(ledger, unit, on, None)
     if other is None or other == cluster.code(1):
         return said
-    stream = f"cluster/{other}"
-    there = Cluster.folded(stream, ledger.journal.histories([stream])[stream])
+    there = ledger.state(Cluster, other)
     leads = there.holder(lead, on) == unit
     whose = f"{who} của {there.names.last}" if leads else f"thành viên của {there.names.last}"
     return f"{unit} là {whose}, còn việc này thuộc {here}; {said}"

@@ -32,7 +32,7 @@ def depending(desk: Desk, meant: AnyRecorded) -> tuple[str, ...]:
 def _scored(desk: Desk, unit: str, member: Binding[str]) -> Iterator[str]:
     """Yield the unit's cards and awards in the seasons that overlap a membership."""
     journal = desk.ledger.journal
-    for season in desk.states_below(Season, "season/"):
+    for season in desk.states_below(Season, Season.stream_prefix()):
         if season.starts_on is None or not member.overlaps(season.starts_on, season.ends_on):
             continue
         streams = [f"{kind}/{season.code(1)}/{unit}" for kind in ("scorecard", "award")]

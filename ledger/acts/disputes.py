@@ -69,7 +69,7 @@ from ledger.terms import (
 from ledger.topics import clause_about
 from ledger.values import Code, Value, viet, viet_day
 
-DISPUTE = "dispute/{season}/{dispute}"
+DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
 COLLECTIVE = clause_about("dispute.council")
 
@@ -109,7 +109,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     """
     del cluster  # it is the scope
     of_cluster(desk, [unit] if unit else [], "unit")
-    card = desk.state(Scorecard, f"scorecard/{season}/{unit}")
+    card = desk.ledger.state(Scorecard, season, unit)
     of_figure = kind == "SCORE" or claimed is not None
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
     if disputed is not None:
@@ -160,7 +160,7 @@ def _must_be_scored(
 
     Before any table is issued, members may disagree about a criterion that is only drafted.
     """
-    streams = desk.ledger.journal.streams(f"criteria/{season}/{desk.scope.cluster}/")
+    streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, desk.scope.cluster))
     issued = [s for s in desk.states(CriteriaSet, streams) if s.latest]
     known = {
         c.code for s in issued if unit is None or s.covers(unit) for c in s.sets[s.latest].criteria
@@ -522,7 +522,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             [("effects", n) for n, _ in mine.values()],
         )
 
-    cards = [Act(Scorecard, f"scorecard/{season}/{u}", determined(u)) for u in units]
+    cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
     receipt = record_with_reviews(desk, season, units, [decided, *cards], cause="SCORE_MOVED")
     return _compared(receipt, known)
 

@@ -11,6 +11,7 @@ from ledger.acts.policy import TABLE, require
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.acts.scope import scope_of
 from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegister
+from ledger.aggregates.name_register import NameRegister
 from ledger.journal.journal import Receipt
 from ledger.refusals import NotAllowed, Refused
 from ledger.terms import CouncilCode, LegalBasis
@@ -46,7 +47,7 @@ def order_erasure(
         _must_approve(desk, approver)
     return desk.decide(
         ErasureRegister,
-        f"erasure/{council}",
+        ErasureRegister.stream_id(council),
         lambda register: register.order(
             positions,
             erasable=erasable,
@@ -71,7 +72,7 @@ def _meant(
         if scope.council not in {None, council}:
             says = f"sự kiện số {recorded.position} thuộc Hội đồng {scope.council}"
             desk.faults.add(Refused(says, path=where))
-        if recorded.stream.startswith("name-register/"):
+        if NameRegister.owns(recorded.stream):
             says = (
                 f"sự kiện số {recorded.position} thuộc sổ tên; tên người được xóa bằng việc "
                 f"«{TABLE['person.erase'].says}», còn mã người phải giữ để đối chiếu kho tên"

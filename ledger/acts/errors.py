@@ -18,11 +18,12 @@ from ledger.acts.recomputing import imagined
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
 from ledger.acts.scope import scope_of
 from ledger.acts.shared_cases import case_meant, falls_with, missed, records_of
-from ledger.aggregates.award import AwardDecided, AwardReviewFlagged, ReviewCause
+from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import ComplaintDecided
 from ledger.aggregates.conduct import (
     ConditionReplacedByDecision,
+    Conduct,
     ConductAttributed,
     ShortcomingFound,
 )
@@ -32,6 +33,7 @@ from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     CardStage,
@@ -153,10 +155,10 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
     undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
     return record_of_clusters(
         desk,
-        [stream.partition("/")[2] for stream in positions if stream.startswith("cluster/")],
+        [stream.partition("/")[2] for stream in positions if Cluster.owns(stream)],
         [*acts, *again.acts],
         relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts) | read,
-        cards=[c for c in (*units, *again.cards) if f"award/{c[0]}/{c[1]}" not in undone],
+        cards=[c for c in (*units, *again.cards) if Award.stream_id(c[0], c[1]) not in undone],
         cause=next((CAUSES[k] for k in map(kind_of, positions) if k in CAUSES), "SCORE_MOVED"),
     )
 
@@ -167,7 +169,7 @@ def _versions_read(of: Falling) -> dict[str, int]:
     read = {recorded.stream: recorded.version for recorded in of.events.values()}
     seasons = [stream.partition("/")[2] for stream in read if kind_of(stream) == "season"]
     units = [r.stream.partition("/")[2] for r in of.declared if kind_of(r.stream) == "unit"]
-    cards = {f"scorecard/{season}/{unit}": 0 for season, unit in product(seasons, units)}
+    cards = {Scorecard.stream_id(season, unit): 0 for season, unit in product(seasons, units)}
     return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
 
 
@@ -227,12 +229,12 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
     admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
     authors = {}
     for recorded in {(r.stream, r.by.body, r.by.role): r for r in others}.values():
-        author = admin if recorded.stream.startswith("role/") else by
+        author = admin if RoleBinding.owns(recorded.stream) else by
         try:
             require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
         except NotAllowed as refusal:
             says = f"phải bỏ theo cả việc {_said(recorded)}, mà anh/chị không được bỏ việc đó; "
-            who = "người quản trị" if recorded.stream.startswith("role/") else _ABOVE
+            who = "người quản trị" if RoleBinding.owns(recorded.stream) else _ABOVE
             raise NotAllowed(f"{says}hãy nhờ {who} sửa") from refusal
         authors[recorded.stream] = author
     return authors
@@ -256,7 +258,7 @@ def _with_shared_cases(
     """Add to `positions` the copies of the meant events on other units' records."""
     cases = _Cases([], {}, [])
     done: set[tuple[str, str]] = set()
-    for meant in (r for r in of.meant if r.stream.startswith("conduct/")):
+    for meant in (r for r in of.meant if Conduct.owns(r.stream)):
         _, season, unit = meant.stream.split("/")
         if (code := case_meant(desk, meant)) is None or (meant.stream, code) in done:
             continue
@@ -337,9 +339,9 @@ def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int
 
     Refused: after them, a unit would belong to two clusters on one day.
     """
-    if not (acts := [one for one in acts if one.stream.startswith("cluster/")]):
+    if not (acts := [one for one in acts if Cluster.owns(one.stream)]):
         return {}
-    histories, made = desk.ledger.journal.below("cluster/"), imagined(desk, acts)
+    histories, made = desk.ledger.journal.below(Cluster.stream_prefix()), imagined(desk, acts)
     after = {
         stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
         for stream, history in histories.items()
@@ -361,7 +363,7 @@ def _not_adopted(
     desk: Desk, code: str, declared: Act[Chronicle], positions: Container[str]
 ) -> dict[str, int]:
     """Return the versions of all seasons. Refused: one would be left under a void regulation."""
-    stream, seasons = declared.stream, desk.states_below(Season, "season/")
+    stream, seasons = declared.stream, desk.states_below(Season, Season.stream_prefix())
     history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declared]))
     adopting = [s.name for s in desk.ledger.regulations.adopting(code) if s.stream not in positions]
     if adopting and not IssuedRegulation.folded(stream, history).issued:
@@ -380,7 +382,7 @@ def _agreed_at(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
-    cards = desk.ledger.journal.streams(f"scorecard/{meant.stream.split('/')[1]}/")
+    cards = desk.ledger.journal.streams(Scorecard.stream_prefix(meant.stream.split("/")[1]))
     histories = desk.ledger.journal.histories(cards)
     for stream, history in histories.items():
         agreed = [r.facts for r in standing(history) if isinstance(r.facts, ScoresAgreed)]
@@ -403,7 +405,7 @@ def _nothing_rests_on(
     """
     if not isinstance(meant.facts, CouncilDecisionIssued):
         return {}
-    cards = [f"scorecard/{meant.stream.split('/')[1]}/{e.unit}" for e in meant.facts.effects]
+    cards = [Scorecard.stream_id(meant.stream.split("/")[1], e.unit) for e in meant.facts.effects]
     histories = desk.ledger.journal.histories(cards)
     for stream, history in histories.items():
         for recorded in standing(history, positions.get(stream, ())):

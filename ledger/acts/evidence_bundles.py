@@ -6,6 +6,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
+from ledger.aggregates.scorecard import Scorecard
 from ledger.evidence.bundle import ends
 from ledger.evidence.selection import is_of_season, streams_shown
 from ledger.fields import Called
@@ -14,7 +15,7 @@ from ledger.refusals import Refused
 from ledger.terms import DisputeCode, SeasonCode, UnitCode
 from ledger.values import Position
 
-BUNDLES = "evidence-bundle/{season}/{unit}"
+BUNDLES = EvidenceBundles.stream_template
 FurtherEvents = Annotated[
     tuple[Position, ...],
     Called("Kèm thêm sự kiện", "Số của các sự kiện khác trong năm cần chứng minh, nếu có.", [305]),
@@ -54,7 +55,7 @@ def make(
         says = f"năm {season} không có sự kiện số {position}"
         desk.faults.check(position in further, says, path=("events", n))
     shown = ends(ledger, [*streams_shown(ledger, season, about, dispute, cut), *further.values()])
-    if not any(head.stream == f"scorecard/{season}/{about}" for head in shown):
+    if not any(head.stream == Scorecard.stream_id(season, about) for head in shown):
         raise Refused(
             f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
         )

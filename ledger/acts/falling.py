@@ -12,13 +12,20 @@ from typing import Literal, NamedTuple
 
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
-from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.award import Award, AwardReviewFlagged
 from ledger.aggregates.cluster import MemberAdmitted
-from ledger.aggregates.dispute import DisagreementRaised, HearingFileFrozen
+from ledger.aggregates.complaint import Complaint
+from ledger.aggregates.dispute import DisagreementRaised, Dispute, HearingFileFrozen
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade
-from ledger.aggregates.grade import GradeDecided
-from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, SelfScoreSubmitted
+from ledger.aggregates.grade import GradeDecided, UnitGrade
+from ledger.aggregates.scorecard import (
+    LineRecomputed,
+    RecomputationFlagged,
+    Scorecard,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.season import SeasonOpened
+from ledger.aggregates.year import ClusterYear
 from ledger.code_names import name_codes
 from ledger.events import STREAMS, TOPICS, AnyRecorded, EnteredInError, voided
 from ledger.ledger import Ledger
@@ -52,7 +59,14 @@ _NAMING = {
     "organisation": "organisation",
 }  # fmt: skip
 """The series of codes that a field, a part of a stream's id or a kind of stream names."""
-_OF_MEMBERS = ("scorecard/", "award/", "grade/", "dispute/", "year/", "complaint/")
+_OF_MEMBERS = (
+    Scorecard.stream_prefix(),
+    Award.stream_prefix(),
+    UnitGrade.stream_prefix(),
+    Dispute.stream_prefix(),
+    ClusterYear.stream_prefix(),
+    Complaint.stream_prefix(),
+)
 """Streams whose units must be members of a cluster in the season."""
 
 _AFTER: Mapping[str, tuple[tuple[str, ...], ...]] = {

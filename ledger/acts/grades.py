@@ -45,7 +45,7 @@ class GradeLine(Value):
     records="grade.decided",
     about="award.decide",
     may=DECIDERS,
-    stream="grade/{season}/{unit}",
+    stream=UnitGrade.stream_template,
 )
 def decide(
     desk: Desk,

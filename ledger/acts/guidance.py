@@ -17,7 +17,7 @@ from ledger.rulebook.regulation import AwardLevel
 from ledger.terms import ClusterCode, MeetingCode, SeasonCode
 from ledger.topics import clause_about
 
-GUIDANCE = "guidance/{season}"
+GUIDANCE = Guidance.stream_template
 OF_SEASON = "seasons/{season}/guidance"
 
 
@@ -100,7 +100,7 @@ def decide_tie(
 def _of_council(desk: Desk, clusters: Iterable[str]) -> None:
     """Refuse clusters that do not exist or belong to another council."""
     listed, faults = list(clusters), Faults()
-    known = desk.states(Cluster, [f"cluster/{code}" for code in dict.fromkeys(listed)])
+    known = desk.states(Cluster, [Cluster.stream_id(code) for code in dict.fromkeys(listed)])
     here = {c.code(1) for c in known if c.council == desk.scope.council}
     for n, code in enumerate(listed):
         says = f"Hội đồng này không có cụm, khối {code}"

@@ -21,7 +21,7 @@ from ledger.fields import Called
 from ledger.journal.journal import Receipt
 from ledger.terms import Document, SeasonCode, UnitCode
 
-PAPERS = "paper/{season}"
+PAPERS = PaperRegister.stream_template
 OF_SEASON = "seasons/{season}/papers"
 ISSUERS = (CITY, DISTRICT, COUNCIL, OFFICE, FOR_ITSELF_OR_ANYBODY)
 

@@ -107,7 +107,7 @@ def criteria_for(desk: Desk, season: str, unit: str) -> tuple[CriteriaSet, Leave
             f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
             under=clause_about("cluster.members"),
         )
-    sets = desk.states_below(CriteriaSet, f"criteria/{season}/{cluster}/")
+    sets = desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(season, cluster))
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
     if not covering:
         raise Refused(
@@ -175,7 +175,7 @@ def registered_units(
 ) -> None:
     """Refuse units that are not registered; `places` are their indexes in the field, if given."""
     listed = list(units)
-    known = desk.states(Unit, [f"unit/{unit}" for unit in dict.fromkeys(listed)])
+    known = desk.states(Unit, [Unit.stream_id(unit) for unit in dict.fromkeys(listed)])
     there = {unit.code(1) for unit in known if unit.from_day is not None}
     _among(desk, listed, there, "không có đơn vị {}", field, places=places)
 
@@ -304,7 +304,7 @@ def meeting_named(
     held = None
     if code is not None:
         with desk.faults.at():
-            held = held_meeting(desk, f"meeting/{season}/{code}", kind)
+            held = held_meeting(desk, Meeting.stream_id(season, code), kind)
     return held
 
 
@@ -317,7 +317,7 @@ def cluster_meeting(
     """
     of_kind = MeetingKind(kind)
     if code is not None:
-        return held_meeting(desk, f"meeting/{season}/{code}", of_kind)
+        return held_meeting(desk, Meeting.stream_id(season, code), of_kind)
     if has_meeting(desk.scope.rules, kind):
         raise Refused(f"phải nêu {of_kind.viet} đã họp", under=of_kind.clause, field="meeting")
     return None

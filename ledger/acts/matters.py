@@ -11,7 +11,7 @@ from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.terms import BodyInWords, Conclusion, Document, OpenedOn, SeasonCode, Subject, UnitCode
 from ledger.values import Code
 
-MATTERS = "matter/{season}/{unit}"
+MATTERS = Matters.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/matters"
 
 

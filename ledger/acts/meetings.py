@@ -31,7 +31,7 @@ from ledger.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
 from ledger.topics import clause_about
 from ledger.values import Code
 
-MEETING = "meeting/{season}/{meeting}"
+MEETING = Meeting.stream_template
 OF_MEETING = "seasons/{season}/meetings/{meeting}"
 MANY = Field(max_length=1_000)
 """The limit of a list of codes in a request."""

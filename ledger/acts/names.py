@@ -22,7 +22,7 @@ from ledger.questions.accounts import accounts_of
 from ledger.terms import CouncilCode, LegalBasis
 from ledger.values import Code, OneLine
 
-REGISTER = "name-register/{council}"
+REGISTER = NameRegister.stream_template
 OF_PERSON = "councils/{council}/persons/{person}"
 Name = Annotated[
     OneLine,

@@ -283,7 +283,7 @@ class _Opening:
 
     def _copy(self, cluster: str, source: str, head: str | None, path: _Path) -> None:
         """Issue this season's tables again, on behalf of the head; each for the units that stay."""
-        below = self.desk.states_below(CriteriaSet, f"criteria/{self.season}/{source}/")
+        below = self.desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(self.season, source))
         sets = [one for one in below if one.latest]
         if not self.desk.faults.check(sets, f"năm nay {source} không có bộ tiêu chí", path=path):
             return

@@ -38,7 +38,7 @@ from ledger.terms import AsOfDay, SeasonCode, UnitCode
 from ledger.topics import clause_about
 from ledger.values import Code, DocumentRef, Value, viet_day
 
-RATING = "party-rating/{season}/{organisation}"
+RATING = PartyRating.stream_template
 OF_ORGANISATION = "seasons/{season}/party-organisations/{organisation}"
 PROVIDERS = (PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, FOR_PARTY)
 LevelSeen = Annotated[PartyLevel, Called("Mức đã xem", "Mức đang ghi trong sổ, trước khi thay.")]
@@ -195,10 +195,10 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
-    organisations = desk.states_below(PartyOrganisation, "party-organisation/")
+    organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
     covering = {unit: one.code(1) for one in organisations for unit in one.units(as_of)}
     ever_covered = {b.what for one in organisations for b in one.coverages}
-    begins = min(desk.state(Season, f"season/{season}").starts_on or as_of, as_of)
+    begins = min(desk.ledger.state(Season, season).starts_on or as_of, as_of)
     whole, codes = Combined(desk), NewCodes(desk.ledger)
     rated: dict[int, RatedOrganisation] = {}
     first: dict[str, RatedUnit] = {}
@@ -236,7 +236,7 @@ def _own_organisation(
         field="unit",
     )
     desk.faults.refuse()
-    name = f"Tổ chức đảng {desk.state(Unit, f'unit/{unit}').names.last}"
+    name = f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
     code, manager = codes.of(name), paper.rated_by_body or mandate.on_behalf_of or mandate.by.body
     register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
     cover(desk, code, unit=unit, from_day=from_day)
@@ -275,7 +275,7 @@ def _rated(
 ) -> RatingFound:
     """Return the decision on one organisation's rating; `way` leads to it in the body."""
     organisation = rated.organisation
-    organised = desk.state(PartyOrganisation, f"party-organisation/{organisation}")
+    organised = desk.ledger.state(PartyOrganisation, organisation)
     covered = organised.units(paper.as_of)
     strange = [unit for unit in rated.covers if unit not in covered]
     desk.faults.check(
@@ -334,7 +334,7 @@ def revise(  # noqa: PLR0913 — each is a field of the body
     reason: Reason = None,
 ) -> Receipt:
     """Replace the current level, `seen`, by another one."""
-    organised = desk.state(PartyOrganisation, f"party-organisation/{organisation}")
+    organised = desk.ledger.state(PartyOrganisation, organisation)
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     who = _evaluator(desk, organised, rated_by_body, evaluator)
     return _moving(
@@ -444,11 +444,11 @@ def _evaluator(
     rules = desk.scope.rules
     if body is None:
         return given if rules.is_shipped else None
-    known = desk.state(Body, f"body/{body}")
+    known = desk.ledger.state(Body, body)
     if not rules.is_shipped:
         is_committee = known.kind is BodyKind.PARTY_COMMITTEE
         return "OTHER" if rules.party_committee_rates and not is_committee else None
-    above = desk.state(Body, f"body/{known.under}") if known.under else None
+    above = desk.ledger.state(Body, known.under) if known.under else None
     found = rater(
         committee=known.kind is BodyKind.PARTY_COMMITTEE,
         under_committee=above is not None and above.kind is BodyKind.PARTY_COMMITTEE,

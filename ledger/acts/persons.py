@@ -13,7 +13,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.terms import Document, FromDay, ReasonText, ToDay
 from ledger.values import Code
 
-ROLES = "role/{person}"
+ROLES = RoleBinding.stream_template
 
 
 @act(

@@ -137,7 +137,7 @@ def _elsewhere(scope: Scope, serves: Collection[str]) -> bool:
 
 def _on_council(scope: Scope) -> bool:
     """Tell whether the act is about an event on a council; other councils' bodies may record it."""
-    return scope.recorded is not None and scope.recorded.stream.startswith("council/")
+    return scope.recorded is not None and Council.owns(scope.recorded.stream)
 
 
 def _acts_as(by: Actor, on: date, scope: Scope, roles: RoleBinding) -> bool:
@@ -180,7 +180,7 @@ def _fits(right: Right, by: Actor, on: date, scope: Scope, standing: Mapping[str
 
 def _of_roles(scope: Scope) -> bool:
     """Tell whether the act is about an event on roles, which only administrators handle (§10)."""
-    return scope.recorded is not None and scope.recorded.stream.startswith("role/")
+    return scope.recorded is not None and RoleBinding.owns(scope.recorded.stream)
 
 
 def _in_cluster(right: Right, by: Actor, on: date, scope: Scope) -> bool:
@@ -208,8 +208,7 @@ def require(
     scope: Scope,
 ) -> Right:
     """Return the right by which the person submits the act. NotAllowed says who may submit it."""
-    stream = f"role/{by.person}"
-    roles = RoleBinding.folded(stream, ledger.journal.histories([stream])[stream])
+    roles = ledger.state(RoleBinding, by.person)
     standing = {} if by.role in NO_BODIES else standing_bodies(ledger, on)
     serves = () if by.role in NO_BODIES else councils_served(ledger, by.body, on, standing)
     if by.body not in standing.values() and _was_an_error(ledger, by.body):
@@ -313,7 +312,7 @@ def in_whose_stead(
 
 def _must_be_such(ledger: Ledger, named: str, behalf: Behalf, whom: str) -> None:
     """Refuse a code that is no body of the kinds asked for, nor a unit that is such an office."""
-    streams = [f"body/{named}", f"council/{named}"]
+    streams = [Body.stream_id(named), Council.stream_id(named)]
     histories = ledger.journal.histories(streams)
     body = Body.folded(streams[0], histories[streams[0]])
     council = Council.folded(streams[1], histories[streams[1]])
@@ -344,8 +343,7 @@ def must_work_there(ledger: Ledger, by: Actor) -> None:
 
     Otherwise a former official could still record acts of the days on which they had one.
     """
-    stream = f"role/{by.person}"
-    roles = RoleBinding.folded(stream, ledger.journal.histories([stream])[stream])
+    roles = ledger.state(RoleBinding, by.person)
     if not any(held.body == by.body for held in roles.held(ledger.today())):
         raise NotAllowed(
             f"hôm nay người này không giữ vai trò nào của {by.body}, nên không ghi thay ngày trước "

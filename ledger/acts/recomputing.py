@@ -77,7 +77,7 @@ def others_measured(
     """Return what the other units achieved, if a measured value could be scored against it."""
     if measured is None:
         return {}, {}
-    card = desk.state(Scorecard, f"scorecard/{season}/{unit}")
+    card = desk.ledger.state(Scorecard, season, unit)
     if not card.compares:
         return {}, {}
     return others_of(desk, season, unit, card.criteria)
@@ -92,7 +92,7 @@ def recomputations(
     units.
     """
     del season  # each set names its own
-    streams = [act.stream for act in acts if act.stream.startswith("scorecard/")]
+    streams = [act.stream for act in acts if Scorecard.owns(act.stream)]
     if not streams and not criteria:
         return Recomputed()
     before = desk.ledger.journal.histories(streams)
@@ -112,7 +112,7 @@ def recomputations_of_clusters(
 ) -> Recomputed:
     """Return how acts on memberships, and on cards, change lines; closed seasons keep members."""
     journal = desk.ledger.journal
-    listed = journal.streams("criteria/") if clusters else ()
+    listed = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
     streams = [s for s in listed if s.split("/")[2] in clusters]
     comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
     open_ = [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
@@ -175,17 +175,17 @@ def _whose(recorded: AnyRecorded) -> tuple[str, ...]:
 
 def _known(desk: Desk, season: str, criteria: str) -> tuple[dict[str, Any], dict[str, int]]:
     """Return the histories of a set's cluster and its units' cards, with their versions."""
-    stream = f"cluster/{criteria.split('/')[2]}"
+    stream = Cluster.stream_id(criteria.split("/")[2])
     cluster = desk.state(Cluster, stream)
     units = dict.fromkeys(b.what for b in cluster.members)
     histories = desk.ledger.journal.histories(
-        [stream, *(f"scorecard/{season}/{unit}" for unit in units)]
+        [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
     )
     return dict(histories), _versions(histories)
 
 
 def _set(criteria: str, histories: Histories, year: Season) -> Compared:
-    stream = f"cluster/{criteria.split('/')[2]}"
+    stream = Cluster.stream_id(criteria.split("/")[2])
     cluster = Cluster.folded(stream, histories[stream])
     folded = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
     return compared(criteria, folded, cluster, year.ends_on)
@@ -227,7 +227,7 @@ def _season(desk: Desk, season: str) -> Season:
     known = desk.scope.season_state
     if known is not None and known.code(1) == season:
         return known
-    return desk.state(Season, f"season/{season}")
+    return desk.ledger.state(Season, season)
 
 
 def _versions(histories: Histories) -> dict[str, int]:

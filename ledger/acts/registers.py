@@ -39,10 +39,10 @@ from ledger.terms import (
 )
 from ledger.values import VIETNAM, Code
 
-COUNCIL_STREAM = "council/{council}"
-BODY_STREAM = "body/{body}"
-UNIT_STREAM = "unit/{unit}"
-ORGANISATION_STREAM = "party-organisation/{organisation}"
+COUNCIL_STREAM = Council.stream_template
+BODY_STREAM = Body.stream_template
+UNIT_STREAM = Unit.stream_template
+ORGANISATION_STREAM = PartyOrganisation.stream_template
 
 StandingCode = Annotated[
     Code, Called("Cơ quan", "Mã của cơ quan hoặc đơn vị.", "VP"), CodeOf("body", "unit")
@@ -433,7 +433,9 @@ def cover(
     """
     registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
-    others = [s for s in desk.ledger.journal.streams("party-organisation/") if s != stream]
+    others = [
+        s for s in desk.ledger.journal.streams(PartyOrganisation.stream_prefix()) if s != stream
+    ]
     organisations = desk.states(PartyOrganisation, others)
     elsewhere = next(
         (o.code(1) for o in organisations if o.coverages.clash(unit, from_day, to_day)), None

@@ -147,7 +147,7 @@ def _served(desk: Desk) -> str | None:
     by = desk.mandate.by
     if by.role is not REGISTRY.role:
         return None
-    councils = desk.states_below(Council, "council/")
+    councils = desk.states_below(Council, Council.stream_prefix())
     served = [c.code(1) for c in councils if c.standing_body(desk.mandate.on) == by.body]
     says = f"phải nêu Hội đồng dùng quy định này: {', '.join(served)}"
     desk.faults.check(len(served) <= 1, says, field="council")

@@ -54,7 +54,7 @@ def paper_for(
     Refused: it was withdrawn in this or another batch, is not the district's, does not name the
     unit, or is dated in another season than the act's.
     """
-    stream = f"reprimand/{season}/{batch}"
+    stream = ReprimandBatch.stream_id(season, batch)
     own = desk.state(ReprimandBatch, stream)
     try:
         paper = own.applicable(code, unit)
@@ -127,10 +127,13 @@ def batches_known(desk: Desk, *named: str) -> list[ReprimandBatch]:
     Batches entered in error are included, because points may have been changed by their documents.
     """
     journal = desk.ledger.journal
-    seasons = desk.states_below(Season, "season/")
+    seasons = desk.states_below(Season, Season.stream_prefix())
     here = [s.code(1) for s in seasons if s.council == desk.scope.council]
     streams = dict.fromkeys(
-        [*named, *(b for season in here for b in journal.streams(f"reprimand/{season}/"))]
+        [
+            *named,
+            *(b for season in here for b in journal.streams(ReprimandBatch.stream_prefix(season))),
+        ]
     )
     return [batch_known(s, h) for s, h in journal.histories(list(streams)).items()]
 

@@ -20,7 +20,7 @@ from ledger.rulebook.deadlines import in_batch_of
 from ledger.terms import SeasonCode, SentOn
 from ledger.values import Code
 
-BATCH = "reprimand/{season}/{batch}"
+BATCH = ReprimandBatch.stream_template
 
 
 @act(

@@ -25,7 +25,7 @@ from ledger.acts.rights import (
     SCORING,
 )
 from ledger.acts.scorecards import CARD, OF_UNIT
-from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     CardStage,
@@ -290,7 +290,7 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
     """
     if meeting is None:
         return None, {}
-    stream = f"meeting/{season}/{meeting}"
+    stream = Meeting.stream_id(season, meeting)
     held = meeting_named(desk, season, meeting, MeetingKind.PREPARATORY)
     desk.faults.check(
         held is None or held.quorate,

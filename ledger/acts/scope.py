@@ -9,11 +9,12 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import Complaint, ComplaintEvent
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import DisagreementRaised, Dispute
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.events import AnyRecorded, EnteredInError, standing
+from ledger.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
 from ledger.refusals import Unknown
@@ -91,8 +92,7 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
 
 
 def _is_of_commune(ledger: Ledger, council: str) -> bool:
-    stream = f"council/{council}"
-    return Council.folded(stream, ledger.journal.histories([stream])[stream]).level == "COMMUNE"
+    return ledger.state(Council, council).level == "COMMUNE"
 
 
 def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
@@ -101,7 +101,9 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
     This includes registrations that were declared errors.
     """
     names = named_by_stream(recorded.stream)
-    of_council = recorded.stream.startswith(("body/", "regulation/"))
+    of_council = recorded.stream.startswith(
+        (Body.stream_prefix(), IssuedRegulation.stream_prefix())
+    )
     if of_council and (council := _council_meant(ledger, recorded)):
         names["council"] = council
     return replace(resolve(ledger, names, on, strict=False), recorded=recorded)
@@ -110,7 +112,8 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
 def named_by_stream(stream: str) -> dict[str, str]:
     """Return what the parts of a stream's id name, such as its season and its unit."""
     kind, *codes = stream.split("/")
-    return dict(zip(_CODES[kind], codes, strict=False))
+    named = zip(STREAMS[kind].stream_key, codes, strict=False)
+    return {name: code for name, code in named if name in _IN_SCOPE}
 
 
 def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
@@ -120,41 +123,7 @@ def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
     return getattr(recorded.facts, "council", None)
 
 
-_CODES: Mapping[str, tuple[str, ...]] = {
-    "account": (),
-    "award": ("season", "unit"),
-    "body": (),
-    "calendar-feed": ("season", "cluster"),
-    "cluster": ("cluster",),
-    "complaint": ("season", "complaint"),
-    "conduct": ("season", "unit"),
-    "council": ("council",),
-    "criteria": ("season", "cluster"),
-    "dispute": ("season", "dispute"),
-    "erasure": ("council",),
-    "evidence": ("season", "unit"),
-    "evidence-bundle": ("season", "unit"),
-    "grade": ("season", "unit"),
-    "guidance": ("season",),
-    "inquiry": ("season", "unit"),
-    "log": (),
-    "matter": ("season", "unit"),
-    "meeting": ("season", "meeting"),
-    "paper": ("season",),
-    "name-register": ("council",),
-    "party-organisation": (),
-    "party-rating": ("season",),
-    "reading-pass": (),
-    "regulation": (),
-    "report-sharing": (),
-    "reprimand": ("season",),
-    "role": (),
-    "scorecard": ("season", "unit"),
-    "season": ("season",),
-    "unit": ("unit",),
-    "year": ("season", "cluster"),
-}
-"""What the parts of a stream's id name, by kind of stream."""
+_IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
 
 
 class _Named:
@@ -195,8 +164,7 @@ class _Named:
         """Return a cluster."""
         if code is None:
             return None
-        stream = f"cluster/{code}"
-        cluster = Cluster.folded(stream, self._ledger.journal.histories([stream])[stream])
+        cluster = self._ledger.state(Cluster, code)
         if cluster.from_day is None:
             self._missing("cluster", code)
             return None
@@ -210,7 +178,7 @@ class _Named:
         """
         season = self._named.get("season")
         if "dispute" in self._named:
-            stream = f"dispute/{season}/{self._named['dispute']}"
+            stream = Dispute.stream_id(season, self._named["dispute"])
             history = self._history(stream)
             if (matter := Dispute.folded(stream, history).matter) is None:
                 self._missing("dispute")
@@ -219,9 +187,9 @@ class _Named:
             raised = next(r for r in standing(history) if isinstance(r.facts, DisagreementRaised))
             return unit, cluster_of(self._ledger, unit, raised.on, self.season())
         if "complaint" in self._named:
-            return self._of_complaint(f"complaint/{season}/{self._named['complaint']}")
+            return self._of_complaint(Complaint.stream_id(season, self._named["complaint"]))
         if "meeting" in self._named:
-            stream = f"meeting/{season}/{self._named['meeting']}"
+            stream = Meeting.stream_id(season, self._named["meeting"])
             return None, Meeting.folded(stream, self._history(stream)).cluster
         return None, None
 

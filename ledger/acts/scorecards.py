@@ -39,7 +39,7 @@ from ledger.rulebook.deadlines import due_in_season, yearly_day
 from ledger.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
 from ledger.values import DocumentRef
 
-CARD = "scorecard/{season}/{unit}"
+CARD = Scorecard.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/scorecard"
 FirstLines = Annotated[
     tuple[SelfScored, ...],
@@ -154,7 +154,7 @@ def _first_points(
 )
 def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Record that the unit sent no self-score, once the last day for it is over."""
-    year = desk.state(ClusterYear, f"year/{season}/{desk.scope.cluster}")
+    year = desk.ledger.state(ClusterYear, season, desk.scope.cluster)
     due, of = year.self_score_due, desk.scope.season_state
     last, set_by = None, "quy chế của cụm, khối"
     if of and of.starts_on and of.ends_on:
@@ -312,7 +312,7 @@ def close(
     relies_on: dict[str, int] = {}
     if successor is not None:
         registered_units(desk, [successor], "successor")
-        ended = desk.state(Unit, f"unit/{unit}")
+        ended = desk.ledger.state(Unit, unit)
         relies_on[ended.stream] = ended.version
         if outcome == "CARRIED":
             with desk.faults.at():

@@ -24,7 +24,7 @@ from ledger.refusals import Refused, Unknown
 from ledger.terms import CouncilCode, Document, FromDay, Name, SeasonCode
 from ledger.values import Code, viet_day
 
-SEASON = "season/{season}"
+SEASON = Season.stream_template
 
 
 @act(

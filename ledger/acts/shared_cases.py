@@ -28,11 +28,11 @@ Records = Mapping[str, Sequence[AnyRecorded]]
 
 def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
     """Return a unit's record, and every other that has or ever had its case."""
-    own = f"conduct/{season}/{unit}"
-    streams = {own, *desk.ledger.journal.streams(f"conduct/{season}/")}
+    own = Conduct.stream_id(season, unit)
+    streams = {own, *desk.ledger.journal.streams(Conduct.stream_prefix(season))}
     histories = desk.ledger.journal.histories(sorted(streams))
     links = [
-        {stream, *(f"conduct/{season}/{u}" for u in recorded.facts.concerns())}
+        {stream, *(Conduct.stream_id(season, u) for u in recorded.facts.concerns())}
         for stream, history in histories.items()
         for recorded in history
         if isinstance(recorded.facts, ConductAttributed) and recorded.facts.code == code

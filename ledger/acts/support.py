@@ -20,7 +20,7 @@ from ledger.journal.journal import Receipt
 from ledger.terms import ClusterCode, Content, CriterionCode, SeasonCode, SentOn, Subject, UnitCode
 from ledger.topics import clause_about
 
-EVIDENCE = "evidence/{season}/{unit}"
+EVIDENCE = Evidence.stream_template
 
 
 @act(
@@ -118,7 +118,7 @@ def units_by_cluster(desk: Desk) -> dict[str, list[str]]:
     if season is None or season.starts_on is None:
         return {}
     found = {}
-    for cluster in desk.states_below(Cluster, "cluster/"):
+    for cluster in desk.states_below(Cluster, Cluster.stream_prefix()):
         members = [b.what for b in cluster.members if b.overlaps(season.starts_on, season.ends_on)]
         if cluster.council == season.council and members:
             found[cluster.code(1)] = members

@@ -29,7 +29,7 @@ from ledger.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
 from ledger.topics import clause_about
 from ledger.values import viet_day
 
-YEAR = "year/{season}/{cluster}"
+YEAR = ClusterYear.stream_template
 OF_YEAR = "seasons/{season}/clusters/{cluster}/year"
 Units = Annotated[tuple[UnitCode, ...], MANY]
 SomeUnits = Annotated[tuple[UnitCode, ...], Field(min_length=1, max_length=1_000)]

@@ -12,8 +12,8 @@ from ledger.acts.meetings import MANY
 from ledger.acts.needed import Paper
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
 from ledger.acts.year import OF_YEAR, YEAR, SomeUnits, Units, acting
-from ledger.aggregates.meeting import MeetingKind
-from ledger.aggregates.scorecard import ScoresAgreed
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.scorecard import Scorecard, ScoresAgreed
 from ledger.aggregates.year import FOLLOWING, URGING, ClusterYear, DutyId
 from ledger.aggregates.year.terms import (
     ActivityOn,
@@ -159,7 +159,7 @@ def report_agreed(
     document: Document | None = None,
 ) -> Receipt:
     """Report the scores agreed at a preparatory meeting before the year-end conference."""
-    at = f"meeting/{season}/{meeting}"
+    at = Meeting.stream_id(season, meeting)
     held = held_meeting(desk, at, MeetingKind.PREPARATORY, own=sent_on, field="sent_on")
     units = _agreed_at(desk, season, held.stream)
     return desk.decide(
@@ -364,7 +364,7 @@ def _channel(desk: Desk) -> str | None:
 
 def _agreed_at(desk: Desk, season: str, meeting: str) -> tuple[str, ...]:
     """Return the units whose scores were agreed at a meeting."""
-    cards = {f"scorecard/{season}/{unit}": unit for unit in roster(desk)}
+    cards = {Scorecard.stream_id(season, unit): unit for unit in roster(desk)}
     histories = desk.ledger.journal.histories(list(cards))
     return tuple(
         unit

@@ -43,7 +43,9 @@ class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài kho�
 
 
 @dataclass(frozen=True, kw_only=True)
-class Accounts(State, kind="account", called="tài khoản đăng nhập của người mang mã {0}"):
+class Accounts(
+    State, kind="account", key=("person",), called="tài khoản đăng nhập của người mang mã {0}"
+):
     """One person's accounts, by their marks."""
 
     linked: tuple[str, ...] = ()

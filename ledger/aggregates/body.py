@@ -164,7 +164,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
 
 
 @dataclass(frozen=True, kw_only=True)
-class Body(Organisation, kind="body", called="cơ quan {0}"):
+class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
     """The body, its names and the councils it serves by date."""
 
     noun = "cơ quan"

@@ -65,7 +65,12 @@ class CalendarAddressRevoked(
 
 
 @dataclass(frozen=True, kw_only=True)
-class CalendarFeed(State, kind="calendar-feed", called="địa chỉ lịch nghĩa vụ của {1}, năm {0}"):
+class CalendarFeed(
+    State,
+    kind="calendar-feed",
+    key=("season", "cluster"),
+    called="địa chỉ lịch nghĩa vụ của {1}, năm {0}",
+):
     """The addresses in use, by the hash of their secret, and all earlier ones."""
 
     in_use: tuple[tuple[str, str], ...] = ()

@@ -118,7 +118,7 @@ class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt �
 
 
 @dataclass(frozen=True, kw_only=True)
-class Council(State, kind="council", called="Hội đồng {0}"):
+class Council(State, kind="council", key=("council",), called="Hội đồng {0}"):
     """The council and its standing bodies by date."""
 
     name: str = ""

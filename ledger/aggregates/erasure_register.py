@@ -59,7 +59,9 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
 
 
 @dataclass(frozen=True, kw_only=True)
-class ErasureRegister(State, kind="erasure", called="sổ lệnh xóa của Hội đồng {0}"):
+class ErasureRegister(
+    State, kind="erasure", key=("council",), called="sổ lệnh xóa của Hội đồng {0}"
+):
     """A council's orders. The caller reads from the journal which events have erasable parts."""
 
     ordered: frozenset[int] = frozenset()

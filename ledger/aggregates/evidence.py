@@ -42,7 +42,12 @@ class EvidenceProvided(
 
 
 @dataclass(frozen=True, kw_only=True)
-class Evidence(State, kind="evidence", called="tài liệu phục vụ chấm điểm của {1}, năm {0}"):
+class Evidence(
+    State,
+    kind="evidence",
+    key=("season", "unit"),
+    called="tài liệu phục vụ chấm điểm của {1}, năm {0}",
+):
     """What was handed over on a unit: the criterion of each event, by position."""
 
     provided: tuple[tuple[int, str | None], ...] = ()

@@ -61,7 +61,9 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
 
 
 @dataclass(frozen=True, kw_only=True)
-class EvidenceBundles(State, kind="evidence-bundle", called="sổ gói chứng cứ của {1}, năm {0}"):
+class EvidenceBundles(
+    State, kind="evidence-bundle", key=("season", "unit"), called="sổ gói chứng cứ của {1}, năm {0}"
+):
     """The bundles made on a unit in a season, by position."""
 
     made: tuple[int, ...] = ()

@@ -28,7 +28,7 @@ GradeName = Annotated[Text, Called("Tên mức xếp loại")]
 
 def grade_stream(season: str, unit: str) -> str:
     """Return the id of the stream of a unit's grade."""
-    return f"grade/{season}/{unit}"
+    return UnitGrade.stream_id(season, unit)
 
 
 class GradeByRules(Value):
@@ -91,7 +91,7 @@ class GradeDecided(
 
 
 @dataclass(frozen=True, kw_only=True)
-class UnitGrade(State, kind="grade", called="xếp loại của {1}, năm {0}"):
+class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loại của {1}, năm {0}"):
     """The decision that stands, and its position; None and 0 before the first."""
 
     decided: GradeDecided | None = None

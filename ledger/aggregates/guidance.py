@@ -131,7 +131,7 @@ class QuotaTieDecided(
 
 
 @dataclass(frozen=True, kw_only=True)
-class Guidance(State, kind="guidance", called="hướng dẫn khen thưởng năm {0}"):
+class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn khen thưởng năm {0}"):
     """The current guidance, and the council's decisions on ties; `issued` is 0 before the first."""
 
     issued: int = 0

@@ -46,7 +46,7 @@ AskedAt = Annotated[
 
 def inquiry_stream(season: str, unit: str) -> str:
     """Return the id of the stream of what a unit was asked in a season."""
-    return f"inquiry/{season}/{unit}"
+    return Inquiries.stream_id(season, unit)
 
 
 def days_late(due: date | None, day: date) -> int:
@@ -110,7 +110,12 @@ class ReasonVolunteered(
 
 
 @dataclass(frozen=True, kw_only=True)
-class Inquiries(State, kind="inquiry", called="sổ giải trình với thanh tra của {1}, năm {0}"):
+class Inquiries(
+    State,
+    kind="inquiry",
+    key=("season", "unit"),
+    called="sổ giải trình với thanh tra của {1}, năm {0}",
+):
     """The questions to a unit in a season: what each is about and its day, by position."""
 
     asked: Mapping[int, tuple[str, Day | None]] = field(default_factory=dict)

@@ -19,9 +19,6 @@ from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
 from ledger.terms import CouncilCode, Document
 from ledger.values import Code, DocumentRef, Text, Value
 
-REGULATIONS = "regulation/"
-"""The prefix of the streams of all issued regulations."""
-
 
 def regulation_stream(id: str) -> str:  # noqa: A002 — the word that fits
     """Return the stream of an issued regulation."""
@@ -92,7 +89,7 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
 
 
 @dataclass(frozen=True, kw_only=True)
-class IssuedRegulation(State, kind="regulation", called="quy định {0}"):
+class IssuedRegulation(State, kind="regulation", key=("regulation",), called="quy định {0}"):
     """What was issued under an id; None if nothing was, or if that was declared an error."""
 
     issued: RegulationIssued | None = None
@@ -138,3 +135,7 @@ class IssuedRegulation(State, kind="regulation", called="quy định {0}"):
         """Return the state after one more event."""
         facts = recorded.facts
         return replace(self, issued=facts) if isinstance(facts, RegulationIssued) else self
+
+
+REGULATIONS = IssuedRegulation.stream_prefix()
+"""The prefix of the streams of all issued regulations."""

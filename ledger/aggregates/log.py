@@ -21,8 +21,6 @@ from ledger.refusals import Faults, Refused
 from ledger.terms import Document
 from ledger.values import Day, DocumentRef, Position, Text, Value, viet_day
 
-STREAM = "log/1"
-
 Origin = Annotated[Text, Called("Tên nhật ký")]
 AppKey = Annotated[
     Text,
@@ -194,7 +192,7 @@ class Behind(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Log(State, kind="log", called="nhật ký minh bạch"):
+class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     """The keys that sign entries, and the log that publishes them.
 
     `begun` is the last position whose entry was added later. `app` is the public key announced
@@ -349,3 +347,6 @@ def _grounds(document: DocumentRef | None, reason: str | None) -> DocumentRef:
     paper = faults.given(document, "phải dẫn văn bản quyết định", field="document")
     faults.refuse()
     return paper
+
+
+STREAM = Log.stream_id("1")

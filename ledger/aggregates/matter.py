@@ -93,7 +93,9 @@ class Verified(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Matters(State, kind="matter", called="sổ vụ việc đang xem xét của {1}, năm {0}"):
+class Matters(
+    State, kind="matter", key=("season", "unit"), called="sổ vụ việc đang xem xét của {1}, năm {0}"
+):
     """The matters of a unit in a season, by code."""
 
     matters: Mapping[str, Verified] = field(default_factory=dict)

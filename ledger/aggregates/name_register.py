@@ -46,7 +46,7 @@ class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên 
 
 
 @dataclass(frozen=True, kw_only=True)
-class NameRegister(State, kind="name-register", called="sổ tên của Hội đồng {0}"):
+class NameRegister(State, kind="name-register", key=("council",), called="sổ tên của Hội đồng {0}"):
     """A council's register. The caller finds out whether the person has a stored name."""
 
     def name(self, person: str, *, known: bool, erased: bool) -> PersonNamed:

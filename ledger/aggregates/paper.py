@@ -136,7 +136,7 @@ def paper_code(document: DocumentRef) -> str:
 
 
 @dataclass(frozen=True, kw_only=True)
-class PaperRegister(State, kind="paper", called="sổ theo dõi văn bản năm {0}"):
+class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi văn bản năm {0}"):
     """What happened to documents, in the order in which it was recorded."""
 
     noted: tuple[Noted, ...] = ()

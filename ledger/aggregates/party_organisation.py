@@ -113,7 +113,9 @@ class UnitCoverageEnded(
 
 
 @dataclass(frozen=True, kw_only=True)
-class PartyOrganisation(State, kind="party-organisation", called="tổ chức đảng {0}"):
+class PartyOrganisation(
+    State, kind="party-organisation", key=("organisation",), called="tổ chức đảng {0}"
+):
     """The organisation and the units it covers by date."""
 
     name: str = ""

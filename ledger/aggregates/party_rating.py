@@ -191,7 +191,12 @@ class Rating:
 
 
 @dataclass(frozen=True, kw_only=True)
-class PartyRating(State, kind="party-rating", called="xếp loại tổ chức đảng {1}, năm {0}"):
+class PartyRating(
+    State,
+    kind="party-rating",
+    key=("season", "organisation"),
+    called="xếp loại tổ chức đảng {1}, năm {0}",
+):
     """The current rating of an organisation; None before the first one and after a cancellation."""
 
     rating: Rating | None = None

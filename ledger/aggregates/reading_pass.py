@@ -18,7 +18,6 @@ from ledger.fields import STATED, Called
 from ledger.refusals import Faults, Refused
 from ledger.values import EffectiveDay, OneLine, Sha256, viet_day
 
-STREAM = "reading-pass/1"
 LONGEST = timedelta(days=731)
 """A pass lasts two years at most, so that one that was forgotten ends by itself."""
 
@@ -64,7 +63,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
 
 
 @dataclass(frozen=True, kw_only=True)
-class ReadingPasses(State, kind="reading-pass", called="các khóa đọc số liệu"):
+class ReadingPasses(State, kind="reading-pass", key=("number",), called="các khóa đọc số liệu"):
     """All passes that were ever issued, and the numbers of those that were revoked."""
 
     revoked: frozenset[int] = frozenset()
@@ -108,3 +107,6 @@ class ReadingPasses(State, kind="reading-pass", called="các khóa đọc số l
         if isinstance(recorded.facts, PassRevoked):
             return replace(self, revoked=self.revoked | {recorded.facts.number})
         return self
+
+
+STREAM = ReadingPasses.stream_id("1")

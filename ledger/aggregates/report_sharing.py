@@ -13,7 +13,6 @@ from ledger.refusals import Refused
 from ledger.terms import Document
 from ledger.values import DocumentRef
 
-STREAM = "report-sharing/1"
 AGREED = "report-sharing.agreed.v1"
 
 
@@ -38,7 +37,9 @@ class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi
 
 
 @dataclass(frozen=True, kw_only=True)
-class ReportSharing(State, kind="report-sharing", called="việc gửi số liệu sang kho báo cáo chung"):
+class ReportSharing(
+    State, kind="report-sharing", key=("number",), called="việc gửi số liệu sang kho báo cáo chung"
+):
     """Whether the office agrees now; None: it has not said."""
 
     agreed: bool | None = None
@@ -62,3 +63,6 @@ class ReportSharing(State, kind="report-sharing", called="việc gửi số li�
 
 def _resting_on(document: DocumentRef | None) -> str:
     return f", theo {document.printed}" if document else ""
+
+
+STREAM = ReportSharing.stream_id("1")

@@ -158,7 +158,12 @@ class ReprimandDocumentWithdrawn(
 
 
 @dataclass(frozen=True, kw_only=True)
-class ReprimandBatch(State, kind="reprimand", called="đợt văn bản phê bình, nhắc nhở {1}, năm {0}"):
+class ReprimandBatch(
+    State,
+    kind="reprimand",
+    key=("season", "batch"),
+    called="đợt văn bản phê bình, nhắc nhở {1}, năm {0}",
+):
     """A batch of documents; `withdrawn` has the position of each withdrawal, by code."""
 
     position: int = 0

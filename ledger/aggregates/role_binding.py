@@ -104,7 +104,7 @@ class AdministratorAppointed(
 
 
 @dataclass(frozen=True, kw_only=True)
-class RoleBinding(State, kind="role", called="phân quyền của người mang mã {0}"):
+class RoleBinding(State, kind="role", key=("person",), called="phân quyền của người mang mã {0}"):
     """One person's roles by date."""
 
     bindings: Bindings[Held] = field(default_factory=Bindings)

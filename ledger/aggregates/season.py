@@ -171,7 +171,7 @@ class Adopted(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Season(State, kind="season", called="năm thi đua {0}"):
+class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     """The season's days, council and regulations, earliest first."""
 
     name: str = ""

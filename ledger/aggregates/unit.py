@@ -161,7 +161,7 @@ class UnitInherited(
 
 
 @dataclass(frozen=True, kw_only=True)
-class Unit(Organisation, kind="unit", called="đơn vị {0}"):
+class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
     """The unit and its names by date."""
 
     noun = "đơn vị"

@@ -10,7 +10,8 @@ from typing import NamedTuple
 
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
-from ledger.aggregates.evidence_bundle import EvidenceBundleMade
+from ledger.aggregates.evidence_bundle import EvidenceBundleMade, EvidenceBundles
+from ledger.aggregates.scorecard import Scorecard
 from ledger.case_reports.sections import ReportSection
 from ledger.events import standing
 from ledger.evidence.bundle import bundle
@@ -52,11 +53,13 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     """
     made = sorted(
         (r.position, {head.stream for head in r.facts.streams})
-        for history in ledger.journal.below(f"evidence-bundle/{season}/").values()
+        for history in ledger.journal.below(EvidenceBundles.stream_prefix(season)).values()
         for r in standing(history)
         if isinstance(r.facts, EvidenceBundleMade) and not r.facts.without_reasons
     )
-    cards = {s: s.rpartition("/")[2] for s in ledger.journal.streams(f"scorecard/{season}/")}
+    cards = {
+        s: s.rpartition("/")[2] for s in ledger.journal.streams(Scorecard.stream_prefix(season))
+    }
     shown: dict[int, int] = {}
     lacking: defaultdict[str, list[int]] = defaultdict(list)
     outside = set()

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import date, datetime
 
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.scorecard import Scorecard
 from ledger.case_files.contents import CLOSED_AS, CaseFile, CaseNote, PinnedMatter
 from ledger.case_reports.sections import ReportSection, report_sections
 from ledger.documents.office import Letterhead, OfficeSettings, Particulars
@@ -166,7 +167,7 @@ class _Wording:
         papers = [*dict.fromkeys(paper.printed for paper in event.documents)]
         about = (*event.stream.split("/")[1:], event.by.body)
         what = [sentence(for_officials(event.says, self.names, event.on, about=about, keep=papers))]
-        if event.stream.startswith("scorecard/") and units != (about[1],):
+        if Scorecard.owns(event.stream) and units != (about[1],):
             what.insert(0, f"{self.names.on(about[1], event.on)}.")
         if event.reason or event.erased:
             what.append(f"Lý do: {_stated(event)}")

@@ -45,7 +45,7 @@ def addressees(cluster: DemoCluster) -> list[Addressee]:
 
 def card_of(unit: str, season: str = SEASON) -> str:
     """Return the stream of a unit's card."""
-    return f"scorecard/{season}/{unit}"
+    return Scorecard.stream_id(season, unit)
 
 
 def on_cards(

@@ -11,6 +11,7 @@ from decimal import Decimal
 from hashlib import sha256
 
 from ledger.acts.whole_cluster import SentLine
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import MeetingKind
 from ledger.demo.cards import hold, on_cards
 from ledger.demo.figures import drawn, self_scored
@@ -88,7 +89,7 @@ def opening(t: DemoSeeder) -> None:
 
 def _issue_criteria(t: DemoSeeder, cluster: DemoCluster) -> None:
     """Issue a cluster's table of the first season, in which offices now score some lines."""
-    (stream,) = t.ledger.journal.streams(f"criteria/{SEASON}/{cluster.code}/")
+    (stream,) = t.ledger.journal.streams(CriteriaSet.stream_prefix(SEASON, cluster.code))
     scorers = SCORERS if cluster in SCHOOLS else {}
     t.put(
         "criteria.issue",

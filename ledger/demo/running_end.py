@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from ledger.acts.agreement import Agreed
 from ledger.aggregates.award import StandardFound
-from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Scorecard
 from ledger.demo.cards import addressees, card_of, hold, on_cards
 from ledger.demo.figures import self_scored
@@ -184,7 +184,7 @@ def session(t: DemoSeeder) -> None:
 
 def is_told(ledger: Ledger) -> bool:
     """Tell whether the last act is recorded."""
-    return bool(ledger.journal.history(f"meeting/{RUNNING}/{SESSION}"))
+    return bool(ledger.journal.history(Meeting.stream_id(RUNNING, SESSION)))
 
 
 def _own(unit: str, criterion: str) -> Decimal:

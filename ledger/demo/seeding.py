@@ -9,6 +9,7 @@ from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
 from ledger.acts.policy import LEDGER_INIT
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.demo import (
     award_procedure,
     awards,
@@ -137,7 +138,7 @@ def _days(loaded_on: date) -> dict[date, list[Step]]:
 
 def _loaded_on(ledger: Ledger) -> date | None:
     """Return the day from which the running season counts; None if the demo has not begun it."""
-    issued = ledger.journal.history(f"regulation/{REGULATION}")
+    issued = ledger.journal.history(IssuedRegulation.stream_id(REGULATION))
     if not issued or not (issued[0].command or "").startswith(f"{PREFIX}."):
         return None
     return issued[0].on + timedelta(FIRST_DAY_AGO)

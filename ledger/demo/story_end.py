@@ -4,6 +4,7 @@ from decimal import Decimal
 
 from ledger.acts.agreement import Agreed
 from ledger.acts.disputes import Decided
+from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Ballot
 from ledger.aggregates.meeting import MeetingKind
 from ledger.demo.cards import hold
@@ -278,5 +279,5 @@ def late_decision(t: DemoSeeder) -> None:
     )
 
 
-AWARD_OF_B = f"award/{SEASON}/{B}"
+AWARD_OF_B = Award.stream_id(SEASON, B)
 """The stream of the last act."""

@@ -7,6 +7,7 @@ reminders. The five others adopt their rules and send their two reports.
 from collections.abc import Iterable
 
 from ledger.acts.meeting_details import UnitCame
+from ledger.aggregates.year import ClusterYear
 from ledger.demo.persons import CLERK, FINANCE, INSPECTORATE, OFFICER, SECRETARY, member
 from ledger.demo.persons import lead as led_by
 from ledger.demo.places import ALL, CLUSTERS, SEASON, STORY, UNIT_NAMES
@@ -354,7 +355,7 @@ def _treated(t: DemoSeeder, meeting: str, items: Iterable[AgendaItem], content: 
 
 def _registered(t: DemoSeeder, unit: str) -> int:
     """Return the stream in which a unit's model was registered."""
-    history = t.ledger.journal.history(f"year/{OF_CLUSTER}")
+    history = t.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY.code))
     return next(
         r.position
         for r in history

@@ -55,7 +55,7 @@ def organisations(t: DemoSeeder) -> None:
     """Register every unit's own party organisation."""
     decisions: list[Decision] = []
     for member in (m for cluster in ALL for m in cluster.members):
-        stream = f"party-organisation/{organisation(member.code)}"
+        stream = PartyOrganisation.stream_id(organisation(member.code))
         decisions += [
             (PartyOrganisation, stream, _registered(t, member)),
             (PartyOrganisation, stream, _covering(t, member)),

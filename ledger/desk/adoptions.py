@@ -55,5 +55,4 @@ def _offered(ledger: Ledger, council: str) -> list[Regulation]:
 
 
 def _season(ledger: Ledger, season: str) -> Season:
-    stream = f"season/{season}"
-    return Season.folded(stream, ledger.journal.histories([stream])[stream])
+    return ledger.state(Season, season)

@@ -23,7 +23,9 @@ from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.matter import Matters
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
@@ -69,12 +71,12 @@ class ChoiceGroup(NamedTuple):
 
 
 WITHIN_UNIT: Mapping[str, tuple[str, ...]] = {
-    "inspection": ("conduct/{season}/{unit}", "conduct.inspection-opened.v1"),
-    "discipline": ("conduct/{season}/{unit}", "conduct.discipline-recorded.v1"),
-    "prosecution": ("conduct/{season}/{unit}", "conduct.prosecution-recorded.v1"),
-    "shortcoming": ("conduct/{season}/{unit}", "conduct.shortcoming-found.v1"),
-    "replacement": ("conduct/{season}/{unit}", "conduct.condition-replaced.v1"),
-    "matter": ("matter/{season}/{unit}", "matter.opened.v1"),
+    "inspection": (Conduct.stream_template, "conduct.inspection-opened.v1"),
+    "discipline": (Conduct.stream_template, "conduct.discipline-recorded.v1"),
+    "prosecution": (Conduct.stream_template, "conduct.prosecution-recorded.v1"),
+    "shortcoming": (Conduct.stream_template, "conduct.shortcoming-found.v1"),
+    "replacement": (Conduct.stream_template, "conduct.condition-replaced.v1"),
+    "matter": (Matters.stream_template, "matter.opened.v1"),
 }
 """Things that a stream holds several of: the stream, and the topic of the event that begins one."""
 
@@ -103,7 +105,7 @@ class Choices(KnownPlace):
         topics = {
             recorded.topic
             for history in self._ledger.journal.below(
-                f"conduct/{self.season}/", f"matter/{self.season}/"
+                Conduct.stream_prefix(self.season), Matters.stream_prefix(self.season)
             ).values()
             for recorded in standing(history)
         }
@@ -133,8 +135,7 @@ class Choices(KnownPlace):
             return _narrowed(groups, {body for body, _ in self._roles_had}.__contains__)
         if here is None or act not in {"cluster.admit", "cluster.merge"}:
             return tuple(groups)
-        found = self._ledger.journal.below("cluster/")
-        clusters = {s.partition("/")[2]: Cluster.folded(s, h) for s, h in found.items()}
+        clusters = self._ledger.states(Cluster)
         if act == "cluster.merge":
             refused = {here, *(code for code, one in clusters.items() if one.to_day)}
         else:
@@ -146,8 +147,7 @@ class Choices(KnownPlace):
     @cached_property
     def _roles_had(self) -> list[tuple[str, str]]:
         """Return the roles that the person of the place has or had, as body and role."""
-        stream = f"role/{self._place.get('person', '')}"
-        state = RoleBinding.folded(stream, self._ledger.journal.histories([stream])[stream])
+        state = self._ledger.state(RoleBinding, self._place.get("person", ""))
         return [(one.what.body, one.what.role.value) for one in state.bindings]
 
     def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
@@ -294,7 +294,9 @@ class Choices(KnownPlace):
         clusters, units = self._members
         return {
             stream.partition("/")[2]: clusters[cluster][0]
-            for stream, history in self._ledger.journal.below("party-organisation/").items()
+            for stream, history in self._ledger.journal.below(
+                PartyOrganisation.stream_prefix()
+            ).items()
             for covered in PartyOrganisation.folded(stream, history).coverages
             if covered.what in units
             for cluster in units[covered.what].clusters
@@ -341,7 +343,7 @@ class Choices(KnownPlace):
         season = self.season
         for kind in dict.fromkeys(topic.partition(".")[0] for topic in topics):
             if kind == "cluster":
-                yield f"cluster/{self._place.get('cluster', '')}"
+                yield Cluster.stream_id(self._place.get("cluster", ""))
             elif kind in {"unit", "body", "council", "party-organisation", "season"}:
                 yield f"{kind}/"
             elif kind:
@@ -508,15 +510,16 @@ class Choices(KnownPlace):
         """Return the meetings that the act can name: no session before the matter it hears."""
         if self._action.name not in _HEARD or "dispute" not in self._place:
             return self._meetings
-        stream = f"dispute/{self.season}/{self._place['dispute']}"
-        arose = arose_on(self._ledger, Dispute.folded(stream, self._ledger.journal.history(stream)))
+        arose = arose_on(
+            self._ledger, self._ledger.state(Dispute, self.season, self._place["dispute"])
+        )
         return [
             code for code, one in self._meetings.items() if one.held_on and one.held_on >= arose
         ]
 
     def _addresses(self) -> Names:
         """Return the secret addresses of the cluster's calendar, by the hash of each."""
-        stream = f"calendar-feed/{self.season}/{self._place.get('cluster')}"
+        stream = CalendarFeed.stream_id(self.season, self._place.get("cluster"))
         history = self._ledger.journal.history(stream)
         in_use = dict(CalendarFeed.folded(stream, history).in_use)
         issued = (r for r in standing(history) if isinstance(r.facts, CalendarAddressIssued))
@@ -600,7 +603,9 @@ class Choices(KnownPlace):
     def _reprimands(self) -> list[ChoiceGroup]:
         """Return the documents of criticism and reminder by batch."""
         found = []
-        for stream, history in self._ledger.journal.below(f"reprimand/{self.season}/").items():
+        for stream, history in self._ledger.journal.below(
+            ReprimandBatch.stream_prefix(self.season)
+        ).items():
             batch = ReprimandBatch.folded(stream, history)
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}

@@ -19,6 +19,7 @@ from ledger.acts.rights import Right
 from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.criteria.titles import Titles, successors
 from ledger.aggregates.dispute import Dispute, Matter
@@ -52,10 +53,10 @@ _Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
 """Names by code, in the order in which they are offered."""
 STREAMS: Mapping[str, str] = {
-    "dispute": "dispute/{season}/",
-    "complaint": "complaint/{season}/",
-    "meeting": "meeting/{season}/",
-    "batch": "reprimand/{season}/",
+    "dispute": Dispute.stream_prefix("{season}"),
+    "complaint": Complaint.stream_prefix("{season}"),
+    "meeting": Meeting.stream_prefix("{season}"),
+    "batch": ReprimandBatch.stream_prefix("{season}"),
 }
 """Things with a stream of their own, which is told by its first event."""
 _BEGIN = (*BEGINNINGS, MeetingArranged, MeetingHeld, MeetingProposed, ReprimandBatchForwarded)
@@ -248,8 +249,7 @@ class KnownPlace:
 
     def _leads(self, cluster: str) -> bool:
         """Tell whether the unit leads a cluster in a term of its own or of the season."""
-        stream = f"cluster/{cluster}"
-        state = Cluster.folded(stream, self._ledger.journal.histories([stream])[stream])
+        state = self._ledger.state(Cluster, cluster)
         lead, today = LEADS[self._by.role], self._ledger.today()
         seasons = [self.season] if "season" in self._place else [*self._seasons, None]
         return any(state.holder(lead, today, season) == self._by.body for season in seasons)
@@ -257,7 +257,9 @@ class KnownPlace:
     def _organisations(self) -> Names:
         return {
             stream.partition("/")[2]: given.name
-            for stream, history in self._ledger.journal.below("party-organisation/").items()
+            for stream, history in self._ledger.journal.below(
+                PartyOrganisation.stream_prefix()
+            ).items()
             for given in spellings(history)
         }
 
@@ -308,8 +310,9 @@ class KnownPlace:
     @property
     def present_rating(self) -> str:
         """Return the present level of the party organisation of the place; empty if it has none."""
-        stream = f"party-rating/{self.season}/{self._place.get('organisation')}"
-        rating = PartyRating.folded(stream, self._ledger.journal.history(stream)).rating
+        rating = self._ledger.state(
+            PartyRating, self.season, self._place.get("organisation")
+        ).rating
         return rating.level if rating else ""
 
     @property
@@ -330,8 +333,7 @@ class KnownPlace:
     @cached_property
     def guidance(self) -> Guidance:
         """Return the season's annual guidance, which a new one replaces as a whole."""
-        stream = f"guidance/{self.season}"
-        return Guidance.folded(stream, self._ledger.journal.history(stream))
+        return self._ledger.state(Guidance, self.season)
 
     @property
     def quotas(self) -> list[tuple[str, str, str]]:
@@ -380,7 +382,7 @@ class KnownPlace:
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:
-        below = self._ledger.journal.below(f"award/{self.season}/").items()
+        below = self._ledger.journal.below(Award.stream_prefix(self.season)).items()
         return {
             stream.rpartition("/")[2]: Award.folded(stream, history) for stream, history in below
         }
@@ -400,8 +402,7 @@ class KnownPlace:
     @cached_property
     def organisation_of(self) -> Mapping[str, str]:
         """Return for each unit the party organisation that covered it last."""
-        found = self._ledger.journal.below("party-organisation/")
-        organisations = (PartyOrganisation.folded(s, h) for s, h in found.items())
+        organisations = self._ledger.states(PartyOrganisation).values()
         covered = sorted(
             (b.from_day, b.what, o.code(1)) for o in organisations for b in o.coverages
         )
@@ -410,7 +411,7 @@ class KnownPlace:
     @cached_property
     def ratings(self) -> Mapping[str, Rating]:
         """Return the present ratings of the season, by party organisation."""
-        ratings = self._ledger.journal.below(f"party-rating/{self.season}/")
+        ratings = self._ledger.journal.below(PartyRating.stream_prefix(self.season))
         known = {s.rpartition("/")[2]: PartyRating.folded(s, h).rating for s, h in ratings.items()}
         return {code: rating for code, rating in known.items() if rating}
 
@@ -457,8 +458,7 @@ class KnownPlace:
 
     @cached_property
     def _matter(self) -> Matter | None:
-        stream = f"dispute/{self.season}/{self._place['dispute']}"
-        return Dispute.folded(stream, self._ledger.journal.history(stream)).matter
+        return self._ledger.state(Dispute, self.season, self._place["dispute"]).matter
 
     @cached_property
     def _scored(self) -> str | None:
@@ -481,7 +481,11 @@ class KnownPlace:
             clusters = units[unit].clusters
             joined = (c for c in clusters if counts is _all or self._has_had(c, unit, counts))
             cluster = next(joined, None)
-        prefix = f"criteria/{self.season}/{cluster}/" if cluster else f"criteria/{self.season}/"
+        prefix = (
+            CriteriaSet.stream_prefix(self.season, cluster)
+            if cluster
+            else CriteriaSet.stream_prefix(self.season)
+        )
         if prefix not in self._below:
             self._below[prefix] = self._ledger.journal.below(prefix)
         found = self._below[prefix].items()
@@ -489,7 +493,7 @@ class KnownPlace:
         return [s for s in sets if s.latest and (unit is None or s.covers(unit))]
 
     def _has_had(self, cluster: str, unit: str, counts: _Counts) -> bool:
-        history = filter(counts, self._histories(f"cluster/{cluster}")[0])
+        history = filter(counts, self._histories(Cluster.stream_id(cluster))[0])
         return any(getattr(r.facts, "unit", None) == unit for r in history)
 
     def _histories(self, *streams: str) -> list[Sequence[AnyRecorded]]:
@@ -500,7 +504,7 @@ class KnownPlace:
     def _sent_under(self, *units: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
         """Return the sets and issues under which units sent their cards last, each once."""
         last = []
-        for card in self._histories(*(f"scorecard/{self.season}/{unit}" for unit in units)):
+        for card in self._histories(*(Scorecard.stream_id(self.season, unit) for unit in units)):
             sent = [r.facts for r in card if isinstance(r.facts, SelfScoreSubmitted) and counts(r)]
             last += [(one.criteria, one.criteria_version) for one in sent[-1:]]
         issues = [*dict.fromkeys(reversed(last))][::-1]  # the last unit's stays last
@@ -601,7 +605,7 @@ class KnownPlace:
 
     def sent_by(self, unit: str) -> Mapping[str, Decimal]:
         """Return what a unit gave itself last, by the present codes; empty before that."""
-        stream = f"scorecard/{self.season}/{unit}"
+        stream = Scorecard.stream_id(self.season, unit)
         card = Scorecard.folded(stream, self._histories(stream)[0])
         sent = card.figures(Layer.SELF) if card.own else {}
         return {now: sent[then] for now, then in self.sent_as(unit).items() if then in sent}
@@ -637,8 +641,7 @@ class KnownPlace:
 
     @cached_property
     def _card(self) -> Scorecard:
-        stream = f"scorecard/{self.season}/{self._scored}"
-        return Scorecard.folded(stream, self._ledger.journal.history(stream))
+        return self._ledger.state(Scorecard, self.season, self._scored)
 
     @property
     def forwarded(self) -> frozenset[str]:
@@ -649,7 +652,9 @@ class KnownPlace:
     def units_reprimanded(self) -> Mapping[str, frozenset[str]]:
         """Return the units that each of these documents names."""
         units: dict[str, frozenset[str]] = {}
-        for stream, history in self._ledger.journal.below(f"reprimand/{self.season}/").items():
+        for stream, history in self._ledger.journal.below(
+            ReprimandBatch.stream_prefix(self.season)
+        ).items():
             for paper in ReprimandBatch.folded(stream, history).documents.values():
                 printed = paper.document.printed
                 units[printed] = units.get(printed, frozenset()).union(paper.units)

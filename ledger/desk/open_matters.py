@@ -36,21 +36,17 @@ class _Kind(NamedTuple):
     """Where the state has it by code, if one stream holds several."""
 
 
-_CONDUCT = "conduct/{season}/{unit}"
+_CONDUCT = Conduct.stream_template
 _KINDS: Mapping[str, _Kind] = {
-    "dispute": _Kind(Dispute, "dispute/{season}/{dispute}", lambda d: d.stage in CLOSED),
-    "complaint": _Kind(
-        Complaint, "complaint/{season}/{complaint}", lambda c: c.stage not in UNDECIDED
-    ),
-    "meeting": _Kind(Meeting, "meeting/{season}/{meeting}", lambda m: m.held_on),
+    "dispute": _Kind(Dispute, Dispute.stream_template, lambda d: d.stage in CLOSED),
+    "complaint": _Kind(Complaint, Complaint.stream_template, lambda c: c.stage not in UNDECIDED),
+    "meeting": _Kind(Meeting, Meeting.stream_template, lambda m: m.held_on),
     "inspection": _Kind(Conduct, _CONDUCT, lambda i: i.status != "OPEN", "inspections"),
     "discipline": _Kind(Conduct, _CONDUCT, lambda d: d.withdrawn, "disciplines"),
     "prosecution": _Kind(Conduct, _CONDUCT, lambda p: p.ended, "prosecutions"),
     "shortcoming": _Kind(Conduct, _CONDUCT, lambda s: s.withdrawn, "shortcomings"),
     "replacement": _Kind(Conduct, _CONDUCT, lambda r: r.withdrawn, "replacements"),
-    "matter": _Kind(
-        Matters, "matter/{season}/{unit}", lambda m: m.violation is not None, "matters"
-    ),
+    "matter": _Kind(Matters, Matters.stream_template, lambda m: m.violation is not None, "matters"),
 }
 _TAKES: Mapping[str, Callable[[Any], object]] = {
     "dispute.reserve": lambda _: True,
@@ -93,12 +89,12 @@ def is_overtaken(ledger: Ledger, form: Form) -> bool:
     if action is None or not all(place.get(name) for name in action.parameters):
         return False
     if form.act in _UNTIL_GRANTED:
-        award = _state(ledger, Award, "award/{season}/{unit}".format(**place))
+        award = _state(ledger, Award, Award.stream_template.format(**place))
         return award.granted(dict(form.typed).get("level", ""))
     if form.act in UNTIL_AGREED:
         return is_agreed(ledger, place["season"], place["cluster"])
     if action.stages and "unit" in place:
-        card = _state(ledger, Scorecard, "scorecard/{season}/{unit}".format(**place))
+        card = _state(ledger, Scorecard, Scorecard.stream_template.format(**place))
         return not {*action.stages} & {*_STAGES[_STAGES.index(card.stage) :]}
     possible, ended = _standing(ledger, form.act, place)
     return ended and not possible

@@ -11,8 +11,9 @@ from functools import cache
 
 from ledger.actors import Actor
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.criteria.titles import successors
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.desk.draft_rows import row_of
 from ledger.desk.forms import Typed
 from ledger.desk.known_place import KnownPlace
@@ -36,7 +37,11 @@ def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
     if "season" not in place or not _names_criteria(act):
         return 0
     season = place["season"]
-    given = (f"criteria/{season}/", f"scorecard/{season}/", SelfScoreSubmitted.topic)
+    given = (
+        CriteriaSet.stream_prefix(season),
+        Scorecard.stream_prefix(season),
+        SelfScoreSubmitted.topic,
+    )
     with ledger.glancing() as connection:
         [(position,)] = connection.execute(_LAST, given)
     return int(position)

@@ -76,7 +76,7 @@ class Drawing:
     ) -> None:
         """Take the point in time, by default now. Unknown: there was no such season by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        stream = f"season/{season}"
+        stream = Season.stream_id(season)
         history = ledger.journal.histories([stream], Cut(cut.position))[stream]
         if not history:
             raise unknown_season(ledger, season)
@@ -251,7 +251,9 @@ class Drawing:
         """
         if not self._rules.is_shipped and (named := self._rules.names.get("DISTRICT")):
             return named
-        streams = [f"body/{code}" for code in bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])]
+        streams = [
+            Body.stream_id(code) for code in bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
+        ]
         histories = self._ledger.journal.histories(streams, Cut(self.position))
         bodies = [Body.folded(stream, histories[stream]) for stream in streams]
         there = [b for b in bodies if b.code(1) in self._names and b.exists(self._day)]

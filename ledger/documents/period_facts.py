@@ -101,8 +101,7 @@ def why_no_report(
     ledger: Ledger, season: str, period: Period, on: date, until: Cut | None = None
 ) -> str | None:
     """Return why no report on a period can be written on a day, if that is so for all clusters."""
-    stream = f"season/{season}"
-    year = Season.folded(stream, ledger.journal.history(stream, until))
+    year = ledger.state(Season, season, until=until)
     for recorded in year.past:
         opened = recorded.facts
         if not isinstance(opened, SeasonOpened):
@@ -123,8 +122,7 @@ def report_facts(
     if why := why_no_report(ledger, code, period, on, Cut(as_of)):
         raise Unknown(why)
     now = _period(ledger, season, cluster, period, cut)
-    histories = ledger.journal.below("season/", until=Cut(as_of))
-    seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in histories.items()}
+    seasons = ledger.states(Season, until=Cut(as_of))
     previous = season_before(seasons, code)
     before = None
     if previous:

@@ -115,7 +115,7 @@ def places(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
 ) -> ClusterNames:
     """Return the names and titles around a cluster. Unknown: there was no such cluster by then."""
-    streams = of_season, of_cluster = f"season/{season}", f"cluster/{cluster}"
+    streams = of_season, of_cluster = Season.stream_id(season), Cluster.stream_id(cluster)
     histories = ledger.journal.histories(streams, Cut(as_of))
     if not histories[of_cluster]:
         raise Unknown(f"không có cụm, khối {cluster}")

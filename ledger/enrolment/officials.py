@@ -17,6 +17,7 @@ from ledger.acts.new_codes import person_code
 from ledger.acts.policy import Scope, require
 from ledger.acts.rights import granted_role
 from ledger.aggregates.account import Accounts
+from ledger.aggregates.council import Council
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBinding
 from ledger.desk import forms, letters, local_accounts, sessions
@@ -98,10 +99,10 @@ class Enrolling:
         grant = ACTIONS["role.grant"]
         require(ledger, grant.says, grant.clause, grant.may, by, self._today, Scope())
         self._council = council or _council_of(ledger, by)
-        self._register = f"name-register/{self._council}"
+        self._register = NameRegister.stream_id(self._council)
         # The register is read before the names: whoever adds a person meanwhile changes it.
         histories = ledger.journal.histories([self._register])
-        self.plan = Plan({**histories, **ledger.journal.below("role/")})
+        self.plan = Plan({**histories, **ledger.journal.below(RoleBinding.stream_prefix())})
         self._names = {person: one.name for person, one in official_names(ledger).items()}
         self._emails = local_accounts.emails(ledger)
         self._bare = {person: _bare(name) for person, name in self._names.items()}
@@ -164,7 +165,7 @@ class Enrolling:
 
     def roles(self, person: str) -> RoleBinding:
         """Return a person's roles, with those that are planned."""
-        return self.plan.state(RoleBinding, f"role/{person}")
+        return self.plan.state(RoleBinding, RoleBinding.stream_id(person))
 
     def has_left(self, name: str, body: str) -> bool:
         """Tell whether somebody of this name worked at a place, and does so no more."""
@@ -175,7 +176,7 @@ class Enrolling:
     def grant(self, person: str, held: Held, from_day: date, to_day: date | None) -> None:
         """Plan to give a role."""
         granted = self.roles(person).grant(*held, from_day=from_day, to_day=to_day)
-        self.put(RoleBinding, f"role/{person}", granted)
+        self.put(RoleBinding, RoleBinding.stream_id(person), granted)
 
     def put(self, kind: type[State], stream: str, event: Event) -> None:
         """Plan an event of today."""
@@ -201,7 +202,7 @@ class Enrolling:
     ) -> tuple[list[Enrolled], list[Write]]:
         accounts = [IssuerAccount.new(LOCAL, secrets.token_hex(16), one.person) for one in people]
         for account in accounts:
-            stream = f"account/{account.person}"
+            stream = Accounts.stream_id(account.person)
             linked = Accounts(stream=stream).link(account.mark)
             self.put(Accounts, stream, linked)
         invitations, writes = local_accounts.invitations_for(accounts, self._emails)
@@ -249,7 +250,9 @@ def _council_of(ledger: Ledger, by: Actor) -> str:
     """Return the council whose register keeps the names that an administrator enters."""
     today = ledger.today()
     served = councils_served(ledger, by.body, today, standing_bodies(ledger, today))
-    councils = served or [s.partition("/")[2] for s in ledger.journal.streams("council/")]
+    councils = served or [
+        s.partition("/")[2] for s in ledger.journal.streams(Council.stream_prefix())
+    ]
     if not councils:
         raise Refused("sổ chưa có Hội đồng nào để giữ tên người")
     return councils[0]
@@ -355,7 +358,7 @@ def hand_over(
             successor = enrolling.add(newcomer, today, terms[0].to_day).person
     faults.check(successor != person, "người nhận phải là người khác", field="successor")
     faults.refuse()
-    is_new = f"role/{successor}" not in enrolling.plan.histories
+    is_new = RoleBinding.stream_id(successor) not in enrolling.plan.histories
     faults.check(
         all(term.what.role is not Role.ADMIN for term in terms)
         or not accounts_of(ledger, person)
@@ -369,7 +372,7 @@ def hand_over(
         if own is None or (own.to_day or date.max) < (term.to_day or date.max):
             enrolling.grant(successor, term.what, today, term.to_day)
         ended = enrolling.roles(person).end(*term.what, to_day=today, reason="Bàn giao công việc")
-        enrolling.put(RoleBinding, f"role/{person}", ended)
+        enrolling.put(RoleBinding, RoleBinding.stream_id(person), ended)
     hats = [
         (t.what.body, role) for t in terms for role in Role if granted_role(role) is t.what.role
     ]

@@ -109,7 +109,11 @@ class UnitChanges:
         if of.closed:
             raise Refused(f"{of.name} đã kết thúc")
         self._council, self._last = of.council, of.ends_on
-        self._plan = Plan(ledger.journal.below("unit/", "cluster/", "party-organisation/"))
+        self._plan = Plan(
+            ledger.journal.below(
+                Unit.stream_prefix(), Cluster.stream_prefix(), PartyOrganisation.stream_prefix()
+            )
+        )
         self._codes = NewCodes(ledger)
         self.file, self.answers = table.file, answers
         self.faults: list[FileFault] = [*table.faults]
@@ -125,7 +129,7 @@ class UnitChanges:
         self._respelt: dict[str, str] = {}
         """The corrected names in words, by code, until the first row that has them shows them."""
 
-        ours = [c for c in self._all(Cluster, "cluster/") if c.council == of.council]
+        ours = [c for c in self._all(Cluster, Cluster.stream_prefix()) if c.council == of.council]
         begun = any(b.overlaps(of.starts_on, of.ends_on) for c in ours for b in c.memberships)
         self._day = day = terms.from_day or (of.within(today) if begun else of.starts_on)
         paper = terms.document or f"Danh sách đơn vị, {of.name}"
@@ -170,7 +174,7 @@ class UnitChanges:
         new = [stream.partition("/")[2] for stream in touched if stream not in plan.histories]
         relies_on = {f"{kind}/{code}": 0 for code in new for kind in CODED}
         relies_on |= {stream: len(history) for stream, history in plan.histories.items()}
-        clusters = [s.partition("/")[2] for s in touched if s.startswith("cluster/")]
+        clusters = [s.partition("/")[2] for s in touched if Cluster.owns(s)]
         under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
         first = not ever_linked(self._ledger)
         receipt = record_of_clusters(
@@ -192,13 +196,13 @@ class UnitChanges:
         listed = [row for row in self._table.rows if row["unit"] and row["cluster"]]
         abroad = {
             unit
-            for cluster in self._all(Cluster, "cluster/")
+            for cluster in self._all(Cluster, Cluster.stream_prefix())
             if cluster.council != self._council
             for unit in cluster.roster(self._day)
         }
         known = {
             unit.code(1): unit.names.on(self._day)
-            for unit in self._all(Unit, "unit/")
+            for unit in self._all(Unit, Unit.stream_prefix())
             if unit.from_day and (unit.to_day or date.max) >= self._day
             if unit.code(1) not in abroad
         }
@@ -223,7 +227,7 @@ class UnitChanges:
                 self._fault(row, "cluster", f"khác với dòng {before.cells.line} của cùng đơn vị")
                 continue
             rows.append(_Row(row, unit, cluster))
-            name = self._plan.state(Unit, f"unit/{unit}").names.on(self._day)
+            name = self._plan.state(Unit, Unit.stream_id(unit)).names.on(self._day)
             shown = self.units.setdefault(unit, ListedUnit(name, ""))
             shown.changes += filter(None, (self._respelt.pop(c, None) for c in (unit, cluster)))
             shown.cluster = self._cluster(cluster).names.on(self._day)
@@ -321,10 +325,12 @@ class UnitChanges:
 
     def _ended(self, column: str) -> dict[str, Unit | Cluster]:
         """Return the council's units or clusters that ended before the list's day, by code."""
-        clusters = self._all(Cluster, "cluster/")
+        clusters = self._all(Cluster, Cluster.stream_prefix())
         foreign = [cluster for cluster in clusters if cluster.council != self._council]
         abroad = {code for c in foreign for code in (c.code(1), *(b.what for b in c.members))}
-        every: Sequence[Unit | Cluster] = self._all(Unit, "unit/") if column == "unit" else clusters
+        every: Sequence[Unit | Cluster] = (
+            self._all(Unit, Unit.stream_prefix()) if column == "unit" else clusters
+        )
         return {
             one.code(1): one
             for one in every
@@ -347,7 +353,7 @@ class UnitChanges:
         self._respelt[code] = f"Sửa tên viết sai «{before}» thành «{name}»"
 
     def _rename(self, code: str, name: str) -> None:
-        unit = self._plan.state(Unit, f"unit/{code}")
+        unit = self._plan.state(Unit, Unit.stream_id(code))
         self._put(Unit, unit.stream, unit.rename(name, from_day=self._day, document=self._paper))
         self.units[code] = ListedUnit(name, "", [f"Đổi tên; tên cũ là {unit.names.last}"])
 
@@ -356,12 +362,12 @@ class UnitChanges:
         established = self._cluster(code).establish(
             name, kind=kind, council=self._council, from_day=self._day, document=self._paper
         )
-        self._put(Cluster, f"cluster/{code}", established, behalf=self._founder)
+        self._put(Cluster, Cluster.stream_id(code), established, behalf=self._founder)
         self.new_clusters.append(name)
 
     def _register(self, code: str, name: str) -> None:
         kinds = (kind for begins, kind in _KINDS.items() if name.casefold().startswith(begins))
-        kind, stream = next(kinds, UnitKind.OTHER), f"unit/{code}"
+        kind, stream = next(kinds, UnitKind.OTHER), Unit.stream_id(code)
         self._put(Unit, stream, Unit(stream=stream).register(name, kind=kind, from_day=self._day))
         called = "Đơn vị mới" + ("" if kind is UnitKind.OTHER else f" ({kind.viet})")
         self.units[code] = ListedUnit(name, "", [called])
@@ -374,7 +380,7 @@ class UnitChanges:
             if self._cluster(code).memberships.clash(unit, day, None):
                 continue
             with self._at(row, "cluster"):
-                for old in self._all(Cluster, "cluster/"):
+                for old in self._all(Cluster, Cluster.stream_prefix()):
                     if not (held := old.memberships.clash(unit, day, None)):
                         continue
                     if held.from_day >= day:
@@ -446,7 +452,7 @@ class UnitChanges:
             self.units[unit].changes.append(f"{name} thôi làm {title}")
 
     def _party_organisations(self, rows: Sequence["_Row"]) -> None:
-        day, prefix = self._day, "party-organisation/"
+        day, prefix = self._day, PartyOrganisation.stream_prefix()
         listed = [one for one in rows if one.cells["party"]]
         known = {spelling(o.name): o.stream for o in self._all(PartyOrganisation, prefix)}
         manager = ""
@@ -502,7 +508,7 @@ class UnitChanges:
                 return choose(self, at, "Cấp ủy nào quản lý các tổ chức đảng mới?", bodies) or ""
         name = Role.PARTY_COMMITTEE.called(self._scope.rules.names)
         code = self._codes.of(name)
-        body = Body(stream=f"body/{code}")
+        body = Body(stream=Body.stream_id(code))
         registered = body.register(name, kind=BodyKind.PARTY_COMMITTEE, from_day=self._day)
         self._put(Body, body.stream, registered)
         changes.append(f"Đăng ký {name}, nơi quản lý các tổ chức đảng")
@@ -571,10 +577,13 @@ class UnitChanges:
         return [self._plan.state(kind, s) for s in dict.fromkeys(streams) if s.startswith(prefix)]
 
     def _cluster(self, code: str) -> Cluster:
-        return self._plan.state(Cluster, f"cluster/{code}")
+        return self._plan.state(Cluster, Cluster.stream_id(code))
 
     def _names(self) -> NamesView:
-        named: list[Unit | Cluster] = [*self._all(Unit, "unit/"), *self._all(Cluster, "cluster/")]
+        named: list[Unit | Cluster] = [
+            *self._all(Unit, Unit.stream_prefix()),
+            *self._all(Cluster, Cluster.stream_prefix()),
+        ]
         return NamesView({one.code(1): one.names.last for one in named}, {})
 
     def _title(self, cluster: Cluster, lead: Leads) -> str:
@@ -610,10 +619,17 @@ class _Row(NamedTuple):
 def units_listed(ledger: Ledger, season: str) -> list[tuple[str, str, str]]:
     """Return each unit of a season with its cluster and what it leads, as a list has them."""
     scope = resolve(ledger, {"season": season}, ledger.today())
-    day, plan = scope.day(ledger.today()), Plan(ledger.journal.below("unit/", "cluster/"))
-    clusters = [plan.state(Cluster, s) for s in plan.histories if s.startswith("cluster/")]
+    day, plan = (
+        scope.day(ledger.today()),
+        Plan(ledger.journal.below(Unit.stream_prefix(), Cluster.stream_prefix())),
+    )
+    clusters = [plan.state(Cluster, s) for s in plan.histories if Cluster.owns(s)]
     return [
-        (plan.state(Unit, f"unit/{unit}").names.on(day), cluster.names.on(day), leads.get(unit, ""))
+        (
+            plan.state(Unit, Unit.stream_id(unit)).names.on(day),
+            cluster.names.on(day),
+            leads.get(unit, ""),
+        )
         for cluster in clusters
         if cluster.council == scope.council
         for holders in [(cluster.holder(lead, day, season) for lead in _LEADS)]

@@ -12,7 +12,7 @@ from contextlib import suppress
 from importlib.resources import files
 from typing import Any
 
-from ledger.aggregates.dispute import CouncilDecisionIssued
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
 from ledger.aggregates.issued_regulation import regulation_stream
 from ledger.aggregates.season import Season
@@ -69,8 +69,7 @@ def made_at(ledger: Ledger, position: int) -> AnyRecorded:
 
 def council_of(ledger: Ledger, position: int) -> str | None:
     """Return the council whose season a bundle is about. Raises Unknown like `made_at`."""
-    stream = f"season/{made_at(ledger, position).facts.season}"
-    return Season.folded(stream, ledger.journal.histories([stream])[stream]).council or None
+    return ledger.state(Season, made_at(ledger, position).facts.season).council or None
 
 
 def bundle(ledger: Ledger, position: int) -> bytes:
@@ -166,7 +165,7 @@ def result_of(ledger: Ledger, about: dict[str, str], position: int) -> dict[str,
     result = {"about": about, "score": score_result(card)}
     result |= _eligibility(ledger, about["season"], about["unit"], Cut(position))
     if "dispute" in about:
-        result |= _decision(ledger, f"dispute/{about['season']}/{about['dispute']}", position)
+        result |= _decision(ledger, Dispute.stream_id(about["season"], about["dispute"]), position)
     return result
 
 

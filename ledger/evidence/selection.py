@@ -10,9 +10,18 @@ import json
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.issued_regulation import regulation_stream
-from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, SelfScoreSubmitted
+from ledger.aggregates.log import Log
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    ReprimandApplied,
+    Scorecard,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.journal.signed_events import SealedEvent
@@ -29,16 +38,16 @@ def streams_shown(
     ledger: Ledger, season: str, unit: str, dispute: str | None, cut: Cut
 ) -> list[str]:
     """Return the complete streams for a bundle about a unit's score or a disagreement."""
-    card = f"scorecard/{season}/{unit}"
+    card = Scorecard.stream_id(season, unit)
     history = ledger.journal.histories([card], cut)[card]
     wanted = [
         *_about(ledger, season, unit, cut),
         *_named_by(history),
         *_regulations(ledger, season, cut),
-        f"evidence/{season}/{unit}",
-        f"unit/{unit}",
-        *([f"dispute/{season}/{dispute}"] if dispute else []),
-        *ledger.journal.streams("log/", cut),
+        Evidence.stream_id(season, unit),
+        Unit.stream_id(unit),
+        *([Dispute.stream_id(season, dispute)] if dispute else []),
+        *ledger.journal.streams(Log.stream_prefix(), cut),
     ]
     return sorted(set(wanted))
 
@@ -67,10 +76,7 @@ def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
 
 def _regulations(ledger: Ledger, season: str, cut: Cut) -> Iterator[str]:
     """Yield the streams of the issued regulations that a season adopted."""
-    stream = f"season/{season}"
-    for adopted in Season.folded(
-        stream, ledger.journal.histories([stream], cut)[stream]
-    ).regulations:
+    for adopted in ledger.state(Season, season, until=cut).regulations:
         if adopted.regulation not in SHIPPED:
             yield regulation_stream(adopted.regulation)
 

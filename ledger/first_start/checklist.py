@@ -83,8 +83,7 @@ def checklist(ledger: Ledger) -> Checklist:
 def _without_criteria(
     ledger: Ledger, season: str, clusters: Mapping[str, Iterable[str]]
 ) -> tuple[str, ...]:
-    histories = ledger.journal.below(f"criteria/{season}/")
-    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
+    sets = [*ledger.states(CriteriaSet, season).values()]
     return tuple(
         cluster
         for cluster, units in clusters.items()

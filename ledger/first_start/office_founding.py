@@ -54,10 +54,10 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
     standing = names.pop(BodyKind.STANDING_BODY.value)
     plan = founding_plan(by, COUNCIL, council, standing, kind.level, first)
     keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=today)
-    plan.put(Council, f"council/{COUNCIL}", keeping, on=first)
+    plan.put(Council, Council.stream_id(COUNCIL), keeping, on=first)
     if typed.get("standing"):
         role = partial(RoleBinding.grant, body=STANDING, role=Role.STANDING_BODY, from_day=first)
-        plan.put(RoleBinding, f"role/{person}", role, on=first)
+        plan.put(RoleBinding, RoleBinding.stream_id(person), role, on=first)
     _plan_bodies(plan, names, NewCodes(ledger, (COUNCIL, STANDING)), first)
     naming = partial(NameRegister.name, person=person, known=False, erased=False)
     plan.put(NameRegister, REGISTER.format(council=COUNCIL), naming, on=today)
@@ -74,7 +74,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
 def _plan_bodies(plan: Plan, names: Mapping[str, str], codes: NewCodes, first: date) -> None:
     """Plan bodies by their kinds; all but the one above the office serve its council."""
     for kind, name in names.items():
-        stream = f"body/{codes.of(name)}"
+        stream = Body.stream_id(codes.of(name))
         register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=first)
         plan.put(Body, stream, register, on=first)
         if kind != BodyKind.CITY:

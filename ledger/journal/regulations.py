@@ -147,7 +147,7 @@ class Regulations:
 
     def adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits
         """Return the seasons that have adopted a regulation."""
-        histories = self._journal.below("season/")
+        histories = self._journal.below(Season.stream_prefix())
         seasons = (Season.folded(stream, past) for stream, past in histories.items())
         return [s for s in seasons if any(adopted.regulation == id for adopted in s.regulations)]
 
@@ -175,7 +175,7 @@ class Regulations:
         the council can use, or else a shipped one: without a district if all councils are of
         communes. None stands for any council.
         """
-        histories = self._journal.below("season/")
+        histories = self._journal.below(Season.stream_prefix())
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
         ruled = [s for s in seasons if s.regulations and council in {None, s.council}]
         if ruled:
@@ -184,7 +184,7 @@ class Regulations:
         for state in reversed(self.issued()):
             if state.issued and (council is None or state.issued.council in {None, council}):
                 return self.by_id(state.code(1))
-        councils = self._journal.below("council/")
+        councils = self._journal.below(Council.stream_prefix())
         levels = {Council.folded(stream, past).level for stream, past in councils.items()}
         return regulation(_OF_COMMUNES if levels == {"COMMUNE"} else DEFAULT)
 

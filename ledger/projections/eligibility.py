@@ -19,6 +19,7 @@ from ledger.aggregates.conduct import Conduct, counting
 from ledger.aggregates.grade import UnitGrade, grade_stream
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.event_rows import BEGINNING
@@ -372,12 +373,12 @@ def verdict_for(
 def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:
     """Return the streams that can concern a unit's eligibility in a season."""
     return [
-        f"season/{season}",
-        f"scorecard/{season}/{unit}",
-        f"conduct/{season}/{unit}",
-        f"matter/{season}/{unit}",
+        Season.stream_id(season),
+        Scorecard.stream_id(season, unit),
+        Conduct.stream_id(season, unit),
+        Matters.stream_id(season, unit),
         grade_stream(season, unit),
-        *journal.streams(f"party-rating/{season}/", cut),
+        *journal.streams(PartyRating.stream_prefix(season), cut),
     ]
 
 
@@ -394,7 +395,7 @@ def known_in_memory(
         kind = kind_of(stream)
         if not history:
             continue
-        if stream == f"scorecard/{season}/{unit}":
+        if stream == Scorecard.stream_id(season, unit):
             for row in in_memory(CardDraft, stream, history)[SCORE.name].values():
                 points, layer, at, card_moved = row[FIGURE], row[FIGURE + 1], row[-2], row[-1]
                 scale, zero = row[CARD_SCALE], bool(row[ZERO])

@@ -10,7 +10,7 @@ from ledger.questions.directory import roles_of
 from ledger.refusals import Invalid
 from ledger.values import code
 
-STREAM = "account/{person}"
+STREAM = Accounts.stream_template
 STARTED = "ledger.start"
 """The command that founded a ledger from its first page."""
 _EVER = (

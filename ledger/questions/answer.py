@@ -7,7 +7,7 @@ from functools import cache, lru_cache
 from typing import Any, NamedTuple, get_args
 
 from ledger.actors import Role
-from ledger.aggregates.season import SeasonOpened
+from ledger.aggregates.season import Season, SeasonOpened
 from ledger.events import AnyRecorded, EnteredInError, Event, standing, voided
 from ledger.fields import BASIS, STATED, fields_with
 from ledger.ledger import AsOf, Ledger
@@ -76,7 +76,7 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
 
     One that was opened by an error is none.
     """
-    entered = ledger.journal.history(f"season/{season}")
+    entered = ledger.journal.history(Season.stream_id(season))
     if not entered:
         return Unknown(f"không có năm thi đua {season}", field=field)
     if not any(isinstance(r.facts, SeasonOpened) for r in standing(entered)):

@@ -25,6 +25,7 @@ from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.paper import Noted
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing, voided
@@ -265,13 +266,13 @@ def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
 
 def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
     journal = ledger.journal
-    history = journal.history(f"season/{season}", cut)
+    history = journal.history(Season.stream_id(season), cut)
     if not history:
         raise unknown_season(ledger, season)
-    state = Season.folded(f"season/{season}", history)
+    state = Season.folded(Season.stream_id(season), history)
     clusters = {
         stream.partition("/")[2]: cluster
-        for stream, of_cluster in journal.below("cluster/", until=cut).items()
+        for stream, of_cluster in journal.below(Cluster.stream_prefix(), until=cut).items()
         if (cluster := Cluster.folded(stream, of_cluster)).council == state.council
     }
     of_unit: dict[str, str] = {}
@@ -279,11 +280,11 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
         for unit, left_on in members_of(cluster, state):
             if left_on is None or unit not in of_unit:
                 of_unit[unit] = code
-    histories = journal.below(f"award/{season}/", until=cut)
+    histories = journal.below(Award.stream_prefix(season), until=cut)
     awards = {s.split("/")[2]: Award.folded(s, history) for s, history in histories.items()}
-    cards = journal.histories([f"scorecard/{season}/{unit}" for unit in awards], cut)
+    cards = journal.histories([Scorecard.stream_id(season, unit) for unit in awards], cut)
     scores = scores_of(cards.items())
-    guided = f"guidance/{season}"
+    guided = Guidance.stream_id(season)
     guidance = Guidance.folded(guided, journal.history(guided, cut))
     rules = ledger.regulations.of(state, day)
     placings = Placings(ledger, season, cut)

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ledger.actors import Actor, Role
 from ledger.aggregates import KINDS
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
@@ -112,8 +113,8 @@ def boards(
 ) -> tuple[Board, ...]:
     """Return the board of each role, with the season read once. Unknown: like `board`."""
     on = valid_on or ledger.today()
-    known, upto, at = ledger.histories([f"season/{season}"], as_of)
-    if not known[f"season/{season}"]:
+    known, upto, at = ledger.histories([Season.stream_id(season)], as_of)
+    if not known[Season.stream_id(season)]:
         raise unknown_season(ledger, season)
     cut = Cut(upto.position, valid_on)
 
@@ -185,8 +186,7 @@ def _is_near(duty: Duty, on: date) -> bool:
 
 def _leads(ledger: Ledger, season: str, cluster: str, by: Actor, on: date) -> bool:
     """Tell whether a body leads a cluster in a season; the Deputy shares what the Head owes."""
-    stream = f"cluster/{cluster}"
-    state = Cluster.folded(stream, ledger.journal.histories([stream])[stream])
+    state = ledger.state(Cluster, cluster)
     return state.holder(LEADS[by.role], on, season) == by.body
 
 

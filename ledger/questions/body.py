@@ -84,14 +84,16 @@ def body(ledger: Ledger, code: str) -> BodyView:
         named = connection.execute(_NAMED, (code,)).fetchall()
         if not named:
             raise Unknown(f"sổ cái không có đơn vị, cơ quan mang mã {code}")
-        worked = [f"role/{person}" for (person,) in connection.execute(_WORKED, (code,))]
+        worked = [
+            RoleBinding.stream_id(person) for (person,) in connection.execute(_WORKED, (code,))
+        ]
         clusters = memberships(connection, code)
         seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
     given = spellings(ledger.journal.history(f"{named[0][0]}/{code}"))
     # What was registered in error bears no name, and is shown under the last one recorded.
     borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
     histories = ledger.journal.histories(worked) if worked else {}
-    rosters = ledger.journal.histories([f"cluster/{m.cluster}" for m in clusters])
+    rosters = ledger.journal.histories([Cluster.stream_id(m.cluster) for m in clusters])
     return BodyView(
         as_of=cut_view(at),
         code=code,
@@ -112,7 +114,10 @@ def body(ledger: Ledger, code: str) -> BodyView:
                 from_day=m.from_day,
                 to_day=m.to_day,
                 position=_begun(
-                    standing(rosters[f"cluster/{m.cluster}"]), MemberAdmitted, code, m.from_day
+                    standing(rosters[Cluster.stream_id(m.cluster)]),
+                    MemberAdmitted,
+                    code,
+                    m.from_day,
                 ),
             )
             for m in clusters
@@ -139,7 +144,7 @@ def terms_led(ledger: Ledger, unit: str) -> tuple[TermLed, ...]:
 
 def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
     """Return the terms of heads and deputies of some clusters, the latest first."""
-    histories = ledger.journal.histories([f"cluster/{code}" for code in sorted(clusters)])
+    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(clusters)])
     states = [Cluster.folded(stream, history) for stream, history in histories.items()]
     found = [
         TermLed(

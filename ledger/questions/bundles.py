@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from ledger.aggregates.evidence_bundle import EvidenceBundleMade
+from ledger.aggregates.evidence_bundle import EvidenceBundleMade, EvidenceBundles
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view
 
@@ -19,7 +19,7 @@ def bundles_made(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> BundlesMade:
     """Return the bundles that were made on a unit's score; there may be none."""
-    stream = f"evidence-bundle/{season}/{unit}"
+    stream = EvidenceBundles.stream_id(season, unit)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
     found = [event_view(r) for r in histories[stream] if isinstance(r.facts, EvidenceBundleMade)]
     return BundlesMade(

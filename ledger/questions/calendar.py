@@ -144,7 +144,7 @@ def calendars(
 ) -> list[Calendar]:
     """Return the duties of every cluster of a season. Unknown: there is no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.histories([f"season/{season}"], cut)[f"season/{season}"]:
+    if not ledger.journal.histories([Season.stream_id(season)], cut)[Season.stream_id(season)]:
         raise unknown_season(ledger, season)
     years = dossiers_for_duties(ledger, season, cut, valid_on or ledger.today())
     return [_calendar(at, of, valid_on) for of in years]
@@ -223,7 +223,7 @@ def findings_of_season(
 ) -> FindingsView:
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
-    stream = f"season/{season}"
+    stream = Season.stream_id(season)
     history = ledger.journal.histories([stream], cut)[stream]
     if not history:
         raise unknown_season(ledger, season)
@@ -265,7 +265,7 @@ def _seen(
 ) -> tuple[AsOf, Dossier]:
     """Return the recorded events of a cluster's year, with the position and time read up to."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(f"season/{season}", cut):
+    if not ledger.journal.history(Season.stream_id(season), cut):
         raise unknown_season(ledger, season)
     read, on = Upto(ledger.journal, cut), valid_on or ledger.today()
     return at, dossier(read, season, cluster, on, regulations=ledger.regulations)

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from ledger.aggregates import KINDS
 from ledger.aggregates.award import (
+    Award,
     AwardCancelled,
     AwardDecided,
     AwardNominated,
@@ -17,6 +18,8 @@ from ledger.aggregates.award import (
     AwardReviewFlagged,
 )
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
@@ -93,13 +96,16 @@ def card_page(
 ) -> CardPage:
     """Return a card with what stands around it. Unknown: there was no card by then."""
     of = card(ledger, season, unit, as_of, valid_on, whole=True)
-    of_season, of_award = f"season/{season}", f"award/{season}/{unit}"
+    of_season, of_award = Season.stream_id(season), Award.stream_id(season, unit)
     until = Cut(of.cut.position)
     around = ledger.kept.answer(
         _AROUND,
         ("around cards", season),
         lambda: ledger.journal.below(
-            "season/", f"dispute/{season}/", f"reprimand/{season}/", until=until
+            Season.stream_prefix(),
+            Dispute.stream_prefix(season),
+            ReprimandBatch.stream_prefix(season),
+            until=until,
         ),
         at=until.position,
     )
@@ -109,9 +115,9 @@ def card_page(
         lambda: ledger.journal.histories([of_award], until)[of_award],
         at=until.position,
     )
-    seasons = [stream.partition("/")[2] for stream in around if stream.startswith("season/")]
+    seasons = [stream.partition("/")[2] for stream in around if Season.owns(stream)]
     papers, disagreements = ledger.kept.answer(
-        {*_AROUND, *(f"scorecard/{code}/{unit}" for code in seasons)},
+        {*_AROUND, *(Scorecard.stream_id(code, unit) for code in seasons)},
         ("around a card", season, unit, valid_on),
         lambda: (
             reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
@@ -145,7 +151,7 @@ def verdicts_on_card(
         found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
         return found[0] if found else None
 
-    rest_on = (*_BUT_CARDS, f"scorecard/{season}/{unit}")
+    rest_on = (*_BUT_CARDS, Scorecard.stream_id(season, unit))
     found = ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
     if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
         return ledger.kept.answer(KINDS.keys(), ("place", season, unit, valid_on), ask, at=at)
@@ -156,7 +162,7 @@ def awards_on_card(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
-    stream = f"award/{season}/{unit}"
+    stream = Award.stream_id(season, unit)
     histories, _, _ = ledger.histories([stream], as_of, valid_on)
     return _awards(histories[stream], rules_at_hand(ledger, season, valid_on))
 
@@ -166,7 +172,7 @@ def _disagreements(
 ) -> tuple[DisagreementOnCard, ...]:
     found: list[DisagreementOnCard] = []
     for stream, history in around.items():
-        if not stream.startswith("dispute/"):
+        if not Dispute.owns(stream):
             continue
         counted = [recorded for recorded in history if cut.keeps(recorded)]
         state = Dispute.folded(stream, counted)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import NamedTuple
 
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.events import voided
 from ledger.ledger import Ledger
@@ -49,7 +49,7 @@ def card_results(
         unit: CardResult(
             scorecard_view(of, season, unit, valid_on),
             of.rescaling,
-            _changes(of, f"scorecard/{season}/{unit}"),
+            _changes(of, Scorecard.stream_id(season, unit)),
             of.summing,
         )
         for unit, of in found.items()

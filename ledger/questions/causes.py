@@ -11,6 +11,7 @@ from functools import cache
 from ledger.aggregates.conduct import (
     ConditionReplacedByDecision,
     ConditionReplacementWithdrawn,
+    Conduct,
     ConductAttributed,
     DeepReviewRecorded,
     DeferralExceptionApproved,
@@ -59,6 +60,7 @@ from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocume
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     ReprimandApplied,
+    Scorecard,
     ScorecardClosed,
     ScoresAgreed,
     ScoreVerified,
@@ -175,11 +177,11 @@ def _needs_of_stream(recorded: AnyRecorded, given: Container[Key]) -> Iterator[N
         yield (name, stream), why
     if isinstance(facts, DisputeEvent) and not isinstance(facts, DisagreementRaised):
         yield ("round", stream), "về ý kiến khác nhau nêu, mở lại tại sự kiện số {}"
-    if stream.startswith("scorecard/") and not isinstance(facts, _WHOLE_CARD):
+    if Scorecard.owns(stream) and not isinstance(facts, _WHOLE_CARD):
         yield ("submission", stream), "trên điểm tự chấm gửi tại sự kiện số {}"
     if isinstance(facts, MatterConcluded):
         yield ("matter", stream, facts.code), "kết luận vụ việc nêu tại sự kiện số {}"
-    if stream.startswith("conduct/"):
+    if Conduct.owns(stream):
         yield from _needs_of_ground(recorded, given)
 
 

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
 from ledger.events import standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, event_view
@@ -41,7 +41,7 @@ def changed_awards(
         if award.points_then is None or award.points == award.points_then:
             continue
         history = ledger.journal.history(
-            f"award/{season}/{award.unit}", ledger.cut(position, valid_on)[0]
+            Award.stream_id(season, award.unit), ledger.cut(position, valid_on)[0]
         )
         act = next(
             r

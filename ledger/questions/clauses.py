@@ -47,7 +47,7 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
     on = day or ledger.today()
 
     def looked_up() -> Regulation:
-        stream = f"season/{season}"
+        stream = Season.stream_id(season)
         state = Season.folded(stream, ledger.journal.history(stream) if season else ())
         if state.starts_on:  # one that adopted none is under the default, as its acts are
             return ledger.regulations.of(state, state.within(on))

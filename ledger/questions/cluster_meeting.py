@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import AwardNominated
+from ledger.aggregates.award import Award, AwardNominated
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
@@ -97,14 +97,14 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
     """Return what is known for the next meeting of a kind. Unknown: there is no such cluster."""
     cut, at = ledger.cut(None)
     today = ledger.today()
-    own = f"cluster/{cluster}"
+    own = Cluster.stream_id(cluster)
     history = ledger.journal.histories([own], cut)[own]
     if not history:
         raise Unknown(f"không có cụm, khối {cluster}")
     state = Cluster.folded(own, history)
     meetings = {
         stream: (Meeting.folded(stream, events), events)
-        for stream, events in ledger.journal.below(f"meeting/{season}/", until=cut).items()
+        for stream, events in ledger.journal.below(Meeting.stream_prefix(season), until=cut).items()
     }
     ours = {s: m for s, m in meetings.items() if (m[0].kind, m[0].cluster) == (kind, cluster)}
     planned = next((m for m, _ in reversed(ours.values()) if m.held_on is None), None)
@@ -143,8 +143,10 @@ def _members(
     ledger: Ledger, cluster: Cluster, season: str, on: date, kind: MeetingKind, *, awards: bool
 ) -> list[MemberThere]:
     units = cluster.roster(on)
-    streams = {unit: f"scorecard/{season}/{unit}" for unit in units}
-    known = ledger.journal.histories([*streams.values(), *(f"award/{season}/{u}" for u in units)])
+    streams = {unit: Scorecard.stream_id(season, unit) for unit in units}
+    known = ledger.journal.histories(
+        [*streams.values(), *(Award.stream_id(season, u) for u in units)]
+    )
     judged = {one.unit: one for one in eligibilities(ledger, season, units)} if awards else {}
     head, rules = cluster.holder("HEAD", on, season), rules_at_hand(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
@@ -165,7 +167,7 @@ def _members(
                 lacking=tuple(missing),
                 award=_best(basis, rules) if basis else None,
                 by_place=basis.place.awards if basis and basis.place else (),
-                nominated=_nominated(known[f"award/{season}/{unit}"]),
+                nominated=_nominated(known[Award.stream_id(season, unit)]),
                 agreed=agreed is not None,
                 open=agreed.facts.unsettled if agreed else (),
             )

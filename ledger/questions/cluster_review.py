@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
-from ledger.aggregates.evidence import EvidenceProvided
+from ledger.aggregates.evidence import Evidence, EvidenceProvided
 from ledger.aggregates.scorecard import (
     CardStage,
     CriterionAdjusted,
@@ -132,7 +132,7 @@ def cluster_review(
 ) -> ClusterReview:
     """Return a cluster's review as it stands now. Unknown: there is no such thing."""
     cut, at = ledger.cut(None)
-    own = [f"season/{season}", f"cluster/{cluster}"]
+    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
     histories = ledger.journal.histories(own, cut)
     if not histories[own[0]]:
         raise unknown_season(ledger, season)
@@ -169,7 +169,7 @@ def cluster_review(
 
 
 def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dict[str, Scorecard]:
-    streams = [f"scorecard/{season}/{unit}" for unit in members]
+    streams = [Scorecard.stream_id(season, unit) for unit in members]
     histories = ledger.journal.histories(streams, cut)
     return {s.rpartition("/")[2]: Scorecard.folded(s, h) for s, h in histories.items()}
 
@@ -182,7 +182,7 @@ def _tables(
     A card keeps the issue under which it was sent, and a later issue may give its codes to other
     criteria. Where cards differ, a code has the meaning of the latest issue that a card has.
     """
-    histories = ledger.journal.below(f"criteria/{season}/{cluster}/", until=cut)
+    histories = ledger.journal.below(CriteriaSet.stream_prefix(season, cluster), until=cut)
     if elsewhere := {card.criteria for card in cards.values() if card.criteria} - histories.keys():
         histories = {**histories, **ledger.journal.histories(sorted(elsewhere), cut)}
     sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
@@ -344,7 +344,7 @@ def _opened(
 ) -> Iterator[UnitOnCriterion]:
     """Yield what every unit says about a criterion, with its notes, which may have been erased."""
     criterion = row.criterion.code
-    handed = ledger.journal.histories([f"evidence/{season}/{unit}" for unit in cards], cut)
+    handed = ledger.journal.histories([Evidence.stream_id(season, unit) for unit in cards], cut)
     sent = {unit: _submission(card) for unit, card in cards.items()}
     whole = ledger.journal.chosen([r.position for r in sent.values() if r is not None])
     notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in whole}
@@ -361,7 +361,7 @@ def _opened(
             measured=card.entered.get(criterion) or (line.measured if line else None),
             note=next((n.note for n in notes.get(unit, ()) if n.criterion == criterion), None),
             evidence=line.evidence if line else (),
-            handed=tuple(_handed(handed[f"evidence/{season}/{unit}"], criterion)),
+            handed=tuple(_handed(handed[Evidence.stream_id(season, unit)], criterion)),
             explained=max(explained, default=None),
         )
 

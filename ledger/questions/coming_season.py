@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster, LeadershipIntroduced
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.ledger import Ledger
@@ -91,16 +92,16 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     code = next(one for one in codes if one not in seasons or not seasons[one].starts_on)
     plain = f"Năm học {first.year}-{last.year}" if school else f"Năm thi đua {last.year}"
 
-    clusters = [Cluster.folded(*one) for one in ledger.journal.below("cluster/").items()]
+    clusters = [*ledger.states(Cluster).values()]
     ours = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
     cluster_of = {unit: c.code(1) for c in clusters for unit in c.roster(first)}
-    units = (Unit.folded(*one) for one in ledger.journal.below("unit/").items())
+    units = ledger.states(Unit).values()
     members = {
         unit: cluster_of.get(unit)
         for unit in sorted(one.code(1) for one in units if one.exists(first))
         if unit not in cluster_of or cluster_of[unit] in ours
     }
-    sets = [CriteriaSet.folded(*one) for one in ledger.journal.below(f"criteria/{season}/").items()]
+    sets = [*ledger.states(CriteriaSet, season).values()]
     coming = {}
     for cluster, state in sorted(ours.items()):
         leaders, staying = _leaders(state, this, code, first)
@@ -116,7 +117,7 @@ def _kept_seasons(ledger: Ledger) -> dict[str, Season]:
 
 
 def _seasons(ledger: Ledger) -> dict[str, Season]:
-    states = (Season.folded(*one) for one in ledger.journal.below("season/").items())
+    states = ledger.states(Season).values()
     return {state.code(1): state for state in states}
 
 
@@ -129,7 +130,10 @@ def _leaders(
         r.facts.role: r.facts.unit
         for r in cluster.past
         if isinstance(r.facts, LeadershipIntroduced)
-        and (r.facts.season == code or (r.facts.meeting or "").startswith(f"meeting/{season}/"))
+        and (
+            r.facts.season == code
+            or (r.facts.meeting or "").startswith(Meeting.stream_prefix(season))
+        )
     }
     leaders: dict[Leads, str] = {}
     for role in VIET_LEADS:

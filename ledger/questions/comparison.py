@@ -12,6 +12,7 @@ from typing import Any, Literal
 from ledger.aggregates.criteria import (
     VIET_REWARDED,
     VIET_TREATMENT,
+    CriteriaSet,
     CriteriaSetIssued,
     Criterion,
     Origin,
@@ -92,7 +93,7 @@ def comparison(
     The earlier may be of another season. Unknown: one of them was not issued by then.
     """
     season, cluster, group = of
-    was, now = (f"criteria/{s}/{cluster}/{group}" for s in (from_season or season, season))
+    was, now = (CriteriaSet.stream_id(s, cluster, group) for s in (from_season or season, season))
     histories, _, at = ledger.histories([was, now], as_of, valid_on)
     found = []
     for stream, version in ((was, earlier), (now, later)):

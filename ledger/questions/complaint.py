@@ -53,7 +53,7 @@ def complaint(
 
     Unknown: nothing was recorded of it by then.
     """
-    stream = f"complaint/{season}/{code}"
+    stream = Complaint.stream_id(season, code)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
     state = Complaint.folded(stream, history)

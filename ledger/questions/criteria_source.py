@@ -26,7 +26,7 @@ def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> Cr
             (season,),
         ).fetchall()
     for one in (season, *(code for (code,) in before)):
-        found = ledger.journal.below(f"criteria/{one}/{cluster}/").items()
+        found = ledger.journal.below(CriteriaSet.stream_prefix(one, cluster)).items()
         sets = [CriteriaSet.folded(stream, history) for stream, history in found]
         issued = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
         if one == season:

@@ -208,7 +208,7 @@ class MeetingNames:
     @cached_property
     def _streams(self) -> Mapping[str, list[str]]:
         found = defaultdict(list)
-        for stream in self.ledger.journal.streams("meeting/", self._until):
+        for stream in self.ledger.journal.streams(Meeting.stream_prefix(), self._until):
             found[stream.rpartition("/")[2]].append(stream)
         return found
 
@@ -332,9 +332,8 @@ def _in_season(
 
 
 def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
-    stream = f"season/{season}"
     until = None if as_of is None else Cut(ledger.cut(as_of)[0].position)
-    return Season.folded(stream, ledger.journal.histories([stream], until)[stream])
+    return ledger.state(Season, season, until=until)
 
 
 _NAMED: Mapping[str, type[Unit | Cluster | Body | Council]] = {
@@ -363,7 +362,7 @@ class PersonListed(Value):
 
 def people(ledger: Ledger) -> tuple[PersonListed, ...]:
     """Return all persons who ever had a role, by code."""
-    streams = ledger.journal.streams("role/")
+    streams = ledger.journal.streams(RoleBinding.stream_prefix())
     histories = ledger.journal.histories(streams)
     return tuple(
         PersonListed(
@@ -383,7 +382,7 @@ def _status(ledger: Ledger, regulation: str, council: str, last_day: date) -> st
 
 
 def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:
-    histories = ledger.journal.histories([f"cluster/{code}" for code in sorted(codes)])
+    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(codes)])
     return {s.partition("/")[2]: Cluster.folded(s, h) for s, h in histories.items()}
 
 
@@ -418,7 +417,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
-    stream = f"role/{person}"
+    stream = RoleBinding.stream_id(person)
     return ledger.kept.answer(
         {"role"},
         stream,
@@ -434,15 +433,14 @@ def councils_served(
     These are the councils to which it is bound and those whose standing body it is. A body that
     serves none, such as one above the councils, is not limited to any.
     """
-    stream = f"body/{body}"
-    bound = Body.folded(stream, ledger.journal.histories([stream])[stream]).councils.on(on)
+    bound = ledger.state(Body, body).councils.on(on)
     return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
 
 
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
     """Return the standing body of each council on a day, as known now or at a point in time."""
     found = {}
-    for stream, history in ledger.journal.below("council/", until=until).items():
+    for stream, history in ledger.journal.below(Council.stream_prefix(), until=until).items():
         council = Council.folded(stream, history)
         if body := council.standing_body(on):
             found[council.code(1)] = body

@@ -95,7 +95,7 @@ def dispute(
     ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> DisputeView:
     """Return a disagreement with every round. Unknown: nothing was recorded of it by then."""
-    stream = f"dispute/{season}/{code}"
+    stream = Dispute.stream_id(season, code)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
     state = Dispute.folded(stream, history)
@@ -172,7 +172,7 @@ def hearing_file(
 
     It is computed again from the journal and compared. Unknown: no such disagreement or round.
     """
-    stream = f"dispute/{season}/{code}"
+    stream = Dispute.stream_id(season, code)
     histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
     state = Dispute.folded(stream, histories[stream])
     if state.matter is None or (round is not None and not 1 <= round <= state.round):

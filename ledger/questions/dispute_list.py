@@ -113,7 +113,7 @@ def disputes(
 ) -> Disputes:
     """Return a season's disagreements, or one. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    journal, of_season = ledger.journal, f"season/{season}"
+    journal, of_season = ledger.journal, Season.stream_id(season)
     history = journal.histories([of_season], cut)[of_season]
     if not history:
         raise unknown_season(ledger, season)
@@ -121,7 +121,11 @@ def disputes(
     on = valid_on or ledger.today()
     clusters = _Clusters(ledger, year, cut, on)
     found = []
-    streams = [f"dispute/{season}/{code}"] if code else journal.streams(f"dispute/{season}/", cut)
+    streams = (
+        [Dispute.stream_id(season, code)]
+        if code
+        else journal.streams(Dispute.stream_prefix(season), cut)
+    )
     for stream, events in journal.histories(streams, cut).items():
         row = _row(stream, events, clusters)
         if row is not None and _asked(row, state, turn, cluster):
@@ -163,7 +167,7 @@ class _Clusters:
         self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
         standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
         self._standing_body = standing.get(season.council)
-        streams = ledger.journal.streams("cluster/", cut)
+        streams = ledger.journal.streams(Cluster.stream_prefix(), cut)
         every = (Cluster.folded(s, h) for s, h in ledger.journal.histories(streams, cut).items())
         self._known = {c.code(1): c for c in every if c.council == season.council}
         self._deadlines: dict[str, Mapping[DisputeStage, _Deadline]] = {}

@@ -6,7 +6,8 @@ raised.
 
 from collections.abc import Iterator, Sequence
 
-from ledger.aggregates.dispute import DisagreementRaised
+from ledger.aggregates.dispute import DisagreementRaised, Dispute
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
@@ -35,7 +36,7 @@ def disagreements_about(
 ) -> Iterator[AnyRecorded]:
     """Yield the disagreements about a figure that an event of this card gave."""
     _, season, unit = card[0].stream.split("/")
-    streams = ledger.journal.streams(f"dispute/{season}/")
+    streams = ledger.journal.streams(Dispute.stream_prefix(season))
     for history in ledger.journal.histories(streams).values():
         for recorded in history:
             matter = getattr(recorded.facts, "matter", None)
@@ -49,6 +50,6 @@ def figure_of(ledger: Ledger, raised: AnyRecorded) -> int | None:
     matter = getattr(raised.facts, "matter", None)
     if not isinstance(raised.facts, DisagreementRaised) or matter is None or not matter.unit:
         return None
-    stream = f"scorecard/{raised.stream.split('/')[1]}/{matter.unit}"
+    stream = Scorecard.stream_id(raised.stream.split("/")[1], matter.unit)
     card = ledger.journal.histories([stream], Cut(raised.position))[stream]
     return disputed_event(raised, card)

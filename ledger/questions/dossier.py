@@ -14,16 +14,22 @@ from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.meeting import (
     CouncilConcurrenceGiven,
+    Meeting,
     MeetingHeld,
     MeetingKind,
     MeetingProposed,
 )
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import ScorecardClosed, SelfScoreMissing, SelfScoreSubmitted
 from ledger.aggregates.season import Season
-from ledger.events import AnyRecorded, Event, Recorded, standing, voided
+from ledger.aggregates.unit import Unit
+from ledger.aggregates.year import ClusterYear
+from ledger.events import STREAMS, AnyRecorded, Event, Recorded, standing, voided
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.regulations import Regulations
 from ledger.questions.standings import MemberPlace, places
@@ -37,7 +43,13 @@ E = TypeVar("E", bound=Event)
 _BEGINS_OR_ENDS = (SelfScoreSubmitted, SelfScoreMissing, ScorecardClosed)
 _OF_UNITS = ("scorecard", "award", "conduct", "grade")
 _OF_SEASON = ("meeting", "dispute", "party-rating")
-_OF_DAYS = ("season/", "cluster/", "council/", "meeting/", REGULATIONS)
+_OF_DAYS = (
+    Season.stream_prefix(),
+    Cluster.stream_prefix(),
+    Council.stream_prefix(),
+    Meeting.stream_prefix(),
+    REGULATIONS,
+)
 
 
 ByClass = dict[str, dict[type, list[Any]]]
@@ -94,13 +106,11 @@ class AtOnce:
         self, journal: Journal, season: str, cut: Cut, without: Sequence[str] = ()
     ) -> None:
         """Read everything that any dossier of the season asks for, but for some topics."""
-        of_season = [
-            f"{kind}/{season}/"
-            for kind in (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter", "inquiry")
-        ]
+        of_season = (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter", "inquiry")
         self._known = journal.below(
-            "season/", "cluster/", "unit/", "reprimand/", "council/", REGULATIONS,
-            f"guidance/{season}", *of_season, until=cut, without=without,
+            *(kind.stream_prefix() for kind in (Season, Cluster, Unit, ReprimandBatch, Council)),
+            *(STREAMS[kind].stream_prefix(season) for kind in of_season),
+            REGULATIONS, Guidance.stream_id(season), until=cut, without=without,
         )  # fmt: skip
         self._by_kind: dict[str, list[str]] = defaultdict(list)
         for stream in self._known:
@@ -370,8 +380,8 @@ def dossier(
     Without `regulations`, an issued regulation is read from the same sources.
     Unknown: there is no such season or cluster at the point in time.
     """
-    own = [f"season/{season}", f"cluster/{cluster}"]
-    every = read.streams("season/")
+    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    every = read.streams(Season.stream_prefix())
     histories = read.histories(list(dict.fromkeys((*own, *every))))
     of_season, of_cluster = (histories[stream] for stream in own)
     if not of_season:
@@ -387,17 +397,17 @@ def dossier(
     of_units = (*_OF_UNITS, "matter") if issued else _OF_UNITS
     streams = [
         *own,
-        f"year/{season}/{cluster}",
-        f"guidance/{season}",
-        *(f"unit/{m.unit}" for m in members),
+        ClusterYear.stream_id(season, cluster),
+        Guidance.stream_id(season),
+        *(Unit.stream_id(m.unit) for m in members),
         *(f"{kind}/{season}/{m.unit}" for m in members for kind in of_units),
-        *read.streams(f"criteria/{season}/{cluster}/"),
+        *read.streams(CriteriaSet.stream_prefix(season, cluster)),
         *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
-        *_batches(read.streams("reprimand/"), year, seasons),
+        *_batches(read.streams(ReprimandBatch.stream_prefix()), year, seasons),
     ]
     ended = state.to_day is not None and state.to_day < _day(year.ends_on)
-    others = [s for s in read.streams("cluster/") if s != own[1]] if ended else []
-    council = f"council/{year.council}"
+    others = [s for s in read.streams(Cluster.stream_prefix()) if s != own[1]] if ended else []
+    council = Council.stream_id(year.council)
     found = dict(read.histories([*streams, *others, council]))
     kept_from = Council.folded(council, found.pop(council, ())).kept_from
     elsewhere = [r for s in others for r in standing(found[s])]

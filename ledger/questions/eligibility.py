@@ -208,7 +208,7 @@ def eligibility(
         cut, at = ledger.cut(as_of, valid_on)
         known = _known_at(ledger, season, unit, cut)
     if known is None:
-        if not ledger.journal.history(f"season/{season}", Cut(at.position, valid_on)):
+        if not ledger.journal.history(Season.stream_id(season), Cut(at.position, valid_on)):
             raise unknown_season(ledger, season)
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
     return _judged(ledger, season, unit, known, _Around(ledger, season, at, valid_on))
@@ -279,7 +279,7 @@ class _Around:
 
     @cached_property
     def successors(self) -> Mapping[str, Regulation]:
-        stream = f"season/{self._season}"
+        stream = Season.stream_id(self._season)
         histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
         council = Season.folded(stream, histories.get(stream, ())).council
         issued = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
@@ -510,7 +510,7 @@ def _lowered(
     lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
     if not lowered:
         return None
-    stream = f"award/{'/'.join(about)}"
+    stream = Award.stream_id(*about)
     history = ledger.journal.histories([stream], cut)[stream]
     first = Award.folded(stream, history).nominated_for
     verdict = lowered.get(first) if first else None

@@ -55,7 +55,7 @@ def facts_at(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> dic
 
 def streams_on_places(season: str, units: Sequence[str]) -> list[str]:
     """Return the streams that hold numbers of places, what breaks ties, and decided titles."""
-    return [f"guidance/{season}", *(f"award/{season}/{unit}" for unit in units)]
+    return [Guidance.stream_id(season), *(Award.stream_id(season, unit) for unit in units)]
 
 
 def place_cases(

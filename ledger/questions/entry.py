@@ -5,6 +5,9 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.year import ClusterYear
 from ledger.events import AnyRecorded, Event
 from ledger.fields import EVENT, STREAM, fields_with
 from ledger.journal.journal import Cut
@@ -100,10 +103,13 @@ def _streams_near(recorded: AnyRecorded) -> list[str]:
     streams = [recorded.stream]
     if kind in _KINDS:
         season = rest.partition("/")[0]
-        streams += [f"scorecard/{season}/{unit}" for unit in recorded.facts.concerns()]
+        streams += [Scorecard.stream_id(season, unit) for unit in recorded.facts.concerns()]
     cluster = getattr(recorded.facts, "cluster", None)
     if kind in _KINDS and cluster:
-        streams += [f"cluster/{cluster}", f"year/{rest.partition('/')[0]}/{cluster}"]
+        streams += [
+            Cluster.stream_id(cluster),
+            ClusterYear.stream_id(rest.partition("/")[0], cluster),
+        ]
     return streams
 
 
@@ -126,7 +132,7 @@ def _after(
     }
     own = histories[recorded.stream]
     found |= {r.position: r for r in own if recorded.position in needed[r.position]}
-    if recorded.stream.startswith("scorecard/"):
+    if Scorecard.owns(recorded.stream):
         found |= {r.position: r for r in disagreements_about(ledger, recorded.position, own)}
     return [found[position] for position in sorted(found)]
 

@@ -13,9 +13,10 @@ from typing import Any, Literal, NamedTuple
 from psycopg import Connection
 
 from ledger.actors import Role
-from ledger.aggregates.inquiry import ReasonVolunteered
+from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
 from ledger.code_names import name_codes
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
@@ -183,7 +184,7 @@ def event_list(
 ) -> EventList:
     """Return a page of the events of a season. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(f"season/{season}", Cut(cut.position)):
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
         raise unknown_season(ledger, season)
     among = _unexplained(ledger, season, cut) if wanted.unexplained else []
     with ledger.reading() as connection:
@@ -291,7 +292,7 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     with ledger.glancing() as connection:
         rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
     scored = ledger.journal.chosen([at for (at,) in rows])
-    said = ledger.journal.below(f"inquiry/{season}/", until=cut).values()
+    said = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
     reasoned = {
         r.command for of in said for r in standing(of) if type(r.facts) is ReasonVolunteered
     } - {None}

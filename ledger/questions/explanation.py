@@ -22,6 +22,7 @@ from ledger.aggregates.scorecard import (
     RecomputationFlagged,
     ReprimandApplied,
     ReprimandReversed,
+    Scorecard,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import LineMovement, movements
@@ -169,7 +170,7 @@ def explained(
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
     counted: list[_Counted] = []
-    for recorded, moves in movements(f"scorecard/{season}/{unit}", of.history):
+    for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
         position = recorded.position
         shown = view_fields(recorded, by.get(position))
         if not moves:

@@ -4,13 +4,21 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
 
-_JUDGED = ("scorecard/", "conduct/", "matter/", "party-rating/")
+_JUDGED = (
+    Scorecard.stream_prefix(),
+    Conduct.stream_prefix(),
+    Matters.stream_prefix(),
+    PartyRating.stream_prefix(),
+)
 """Begins the streams on which it depends which award a unit may be proposed for."""
 
 
@@ -25,7 +33,7 @@ class TotalMoved(NamedTuple):
 
 def totals_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[TotalMoved, ...]:
     """Return the totals of the scorecards that the events belong to, before and after them."""
-    cards = list(dict.fromkeys(e.stream for e in events if e.stream.startswith("scorecard/")))
+    cards = list(dict.fromkeys(e.stream for e in events if Scorecard.owns(e.stream)))
     histories = ledger.journal.histories(cards) if cards else {}
     found = []
     for stream, history in histories.items():
@@ -40,7 +48,7 @@ def set_last(ledger: Ledger, season: str, unit: str, criterion: str) -> AnyRecor
 
     Without a criterion, it is the last one that set any points of the unit.
     """
-    stream = f"scorecard/{season}/{unit}"
+    stream = Scorecard.stream_id(season, unit)
     history = standing(ledger.journal.histories([stream])[stream])
     for recorded in reversed(history):
         lines = {move.criterion for move in lines_set(recorded.facts)}
@@ -83,7 +91,9 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
     found = []
     for unit in units_concerned(events):
         streams = streams_about(ledger.journal, season, unit)
-        streams += [e.stream for e in events if e.stream.startswith(f"party-rating/{season}/")]
+        streams += [
+            e.stream for e in events if e.stream.startswith(PartyRating.stream_prefix(season))
+        ]
         histories = ledger.journal.histories(list(dict.fromkeys(streams)))
         then = {s: [*h, *(e for e in events if e.stream == s)] for s, h in histories.items()}
         before, after = (_highest(ledger, h, season, unit) for h in (histories, then))

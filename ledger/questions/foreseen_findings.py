@@ -9,9 +9,14 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from copy import copy
 from typing import Any, NamedTuple, TypeVar
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.season import Season
-from ledger.aggregates.unit import UnitRegistered
+from ledger.aggregates.unit import Unit, UnitRegistered
+from ledger.aggregates.year import ClusterYear
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
 from ledger.ledger import Ledger
@@ -26,11 +31,11 @@ from ledger.refusals import Unknown
 T = TypeVar("T")
 Histories = dict[str, tuple[AnyRecorded, ...]]
 
-_OF_ANY_SEASON = ("cluster/", "unit/", "reprimand/")
+_OF_ANY_SEASON = (Cluster.stream_prefix(), Unit.stream_prefix(), ReprimandBatch.stream_prefix())
 """Begins the streams whose events may cause findings in every season."""
-_OF_A_CLUSTER = ("year/", "criteria/")
+_OF_A_CLUSTER = (ClusterYear.stream_prefix(), CriteriaSet.stream_prefix())
 """Begins the streams whose second code is the only cluster that they concern."""
-_OF_AWARDS = ("award/", "guidance/", "cluster/")
+_OF_AWARDS = (Award.stream_prefix(), Guidance.stream_prefix(), Cluster.stream_prefix())
 """Begins the streams on which the breaches in the award register depend."""
 _NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE", "DECISION_NOT_TOLD"}
 """What only says that a step is not recorded yet; it is listed after the rest."""
@@ -148,7 +153,7 @@ def _seasons(journal: Journal, events: Sequence[AnyRecorded], cut: Cut) -> Itera
     """Yield the seasons that the events' streams name, and the open ones that they may concern."""
     named = {event.stream.partition("/")[2].partition("/")[0] for event in events}
     of_any = any(event.stream.startswith(_OF_ANY_SEASON) for event in events)
-    for stream, history in journal.below("season/", until=cut).items():
+    for stream, history in journal.below(Season.stream_prefix(), until=cut).items():
         season = Season.folded(stream, history)
         if season.starts_on and (season.code(1) in named or (of_any and not season.closed)):
             yield season
@@ -160,7 +165,7 @@ def _clusters(
     """Return the clusters of a season in which the events may cause findings."""
     members = {
         cluster.code(1): {place.unit for place in places(cluster, season)}
-        for stream, history in journal.below("cluster/", until=cut).items()
+        for stream, history in journal.below(Cluster.stream_prefix(), until=cut).items()
         if (cluster := Cluster.folded(stream, history)).council == season.council
     }
     concerned = {code for event in events for code in _concerned(event, members)}

@@ -12,7 +12,7 @@ from datetime import date
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.award import Award, AwardReviewFlagged
 from ledger.aggregates.dispute import (
     CardHeard,
     DisagreementRaised,
@@ -176,7 +176,7 @@ def digest(file: HearingFile) -> str:
 
 def _about(stream: str, matter: Matter) -> tuple[str, str]:
     season, unit = stream.split("/")[1], matter.unit or matter.raised_by
-    return f"scorecard/{season}/{unit}", f"award/{season}/{unit}"
+    return Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
 
 
 def _sessions(

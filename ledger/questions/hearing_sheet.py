@@ -23,7 +23,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.events import Ballot
 from ledger.aggregates.dispute.hearing import Motion, Vote
-from ledger.aggregates.meeting import MeetingHeld, MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.aggregates.season import Season
@@ -156,11 +156,10 @@ def hearing_sheet(
     (row,) = known.disputes
     cut = Cut(known.as_of.position, valid_on)
     unit = row.unit or row.raised_by
-    of_season = f"season/{season}"
-    streams = stream, card, award = (
-        f"dispute/{season}/{code}", f"scorecard/{season}/{unit}", f"award/{season}/{unit}",
-    )  # fmt: skip
-    histories = ledger.journal.histories([*streams, of_season], cut, whole=True)
+    of_season = Season.stream_id(season)
+    card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
+    stream = Dispute.stream_id(season, code)
+    histories = ledger.journal.histories([stream, card, award, of_season], cut, whole=True)
     state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
     scored = Scorecard.folded(card, histories[card])
     on_card = row.criterion is not None and row.criterion in scored.leaves
@@ -203,8 +202,7 @@ def _line(
 
 def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
     """Return the unit that led the cluster when the disagreement was raised."""
-    stream = f"cluster/{row.cluster}"
-    cluster = Cluster.folded(stream, ledger.journal.history(stream, cut))
+    cluster = ledger.state(Cluster, row.cluster, until=cut)
     return cluster.holder("HEAD", season.within(row.raised_on), season.code(1))
 
 
@@ -316,7 +314,7 @@ def last_session(ledger: Ledger, season: str, cut: Cut | None = None) -> Session
 
 def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
     """Return the council's sessions in the season that name their members, in order."""
-    streams = ledger.journal.streams(f"meeting/{season}/", cut)
+    streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     held = [
         SessionView(
             code=recorded.stream.rpartition("/")[2],

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
+from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -83,7 +84,7 @@ def history(
     It contains names of persons only if the caller may see them.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(f"season/{season}", Cut(cut.position)):
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
         raise unknown_season(ledger, season)
     entries = history_entries(ledger, season, unit, cut, to)
     return History(as_of=cut_view(at), valid_on=valid_on, season=season, unit=unit, entries=entries)

@@ -11,6 +11,7 @@ from ledger.aggregates.inquiry import (
     ReasonVolunteered,
     days_late,
 )
+from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -57,9 +58,9 @@ def inquiries(
 
     Unknown: there was no such season by then.
     """
-    streams = ledger.journal.streams(f"inquiry/{season}/")
+    streams = ledger.journal.streams(Inquiries.stream_prefix(season))
     histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
-    if not ledger.journal.history(f"season/{season}", Cut(at.position)):
+    if not ledger.journal.history(Season.stream_id(season), Cut(at.position)):
         raise unknown_season(ledger, season)
     valid = sorted((r for h in histories.values() for r in standing(h)), key=lambda r: r.position)
     answers: dict[int, list[AnyRecorded]] = {}
@@ -112,7 +113,7 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
 
     def ask() -> dict[str, list[OpenInquiry]]:
         found: dict[str, list[OpenInquiry]] = {}
-        for stream, history in ledger.journal.below("inquiry/").items():
+        for stream, history in ledger.journal.below(Inquiries.stream_prefix()).items():
             state = Inquiries.folded(stream, history)
             found[state.code(2)] = found.get(state.code(2), []) + [
                 OpenInquiry(state.code(1), position, about, due)

@@ -105,7 +105,7 @@ def leadership(
     Vacancies are told up to the day asked for with `valid_on`, else up to the day of the cut.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    stream = f"cluster/{cluster}"
+    stream = Cluster.stream_id(cluster)
     history = ledger.journal.history(stream, cut)
     state = Cluster.folded(stream, history)
     if state.from_day is None:
@@ -272,7 +272,7 @@ def _last(found: Iterator[AnyRecorded]) -> AnyRecorded | None:
 
 def _seasons(ledger: Ledger, state: Cluster, cut: Cut) -> list[Season]:
     """Return the seasons of the cluster's council, earliest first."""
-    streams = ledger.journal.streams("season/", cut)
+    streams = ledger.journal.streams(Season.stream_prefix(), cut)
     found = [Season.folded(s, history) for s, history in ledger.journal.each(streams, cut)]
     of_council = [s for s in found if s.council == state.council and s.starts_on is not None]
     return sorted(of_council, key=lambda s: (s.starts_on or date.min, s.stream))
@@ -282,6 +282,6 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
     """Return the names of all units that ever led the cluster or had a delegation, by code."""
     units = {t.what.unit for t in state.leadership.terms}
     units |= {u for d in state.delegations.rows for u in (d.what.head, d.what.deputy)}
-    histories = ledger.journal.histories([f"unit/{u}" for u in sorted(units)], cut)
+    histories = ledger.journal.histories([Unit.stream_id(u) for u in sorted(units)], cut)
     found = {s.partition("/")[2]: Unit.folded(s, h).names for s, h in histories.items()}
     return {u: found[u] or Names().borne(u, date.min) for u in units}

@@ -6,7 +6,8 @@ The whole season is read from the first such event on, because any stream may de
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut, Journal
@@ -68,7 +69,7 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     if not begins:
         return LeftOut()
     kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
-    clusters = journal.streams("cluster/", cut)
+    clusters = journal.streams(Cluster.stream_prefix(), cut)
     streams = dict.fromkeys([*kinds, *clusters, *(r.stream for r in named)])
     events = journal.later(list(streams), min(begins) - _ACT, Cut(cut.position))
     outcome = consequences(events, there | citing, papers)
@@ -91,7 +92,7 @@ def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
     for decision in scenario.decisions:
         if not isinstance(decision, WithdrawReprimand):
             continue
-        stream = f"reprimand/{scenario.season}/{decision.batch}"
+        stream = ReprimandBatch.stream_id(scenario.season, decision.batch)
         brought = [r for r in journal.history(stream, cut) if _brings(r, decision.document)]
         if not brought:
             raise Unknown(f"không có văn bản {decision.document} trong đợt {decision.batch}")
@@ -103,7 +104,7 @@ def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut
     """Yield the changes of points whose only ground is that they cite one of these documents."""
     for (_, code), position in papers.items():
         (paper,) = [one for one in journal.at(position).facts.documents if one.code == code]
-        cards = journal.histories([f"scorecard/{season}/{unit}" for unit in paper.units], cut)
+        cards = journal.histories([Scorecard.stream_id(season, unit) for unit in paper.units], cut)
         for stream, history in cards.items():
             facts = {recorded.position: recorded.facts for recorded in history}
             for cost in deductions(Scorecard.folded(stream, history), paper.document, ()):

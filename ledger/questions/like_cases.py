@@ -5,7 +5,7 @@ from datetime import date
 
 from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.dispute.terms import OUTCOMES
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.events import standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -37,7 +37,9 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     A criterion is the same if it has the same name: its code may be another one in another cluster
     or year.
     """
-    histories = ledger.journal.histories(ledger.journal.streams("dispute/", cut), cut, whole=True)
+    histories = ledger.journal.histories(
+        ledger.journal.streams(Dispute.stream_prefix(), cut), cut, whole=True
+    )
     mine = Dispute.folded(stream, histories[stream])
     if mine.matter is None or mine.matter.criterion is None:
         return ()
@@ -83,7 +85,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
 
 def _criterion(ledger: Ledger, dispute: str, matter: Matter, cut: Cut) -> str:
     """Return the name of a disputed criterion in its own table; its code where that is unknown."""
-    card = f"scorecard/{dispute.split('/')[1]}/{matter.unit or matter.raised_by}"
+    card = Scorecard.stream_id(dispute.split("/")[1], matter.unit or matter.raised_by)
     for recorded in reversed(ledger.journal.histories([card], cut)[card]):
         facts = recorded.facts
         if isinstance(facts, SelfScoreSubmitted):

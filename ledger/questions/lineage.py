@@ -87,7 +87,7 @@ def lineage(
 ) -> Lineage:
     """Return the lineage of a unit or body. Unknown: neither had this code by then."""
     cut, _ = ledger.cut(as_of, valid_on)
-    if ledger.journal.history(f"unit/{code}", cut):
+    if ledger.journal.history(Unit.stream_id(code), cut):
         return unit_lineage(ledger, code, as_of=as_of, valid_on=valid_on)
     return body_lineage(ledger, code, as_of=as_of, valid_on=valid_on)
 
@@ -142,7 +142,9 @@ def _folded(
     """Return all units and bodies known by then, and all successions between them."""
     states: dict[str, Organisation] = {}
     arrows: dict[tuple[str, str, date], _Arrow] = {}
-    streams = ledger.journal.streams("unit/" if kind is Unit else "body/", cut)
+    streams = ledger.journal.streams(
+        Unit.stream_prefix() if kind is Unit else Body.stream_prefix(), cut
+    )
     for stream, history in ledger.journal.each(streams, cut):
         state = kind.folded(stream, history)
         own = state.code(1)

@@ -18,6 +18,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
 from ledger.questions.calendar import clusters_of
@@ -121,7 +122,7 @@ def _became(row: DisputeRow) -> str:
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     """Return a unit's own card as it is now. Unknown: there is no such season."""
     cut, at = ledger.cut(None)
-    own, of_season = f"scorecard/{season}/{unit}", f"season/{season}"
+    own, of_season = Scorecard.stream_id(season, unit), Season.stream_id(season)
     histories = ledger.journal.histories([own, of_season], cut, whole=True)
     if not histories[of_season]:
         raise unknown_season(ledger, season)

@@ -54,8 +54,10 @@ class PartyBases:
         return self._ledger.kept.answer(_RESTS_ON, key, self._read, at=self.cut.position)
 
     def _read(self) -> tuple[Season, list[PartyOrganisation]]:
-        of_season = f"season/{self._season}"
-        histories = self._ledger.journal.below(of_season, "party-organisation/", until=self.cut)
+        of_season = Season.stream_id(self._season)
+        histories = self._ledger.journal.below(
+            of_season, PartyOrganisation.stream_prefix(), until=self.cut
+        )
         year = Season.folded(of_season, histories.get(of_season, ()))
         return year, [
             PartyOrganisation.folded(s, h) for s, h in histories.items() if s.startswith("party")

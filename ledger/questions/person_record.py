@@ -27,7 +27,7 @@ class PersonView(Answer):
 def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY) -> PersonView:
     """Return what is recorded of a person. Unknown: nothing was by the point in time."""
     cut, at = ledger.cut(as_of)
-    stream = f"role/{code(who)}"
+    stream = RoleBinding.stream_id(code(who))
     history = ledger.journal.history(stream, Cut(cut.position))
     with ledger.glancing() as connection:
         naming = [

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from ledger.actors import Role
-from ledger.aggregates.name_register import ERASED
+from ledger.aggregates.name_register import ERASED, NameRegister
 from ledger.aggregates.role_binding import Held
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
@@ -73,7 +73,7 @@ def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
     """Return the names that a council's register holds, by reference, if they may be seen."""
     if not to.sees(council):
         return {}
-    history = ledger.journal.history(f"name-register/{council}")
+    history = ledger.journal.history(NameRegister.stream_id(council))
     persons = {person for recorded in history if (person := reference(recorded))}
     held = ledger.names(council, [*persons])
     return {person: one.name for person, one in sorted(held.items()) if one.name}
@@ -87,7 +87,5 @@ def _councils(ledger: Ledger, streams: Iterable[str]) -> dict[str, str | None]:
         if kind == "name-register":
             found[stream] = code
             continue
-        season = f"season/{code}"
-        history = ledger.journal.histories([season])[season]
-        found[stream] = Season.folded(season, history).council or None
+        found[stream] = ledger.state(Season, code).council or None
     return found

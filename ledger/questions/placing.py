@@ -41,13 +41,11 @@ class Placings:
 
     @cached_property
     def _year(self) -> Season:
-        stream = f"season/{self._season}"
-        return Season.folded(stream, self._ledger.journal.history(stream, Cut(self._cut.position)))
+        return self._ledger.state(Season, self._season, until=Cut(self._cut.position))
 
     @cached_property
     def _members(self) -> Mapping[str, list[str]]:
-        histories = self._ledger.journal.below("cluster/", until=Cut(self._cut.position))
-        clusters = (Cluster.folded(stream, history) for stream, history in histories.items())
+        clusters = self._ledger.states(Cluster, until=Cut(self._cut.position)).values()
         return {
             cluster.code(1): [
                 unit for unit, left in places(cluster, self._year, self._cut.valid_on) if not left

@@ -11,6 +11,7 @@ from datetime import date
 from itertools import chain
 from operator import attrgetter, itemgetter
 
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import batch_named
 from ledger.events import viet_stream
@@ -106,7 +107,7 @@ def _code_alone(found: re.Match[str], names: NamesView) -> str:
 
 def _with_its_kind(ledger: Ledger, kind: str, code: str) -> str:
     if kind == "tổ chức đảng":
-        history = ledger.journal.history(stream := f"party-organisation/{code}")
+        history = ledger.journal.history(stream := PartyOrganisation.stream_id(code))
         return f"{kind} {PartyOrganisation.folded(stream, history).name or code}"
     if kind.lower() == "quy định":
         with suppress(Unknown):
@@ -124,7 +125,7 @@ def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
 
     def listed() -> dict[str, list[tuple[date, str]]]:
         names = defaultdict(list)
-        issued = chain.from_iterable(ledger.journal.below("guidance/").values())
+        issued = chain.from_iterable(ledger.journal.below(Guidance.stream_prefix()).values())
         for recorded in sorted(issued, key=attrgetter("on")):
             for item in getattr(recorded.facts, "dossier_items", ()):
                 names[item.code].append((recorded.on, item.name))

@@ -106,7 +106,13 @@ def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork
     with ledger.glancing() as connection:
         names = dict(connection.execute(_PLACES, ([one.body for one in held],)).fetchall())
         known = [
-            Season(stream=f"season/{code}", council=of, starts_on=first, ends_on=last, closed=over)
+            Season(
+                stream=Season.stream_id(code),
+                council=of,
+                starts_on=first,
+                ends_on=last,
+                closed=over,
+            )
             for code, of, first, last, over in connection.execute(_SEASONS, (on,))
         ]
     seasons = [s for s in known if s.code(1) == asked] or _in_work(known)
@@ -153,8 +159,7 @@ def _of_unit(
         if (cluster := belongs_to(own, on, season))
     }
     for cluster in dict.fromkeys(clusters.values()):
-        stream = f"cluster/{cluster}"
-        state = Cluster.folded(stream, ledger.journal.histories([stream])[stream])
+        state = ledger.state(Cluster, cluster)
         there = [season for season, of in clusters.items() if of == cluster]
         for role, leads in _LEADS.items():
             if led := tuple(s for s in there if state.holder(leads, on, s) == member.body):

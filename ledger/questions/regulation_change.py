@@ -98,12 +98,12 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
         return None
     season = Season.folded(events[0].stream, ledger.journal.history(events[0].stream))
     code = season.code(1)
-    cards = [Scorecard.folded(*one) for one in ledger.journal.below(f"scorecard/{code}/").items()]
+    cards = [*ledger.states(Scorecard, code).values()]
     before = ledger.regulations.of(season, adopted.from_day)
     after = ledger.regulations.by_id(adopted.regulation)
     if not (season.regulations or cards) or before.id == after.id:
         return None
-    awards = ledger.journal.below(f"award/{code}/")
+    awards = ledger.journal.below(Award.stream_prefix(code))
     other_scale: dict[str, list[str]] = {}
     for card in cards:
         if card.scale != Scale.under(after.scale, card.scale.total, card.scale.caps):

@@ -246,7 +246,7 @@ def _reprimand_view(
 ) -> ReprimandView:
     """Return the state of one document for one unit."""
     (at, ever), (unit, belongs), (cards, states) = paper, whose, of_cards
-    stream = own = f"scorecard/{belongs}/{unit}"
+    stream = own = Scorecard.stream_id(belongs, unit)
     for other in states:
         if other.endswith(f"/{unit}") and states[other].applied(at):
             stream = other

@@ -8,9 +8,11 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.conduct import ShortcomingFound
+from ledger.aggregates.conduct import Conduct, ShortcomingFound
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -45,16 +47,16 @@ def reprimands(
     """
     cut, at = ledger.cut(as_of, valid_on)
     journal, known = ledger.journal, Cut(cut.position)
-    of_seasons = journal.below("season/", until=known)
+    of_seasons = journal.below(Season.stream_prefix(), until=known)
     seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in of_seasons.items()}
     if season not in seasons or seasons[season].starts_on is None:
         raise unknown_season(ledger, season, "season")
     here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
     among = _among(ledger, seasons[season], cluster, unit, cut)
-    batches = journal.below(*(f"reprimand/{c}/" for c in here), until=cut)
+    batches = journal.below(*(ReprimandBatch.stream_prefix(c) for c in here), until=cut)
     named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
     units = named if among is None else named & among
-    cards = journal.histories([f"scorecard/{c}/{u}" for c in here for u in sorted(units)], cut)
+    cards = journal.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)], cut)
     states = reprimand_states(batches, cards, here)
     return Reprimands(
         as_of=cut_view(at),
@@ -89,12 +91,14 @@ def reprimands_of_card(
     }
     others = sorted(here.keys() - {season})
     if others:
-        batches |= ledger.journal.below(*(f"reprimand/{c}/" for c in others), until=cut)
+        batches |= ledger.journal.below(
+            *(ReprimandBatch.stream_prefix(c) for c in others), until=cut
+        )
     if not any(unit in r.facts.concerns() for history in batches.values() for r in history):
         return ()
-    cards: dict[str, Sequence[AnyRecorded]] = {f"scorecard/{season}/{unit}": card}
+    cards: dict[str, Sequence[AnyRecorded]] = {Scorecard.stream_id(season, unit): card}
     if others:
-        cards |= ledger.journal.histories([f"scorecard/{c}/{unit}" for c in others], cut)
+        cards |= ledger.journal.histories([Scorecard.stream_id(c, unit) for c in others], cut)
     states = reprimand_states(batches, cards, here)
     return tuple(r for r in states if r.unit == unit and season in {r.belongs_to, r.season})
 
@@ -110,13 +114,12 @@ def _among(
     known = Cut(cut.position)
     among: set[str] | None = None
     if cluster is not None:
-        stream = f"cluster/{cluster}"
-        state = Cluster.folded(stream, ledger.journal.histories([stream], known)[stream])
+        state = ledger.state(Cluster, cluster, until=known)
         if state.from_day is None:
             raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
         among = {p.unit for p in places(state, season, cut.valid_on)}
     if unit is not None:
-        if not ledger.journal.histories([f"unit/{unit}"], known)[f"unit/{unit}"]:
+        if not ledger.journal.histories([Unit.stream_id(unit)], known)[Unit.stream_id(unit)]:
             raise Unknown(f"không có đơn vị {unit}", field="unit")
         among = {unit} if among is None else among & {unit}
     return among
@@ -130,7 +133,7 @@ def double_effects(
     `among`: of these findings only.
     """
     journal, known = ledger.journal, Cut(cut.position)
-    conduct, at = f"conduct/{season}/{unit}", f"scorecard/{season}/{unit}"
+    conduct, at = Conduct.stream_id(season, unit), Scorecard.stream_id(season, unit)
     own = journal.histories([conduct, at], cut)
     findings = [
         r
@@ -140,10 +143,10 @@ def double_effects(
     if not findings:
         return {}
     card = Scorecard.folded(at, own[at])
-    seasons = journal.below("season/", until=known)
+    seasons = journal.below(Season.stream_prefix(), until=known)
     states = [Season.folded(s, h) for s, h in seasons.items()]
     council = next((s.council for s in states if s.code(1) == season), "")
-    of_council = [f"reprimand/{s.code(1)}/" for s in states if s.council == council]
+    of_council = [ReprimandBatch.stream_prefix(s.code(1)) for s in states if s.council == council]
     batches = [batch_known(s, h) for s, h in journal.below(*of_council, until=cut).items()]
     named = sorted({p for r in findings for p in r.facts.relies_on})
     grounds = {r.position: r for r in journal.chosen(named)}

@@ -67,24 +67,24 @@ def resting(
     found: dict[int, ExclusionCause] = {}
     cards: dict[str, tuple[_Path, _Path]] = {}
     for stream, history in histories.items():
-        if stream.startswith("scorecard/"):
+        if Scorecard.owns(stream):
             cards[stream] = _path(stream, history, ()), _path(stream, history, out)
             for recorded in standing(history, out):
                 lines = _lines(recorded)
                 left = _left(history, out, recorded)
                 found |= _differing(recorded, *cards[stream], lines, left)
                 found |= _summing(recorded, *cards[stream], left, out)
-        elif stream.startswith("party-rating/"):
+        elif PartyRating.owns(stream):
             found |= _ratings(stream, history, out)
     for recorded in standing(list(raised), out):
         facts, season = recorded.facts, recorded.stream.split("/")[1]
         if isinstance(facts, PartyRatingRecorded | PartyRatingRevised):
-            organisation = f"party-organisation/{recorded.stream.split('/')[2]}"
+            organisation = PartyOrganisation.stream_id(recorded.stream.split("/")[2])
             of_it = histories.get(organisation, ())
             found = {**_uncovered(recorded, organisation, of_it, out), **found}
         if not isinstance(facts, DisagreementRaised) or facts.figure is None:
             continue
-        of, criterion = f"scorecard/{season}/{facts.matter.unit}", facts.matter.criterion
+        of, criterion = Scorecard.stream_id(season, facts.matter.unit), facts.matter.criterion
         if of in cards and criterion:
             left = _left(histories[of], out, recorded)
             found |= _differing(recorded, *cards[of], [(criterion, Layer.COUNCIL)], left)

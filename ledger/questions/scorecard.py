@@ -7,11 +7,13 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import VIET_REWARDED, CriteriaSetIssued, RewardedFact
+from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.scorecard import (
     LOCKED,
     CouncilScoreDetermined,
     LineRecomputed,
     RecomputationFlagged,
+    Scorecard,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.season import Season
@@ -156,7 +158,7 @@ def card(
     ledger: Ledger, season: str, unit: str, as_of: Moment, valid_on: date | None, *, whole: bool
 ) -> CardHistory:
     """Return a card at a point in time. Unknown: nothing was recorded of it by then."""
-    stream, evidence = f"scorecard/{season}/{unit}", f"evidence/{season}/{unit}"
+    stream, evidence = Scorecard.stream_id(season, unit), Evidence.stream_id(season, unit)
     streams = [stream, evidence] if whole else [stream]
     histories, cut, at = ledger.histories(streams, as_of, valid_on, whole=whole)
     history, handed = histories[stream], histories.get(evidence, ())
@@ -169,7 +171,7 @@ def cards(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
 ) -> dict[str, CardHistory]:
     """Return the cards of those units that had one by then, all read at one point in time."""
-    streams = {f"scorecard/{season}/{unit}": unit for unit in units}
+    streams = {Scorecard.stream_id(season, unit): unit for unit in units}
     histories, cut, at = ledger.histories([*streams], as_of, valid_on, whole=True)
     return {
         streams[stream]: _with_criteria(ledger, CardHistory(history, at, cut, "", None))
@@ -193,14 +195,14 @@ def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
 
 def _no_card(ledger: Ledger, season: str, unit: str) -> Unknown:
     """Return that there is no such season, unit or card, or was no card at the cut asked for."""
-    if not ledger.journal.history(f"season/{season}"):
+    if not ledger.journal.history(Season.stream_id(season)):
         return Unknown(f"không có năm thi đua {season}")
-    registered = ledger.journal.history(f"unit/{unit}")
+    registered = ledger.journal.history(Unit.stream_id(unit))
     if not registered:
         return Unknown(f"không có đơn vị {unit}")
-    name = Unit.folded(f"unit/{unit}", registered).names.last
+    name = Unit.folded(Unit.stream_id(unit), registered).names.last
     says = f"chưa có phiếu chấm điểm của đơn vị {unit} ({name}) trong năm thi đua {season}"
-    entered = ledger.journal.history(f"scorecard/{season}/{unit}")
+    entered = ledger.journal.history(Scorecard.stream_id(season, unit))
     if not entered:
         return Unknown(says)
     first = entered[0]
@@ -223,9 +225,7 @@ def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
     """Return a card's answer with the clause by which totals were cut to the scale, if one was."""
     if of.uncut is None:
         return of
-    stream = f"season/{of.season}"
-    history = ledger.journal.histories([stream], Cut(of.as_of.position))[stream]
-    season = Season.folded(stream, history)
+    season = ledger.state(Season, of.season, until=Cut(of.as_of.position))
     rules = ledger.regulations.of(season, season.within(of.valid_on or date.max))
     return of.model_copy(update={"scale": scale_cut(rules, of.card_scale)})
 
@@ -235,7 +235,7 @@ _NO_CARD = ("EMPTY", None, None, None, None, None, None)
 
 def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | None) -> ScorecardView:
     """Return the view of a card."""
-    stream = f"scorecard/{season}/{unit}"
+    stream = Scorecard.stream_id(season, unit)
     rows = in_memory(CardDraft, stream, of.history)
     stage, *sums, figure, layer = (rows["score"][season, unit] if rows["score"] else _NO_CARD)[:7]
     due = _due(of.history) if stage in LOCKED else {}

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Literal
 
+from ledger.aggregates.season import Season
 from ledger.code_names import name_codes
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -80,7 +81,7 @@ def season_duties(
     today = ledger.today()
     on = valid_on or min(before or today, today)
     cut, at = ledger.cut(as_of, on if on < today or valid_on else None)
-    if not ledger.journal.history(f"season/{season}", Cut(cut.position)):
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
         raise unknown_season(ledger, season)
     years = list(duties_by_cluster(ledger, season, cut, on))
     rows = not_in_time({cluster: duties for cluster, _, duties in years}, on, before)

@@ -33,5 +33,4 @@ def season_years(ledger: Ledger, season: str) -> tuple[int, ...]:
 
 
 def _season(ledger: Ledger, season: str) -> Season:
-    stream = f"season/{season}"
-    return Season.folded(stream, ledger.journal.history(stream))
+    return ledger.state(Season, season)

@@ -56,7 +56,7 @@ def season_overview(
 ) -> SeasonOverview:
     """Return the standings of every cluster. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    known, stream = Cut(cut.position), f"season/{season}"
+    known, stream = Cut(cut.position), Season.stream_id(season)
     year = Season.folded(stream, ledger.journal.history(stream, known))
     if year.starts_on is None or year.ends_on is None:
         raise unknown_season(ledger, season)
@@ -64,7 +64,9 @@ def season_overview(
     rules = ledger.regulations.of(year, day)
     clusters = {
         stream.partition("/")[2]: (cluster, members)
-        for stream, history in sorted(ledger.journal.below("cluster/", until=known).items())
+        for stream, history in sorted(
+            ledger.journal.below(Cluster.stream_prefix(), until=known).items()
+        )
         if (cluster := Cluster.folded(stream, history)).council == year.council
         and (members := places(cluster, year, valid_on))
     }

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from ledger.aggregates.evidence import EvidenceProvided
+from ledger.aggregates.evidence import Evidence, EvidenceProvided
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT
 from ledger.aggregates.season import Season
@@ -60,15 +60,14 @@ class SelfScoring(Answer):
 def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
     """Return what is known for a unit's self-score now. Unknown: there is no such season."""
     cut, at = ledger.cut(None)
-    of_seasons = ledger.journal.below("season/", until=cut)
-    seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in of_seasons.items()}
+    seasons = ledger.states(Season, until=cut)
     if season not in seasons or seasons[season].starts_on is None:
         raise unknown_season(ledger, season, "season")
     before = season_before(seasons, season, timedelta(days=366))
     cluster, duties = _duties(ledger, season, unit)
     own = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
     others = [d for d in duties if d is not own]
-    evidence = f"evidence/{season}/{unit}"
+    evidence = Evidence.stream_id(season, unit)
     return SelfScoring(
         as_of=cut_view(at),
         season=season,
@@ -115,9 +114,7 @@ def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[Du
 
 
 def _card(ledger: Ledger, season: str, unit: str, cut: Cut) -> Scorecard:
-    stream = f"scorecard/{season}/{unit}"
-    history = ledger.journal.histories([stream], cut)[stream]
-    return Scorecard.folded(stream, history)
+    return ledger.state(Scorecard, season, unit, until=cut)
 
 
 def _handed(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.events import AnyRecorded
@@ -157,7 +158,7 @@ def standings(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Standings:
     """Return a cluster's standings. Unknown: there was no such season or cluster by then."""
-    streams = [f"season/{season}", f"cluster/{cluster}"]
+    streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
     histories, cut, at = ledger.histories(streams, as_of)
     of_season, of_cluster = histories.values()
     if not of_season:
@@ -298,12 +299,12 @@ def scores_at(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> di
 def _then(
     ledger: Ledger, season: str, members: Sequence[MemberPlace], cut: Cut
 ) -> dict[str, Score]:
-    streams = [f"scorecard/{season}/{unit}" for unit, _ in members]
+    streams = [Scorecard.stream_id(season, unit) for unit, _ in members]
     return scores_of(ledger.journal.each(streams, cut))
 
 
 def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut, day: date) -> dict[str, str]:
-    streams = [f"unit/{unit}" for unit, _ in members]
+    streams = [Unit.stream_id(unit) for unit, _ in members]
     histories = ledger.journal.each(streams, cut)
     return {s.partition("/")[2]: Unit.folded(s, events).names.on(day) for s, events in histories}
 

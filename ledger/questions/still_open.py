@@ -48,17 +48,17 @@ def standing_open(
     """Return what is still open of units and bodies that ended, each with its owner."""
     if not ended:
         return
-    for cluster in _states(ledger, Cluster, "cluster/", cut):
+    for cluster in _states(ledger, Cluster, Cluster.stream_prefix(), cut):
         yield from _open_in_cluster(cluster, ended)
     for body in organisations:
         yield from _open_to_councils(body, ended)
-    for council in _states(ledger, Council, "council/", cut):
+    for council in _states(ledger, Council, Council.stream_prefix(), cut):
         for b in _beyond(council.bodies, ended, str):
             says = f"còn làm Thường trực {council.name} {b.days()}"
             yield b.what, _open("COUNCIL", council.stream, says, b)
-    for organisation in _states(ledger, PartyOrganisation, "party-organisation/", cut):
+    for organisation in _states(ledger, PartyOrganisation, PartyOrganisation.stream_prefix(), cut):
         yield from _open_in_party(organisation, ended)
-    for person in _states(ledger, RoleBinding, "role/", cut):
+    for person in _states(ledger, RoleBinding, RoleBinding.stream_prefix(), cut):
         for held in _beyond(person.bindings, ended, lambda held: held.body):
             role = held.what.role.viet
             says = f"người {person.code(1)} còn giữ vai trò {role} {held.days()}"
@@ -92,8 +92,12 @@ def _open_cards(
     ledger: Ledger, ended: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
     """Return the cards of units that ended, in seasons that are not closed."""
-    seasons = [s for s in _states(ledger, Season, "season/", cut) if s.starts_on and not s.closed]
-    cards = [f"scorecard/{s.code(1)}/{unit}" for s in seasons for unit in ended]
+    seasons = [
+        s
+        for s in _states(ledger, Season, Season.stream_prefix(), cut)
+        if s.starts_on and not s.closed
+    ]
+    cards = [Scorecard.stream_id(s.code(1), unit) for s in seasons for unit in ended]
     for stream, history in ledger.journal.histories(cards, cut).items():
         card = Scorecard.folded(stream, history)
         if history and card.stage is not CardStage.CLOSED:

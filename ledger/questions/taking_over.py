@@ -89,7 +89,7 @@ def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> Ow
 
     Of the file's own names only that of the body above is kept, if the ledger knows none.
     """
-    councils = [Council.folded(s, past) for s, past in ledger.journal.below("council/").items()]
+    councils = [*ledger.states(Council).values()]
     meant = [one for one in councils if council in {None, one.code(1)}]
     names: dict[NamedBody, str] = {"CITY": rules.names["CITY"]} if "CITY" in rules.names else {}
     names |= registered_names(ledger, meant[0] if len(meant) == 1 else None)

@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from ledger.actors import Actor, Role
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.award.wording import recorded_names
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
 from ledger.aggregates.scorecard import (
     TAKES,
@@ -97,7 +99,9 @@ def _criteria(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
 
 
 def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
-    return any(map(standing, ledger.journal.below(f"criteria/{season}/{cluster}/").values()))
+    return any(
+        map(standing, ledger.journal.below(CriteriaSet.stream_prefix(season, cluster)).values())
+    )
 
 
 def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
@@ -111,8 +115,7 @@ def _self_score(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield a unit's self-score, from the day that there are criteria until it is sent."""
     if by.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
         return
-    stream = f"scorecard/{season}/{by.body}"
-    stage = Scorecard.folded(stream, ledger.journal.history(stream)).stage
+    stage = ledger.state(Scorecard, season, by.body).stage
     if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
         for cluster in _of_role(ledger, season, by):
             if _has_criteria(ledger, season, cluster):
@@ -133,7 +136,10 @@ def _closing(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
     if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
         return
-    rules, below = rules_at_hand(ledger, season), ledger.journal.below(f"meeting/{season}/")
+    rules, below = (
+        rules_at_hand(ledger, season),
+        ledger.journal.below(Meeting.stream_prefix(season)),
+    )
     meetings = [Meeting.folded(stream, history) for stream, history in below.items()]
     for cluster in _of_role(ledger, season, by):
         stages = {*stages_in(ledger, season, cluster).values()}
@@ -175,8 +181,7 @@ def _card_in_review(ledger: Ledger, season: str, by: Actor) -> Scorecard | None:
     """Return the card of a member's unit while it is reviewed, or waits for the meeting."""
     if by.role is not Role.MEMBER:
         return None
-    stream = f"scorecard/{season}/{by.body}"
-    card = Scorecard.folded(stream, ledger.journal.history(stream))
+    card = ledger.state(Scorecard, season, by.body)
     return card if card.stage in _IN_REVIEW else None
 
 
@@ -185,7 +190,7 @@ def _meetings(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     if by.role not in {Role.STANDING_BODY, Role.HEAD}:
         return
     clusters, wanted, says, act = _of_role(ledger, season, by), *_WORDS_ON_MEETINGS[by.role]
-    for stream, history in ledger.journal.below(f"meeting/{season}/").items():
+    for stream, history in ledger.journal.below(Meeting.stream_prefix(season)).items():
         meeting, last = Meeting.folded(stream, history), standing(history)[-1:]
         if (
             last
@@ -265,7 +270,7 @@ def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         return
     rules = rules_at_hand(ledger, season)
     asked = rules.asks_for("award.quota") and not any(award.is_limited for award in rules.awards)
-    if asked and not standing(ledger.journal.history(f"guidance/{season}")):
+    if asked and not standing(ledger.journal.history(Guidance.stream_id(season))):
         yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
 
 
@@ -411,7 +416,7 @@ def _doubtful(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         return
     found: dict[Level, list[str]] = {}
     names: dict[Level, str] = {}
-    for stream, history in ledger.journal.below(f"award/{season}/").items():
+    for stream, history in ledger.journal.below(Award.stream_prefix(season)).items():
         for level, decision in Award.folded(stream, history).decisions.items():
             if decision.stands and decision.flags:
                 names |= recorded_names(history)

@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, cut_view, unknown_season
 from ledger.refusals import Unknown
@@ -30,15 +31,14 @@ class UnitCriteria(NamedTuple):
 def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
     """Return a unit's criteria. Unknown: no such season or unit, or no criteria issued for it."""
     cut, at = ledger.cut(None)
-    if not ledger.journal.history(f"season/{season}", cut):
+    if not ledger.journal.history(Season.stream_id(season), cut):
         raise unknown_season(ledger, season)
     with ledger.reading() as connection:
         found = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
     if found is None:
         raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
     (cluster,) = found
-    histories = ledger.journal.below(f"criteria/{season}/{cluster}/", until=cut)
-    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
+    sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
     if not covering:
         raise Unknown(f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}")

@@ -11,9 +11,10 @@ from typing import Any, NamedTuple, TypeVar
 
 from ledger.actors import Actor, Role
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.conduct import ShortcomingFound
+from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.party_rating import PartyRatingRecorded
+from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, Figure, Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded, Event, State, standing
@@ -151,7 +152,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     if not (scenario.without or scenario.decisions or scenario.regulation):
         raise Refused("chưa nêu giả định nào: bỏ sự kiện, thêm quyết định hoặc quy định khác")
     known = _Known(ledger, Cut(cut.position))
-    season = known.state(Season, f"season/{scenario.season}")
+    season = known.state(Season, Season.stream_id(scenario.season))
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
     other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
@@ -217,7 +218,7 @@ def _rosters(
     A unit's clusters are those that the memberships known at the cut say, with the events or
     without them.
     """
-    streams = known.ledger.journal.streams("cluster/", known.cut)
+    streams = known.ledger.journal.streams(Cluster.stream_prefix(), known.cut)
     histories = known.ledger.journal.histories(streams, known.cut)
     was, would = (
         {s.partition("/")[2]: Cluster.folded(s, h, without) for s, h in histories.items()}
@@ -260,10 +261,10 @@ def _units(known: _Known, scenario: Scenario, left_out: Iterable[AnyRecorded]) -
                 matter = _dispute(known, scenario.season, code).matter
                 units += matter.parties if matter else ()
             case WithdrawReprimand(batch=batch):
-                for recorded in known.history(f"reprimand/{scenario.season}/{batch}"):
+                for recorded in known.history(ReprimandBatch.stream_id(scenario.season, batch)):
                     units += recorded.facts.concerns()
     if not units and scenario.regulation:
-        cards = known.ledger.journal.streams(f"scorecard/{scenario.season}/", known.cut)
+        cards = known.ledger.journal.streams(Scorecard.stream_prefix(scenario.season), known.cut)
         units = [stream.rpartition("/")[2] for stream in cards]
     elif not units:
         raise Unknown("giả định không liên quan tới đơn vị nào")
@@ -271,7 +272,7 @@ def _units(known: _Known, scenario: Scenario, left_out: Iterable[AnyRecorded]) -
 
 
 def _dispute(known: _Known, season: str, code: str) -> Dispute:
-    dispute = known.state(Dispute, f"dispute/{season}/{code}")
+    dispute = known.state(Dispute, Dispute.stream_id(season, code))
     if not dispute.version:
         raise Unknown(f"không có ý kiến khác nhau mang mã {code}")
     return dispute
@@ -314,7 +315,7 @@ def _event(
             )
             return _event(known, season, line, histories)
         case SetLine(unit=unit, criterion=criterion, points=points):
-            stream = f"scorecard/{season}/{unit}"
+            stream = Scorecard.stream_id(season, unit)
             card = Scorecard.folded(stream, histories.get(stream, ()))
             if criterion not in card.leaves:
                 raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
@@ -335,10 +336,10 @@ def _event(
                 covers=(unit,),
                 document=_PAPER,
             )
-            return f"party-rating/{season}/gia-dinh-{unit}", rating
+            return PartyRating.stream_id(season, f"gia-dinh-{unit}"), rating
         case FindShortcoming(unit=unit, shortcoming=kind):
             found = ShortcomingFound(code="gia-dinh", kind=kind, document=_PAPER)
-            return f"conduct/{season}/{unit}", found
+            return Conduct.stream_id(season, unit), found
         case WithdrawReprimand():
             return "", None
 
@@ -369,7 +370,7 @@ def _outcomes(
 ) -> _Outcomes:
     """Return the verdicts, grades and places of units and clusters in one world."""
     histories, rules = world.histories, world.rules
-    scores = scores_of((s, h) for s, h in histories.items() if s.startswith("scorecard/"))
+    scores = scores_of((s, h) for s, h in histories.items() if Scorecard.owns(s))
     cases = {}
     for unit in units:
         of = case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, world.on)

@@ -11,6 +11,7 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import (
     AttendanceDetailed,
     Meeting,
@@ -133,7 +134,11 @@ def year(
 ) -> YearView:
     """Return a cluster's year. Unknown: there was no such season or cluster by then."""
     known, at = ledger.cut(as_of, valid_on)
-    streams = [f"season/{season}", f"cluster/{cluster}", f"year/{season}/{cluster}"]
+    streams = [
+        Season.stream_id(season),
+        Cluster.stream_id(cluster),
+        ClusterYear.stream_id(season, cluster),
+    ]
     of_season, of_cluster, of_year = _histories(ledger, streams, known).values()
     if not of_season:
         raise unknown_season(ledger, season)
@@ -204,10 +209,10 @@ def _outcomes(
 ) -> dict[str, list[_Outcome]]:
     """Return the events that resulted from each meeting, by the meeting's stream."""
     streams = [
-        f"cluster/{cluster}",
-        f"year/{season}/{cluster}",
+        Cluster.stream_id(cluster),
+        ClusterYear.stream_id(season, cluster),
         *(f"{kind}/{season}/{unit}" for unit in members for kind in ("scorecard", "award")),
-        *ledger.journal.streams(f"dispute/{season}/", cut),
+        *ledger.journal.streams(Dispute.stream_prefix(season), cut),
     ]
     found: dict[str, list[_Outcome]] = {}
     for history in _histories(ledger, streams, cut).values():
@@ -228,7 +233,7 @@ def _meetings(
     rules: Regulation,
 ) -> tuple[MeetingView, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
-    streams = ledger.journal.streams(f"meeting/{season}/", cut)
+    streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     found = []
     for stream, history in _histories(ledger, streams, cut).items():
         kind = _kind(history, cluster)

@@ -21,9 +21,9 @@ from ledger.season_files.files import SeasonFiles
 
 def compared_in(check: Check, criteria: str) -> Compared:
     """Return the scorecards under a criteria set, with their planned changes."""
-    cluster = check.plan.state(Cluster, f"cluster/{criteria.split('/')[2]}")
+    cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
     streams = [
-        f"scorecard/{check.season}/{u}" for u in dict.fromkeys(b.what for b in cluster.members)
+        Scorecard.stream_id(check.season, u) for u in dict.fromkeys(b.what for b in cluster.members)
     ]
     cards = [check.plan.state(Scorecard, stream) for stream in streams]
     return compared(criteria, cards, cluster, check.days[1])
@@ -38,7 +38,7 @@ def recompute_joined(check: Check) -> None:
     """Plan the changes caused by units that join a cluster again where they have a scorecard."""
     for nth, (stream, event, _, _) in enumerate(tuple(check.plan.planned)):
         if isinstance(event, MemberAdmitted):
-            card = check.plan.state(Scorecard, f"scorecard/{check.season}/{event.unit}")
+            card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, event.unit))
             if card.compares and card.criteria.split("/")[2] == stream.split("/")[1]:
                 _recompute(check, card.criteria, event.unit, check.on, nth)
 
@@ -61,27 +61,27 @@ def _made(decided: Decided, _: Scorecard) -> Decided:
 def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
     """Return the scorecards that a load reads: its units', and all if units are compared."""
     season = files.season["id"]
-    found = [f"scorecard/{season}/{unit}" for unit in units]
+    found = [Scorecard.stream_id(season, unit) for unit in units]
     rules = (row["rule"] for row in files.criteria.rows)
-    held = ledger.journal.histories(ledger.journal.streams(f"criteria/{season}/"))
+    held = ledger.journal.histories(ledger.journal.streams(CriteriaSet.stream_prefix(season)))
     if any(isinstance(r, Quantitative) and r.formula == "AGAINST_LEADER" for r in rules) or any(
         CriteriaSet.folded(stream, history).compares for stream, history in held.items()
     ):
-        found += ledger.journal.streams(f"scorecard/{season}/")
+        found += ledger.journal.streams(Scorecard.stream_prefix(season))
     return list(dict.fromkeys(found))
 
 
 def cards_compared(check: Check) -> dict[str, int]:
     """Return the versions of the scorecards with which a load's self-scores were compared."""
-    sent = [p.stream for p in check.plan.planned if p.stream.startswith("scorecard/")]
+    sent = [p.stream for p in check.plan.planned if Scorecard.owns(p.stream)]
     if not sent:
         return {}
     cards = [check.plan.state(Scorecard, stream) for stream in sent]
     sets = {card.criteria for card in cards if card.compares}
     found = {}
     for criteria in sorted(sets):
-        cluster = check.plan.state(Cluster, f"cluster/{criteria.split('/')[2]}")
+        cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
         for unit in {b.what for b in cluster.members}:
-            stream = f"scorecard/{check.season}/{unit}"
+            stream = Scorecard.stream_id(check.season, unit)
             found[stream] = len(check.plan.histories.get(stream, ()))
     return found

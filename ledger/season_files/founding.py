@@ -82,7 +82,7 @@ def founding_plan(
     by: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
 ) -> Plan:
     """Plan a council, the author's body as its standing body, and the author's role there."""
-    plan, stream, body = Plan({}), f"council/{council}", by.body
+    plan, stream, body = Plan({}), Council.stream_id(council), by.body
     plan.put(
         Council,
         stream,
@@ -92,14 +92,14 @@ def founding_plan(
     plan.put(Council, stream, lambda state: state.name_standing_body(body, from_day=on), on=on)
     plan.put(
         Body,
-        f"body/{body}",
+        Body.stream_id(body),
         lambda state: state.register(body_name, kind=BodyKind.STANDING_BODY, from_day=on),
         on=on,
     )
-    plan.put(Body, f"body/{body}", lambda state: state.bind(council, from_day=on), on=on)
+    plan.put(Body, Body.stream_id(body), lambda state: state.bind(council, from_day=on), on=on)
     plan.put(
         RoleBinding,
-        f"role/{by.person}",
+        RoleBinding.stream_id(by.person),
         lambda state: state.grant(body, by.role, from_day=on),
         on=on,
     )
@@ -127,7 +127,7 @@ def appoint_administrator(
             "chỉ định người quản trị chỉ làm được qua kết nối của chủ cơ sở dữ liệu "
             "(DATABASE_URL), không qua kết nối của dịch vụ"
         )
-    today, stream, faults = ledger.today(), f"body/{body}", Faults()
+    today, stream, faults = ledger.today(), Body.stream_id(body), Faults()
     registered = Body.folded(stream, ledger.journal.history(stream))
     faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
     faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")

@@ -37,7 +37,7 @@ def group_of(row: FileRow) -> Group:
 
 def stream_of(check: Check, group: Group) -> str:
     """Return the stream of a group's table."""
-    return f"criteria/{check.season}/{group[0]}/{group[1]}"
+    return CriteriaSet.stream_id(check.season, group[0], group[1])
 
 
 def tables_of(check: Check) -> Tables:

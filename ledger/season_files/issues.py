@@ -112,7 +112,7 @@ def _head(check: Check, cluster: str, since: date | None = None) -> tuple[date, 
     first = max(starts_on, since) if since else starts_on
     if not check.regulation.scoring.review:
         return given_day or first, ""
-    state = check.plan.state(Cluster, f"cluster/{cluster}")
+    state = check.plan.state(Cluster, Cluster.stream_id(cluster))
     begins = {first, *(t.from_day for t in state.leadership.terms if t.from_day > first)}
     for on in [given_day] if given_day else sorted(day for day in begins if day <= ends_on):
         if head := state.holder("HEAD", on, check.season):
@@ -242,7 +242,7 @@ def _joined(
     if not latest.units:
         return version
     places = {u["unit"]: u for u in units.rows_by("cluster").get(cluster, ())}
-    members = {b.what for b in check.plan.state(Cluster, f"cluster/{cluster}").members}
+    members = {b.what for b in check.plan.state(Cluster, Cluster.stream_id(cluster)).members}
     strange = _elsewhere(check, tables, group, listed, places)
     joining = [u for u in listed if u not in {*latest.units, *strange} and u in members]
     if not joining:

@@ -43,7 +43,7 @@ def _assign(check: Check, row: FileRow) -> None:
     check.put(
         At(check.files.leaders, row, "unit"),
         Cluster,
-        f"cluster/{row['cluster']}",
+        Cluster.stream_id(row["cluster"]),
         lambda cluster: cluster.assign(
             row["unit"],
             row["role"],
@@ -68,7 +68,7 @@ def _held(check: Check, row: FileRow) -> bool:
     If an act ended the term early after the files were written, that is no error.
     """
     table, days, role = check.files.leaders, Days.of(row), row["role"]
-    held = check.held(Cluster, f"cluster/{row['cluster']}").leadership.terms
+    held = check.held(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
     of_role = [t for t in held if (t.what.role, t.what.season) == (role, check.season)]
     own = [t for t in of_role if t.what.unit == row["unit"]]
     same = [t for t in own if t.from_day == days.first]
@@ -85,7 +85,7 @@ def _held(check: Check, row: FileRow) -> bool:
 
 
 def _same_term(check: Check, row: FileRow, held: Binding[Leader]) -> None:
-    table, stream = check.files.leaders, f"cluster/{row['cluster']}"
+    table, stream = check.files.leaders, Cluster.stream_id(row["cluster"])
     by = _assigned(check, row, held.what, held)
     if row["from"] != held.from_day:
         check.differs(At(table, row, "from"), held.from_day, by, by_declaring(by))
@@ -110,7 +110,7 @@ def _assigned(
     check: Check, row: FileRow, leader: Leader, held: Binding[Leader]
 ) -> AnyRecorded | None:
     return check.recorded(
-        f"cluster/{row['cluster']}",
+        Cluster.stream_id(row["cluster"]),
         LeadershipAssigned,
         fits=lambda e: (e.unit, e.role, e.season, e.from_day) == (*leader, held.from_day),
     )

@@ -95,7 +95,7 @@ def check_clusters(check: Check) -> None:
         check.code_is_free(At(table, row, "cluster"), "cluster")
         if (issued := row["criteria_on"]) and not check.days[0] <= issued <= check.days[1]:
             check.fault(At(table, row, "criteria_on"), "nằm ngoài năm thi đua")
-        if check.held(Cluster, f"cluster/{code}").from_day is None:
+        if check.held(Cluster, Cluster.stream_id(code)).from_day is None:
             _establish(check, row)
         else:
             _same_cluster(check, row)
@@ -117,7 +117,7 @@ def _establish(check: Check, row: FileRow) -> None:
     check.put(
         At(check.files.clusters, row, "cluster"),
         Cluster,
-        f"cluster/{code}",
+        Cluster.stream_id(code),
         lambda cluster: cluster.establish(
             row["name"] or STAND_IN,
             kind=row["kind"] or "CUM",
@@ -141,7 +141,7 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
         try:
             check.plan.put(
                 Cluster,
-                f"cluster/{code}",
+                Cluster.stream_id(code),
                 lambda c, first=from_day: c.establish(  # type: ignore[misc]
                     STAND_IN,
                     kind="CUM",
@@ -157,12 +157,12 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
 
 def cluster_stands(check: Check, code: str) -> bool:
     """Tell whether a cluster exists or is planned; otherwise what needs it is not checked."""
-    return check.plan.state(Cluster, f"cluster/{code}").from_day is not None
+    return check.plan.state(Cluster, Cluster.stream_id(code)).from_day is not None
 
 
 def _same_cluster(check: Check, row: FileRow) -> None:
     """Add errors where the files' cluster differs from the ledger's with the same code."""
-    table, stream = check.files.clusters, f"cluster/{row['cluster']}"
+    table, stream = check.files.clusters, Cluster.stream_id(row["cluster"])
     held = check.held(Cluster, stream)
     if later_year(check, held.from_day):
         _establish_earlier(check, row)
@@ -206,7 +206,7 @@ def _establish_earlier(check: Check, row: FileRow) -> None:
     check.put(
         At(check.files.clusters, row, "from"),
         Cluster,
-        f"cluster/{row['cluster']}",
+        Cluster.stream_id(row["cluster"]),
         lambda cluster: cluster.establish_earlier(
             row["name"] or STAND_IN,
             from_day=from_day,
@@ -299,7 +299,7 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
     check.code_is_free(at, "unit")
     if code in check.files.clusters.rows_by("cluster"):
         check.fault(at, "là mã của cụm, khối trong clusters.csv; mỗi mã chỉ dùng một lần")
-    held = check.held(Unit, f"unit/{code}")
+    held = check.held(Unit, Unit.stream_id(code))
     from_day = min((row["from"] for row in rows if row["from"]), default=None)
     name = next((row["name"] for row in rows if row["name"]), STAND_IN)
     if from_day and later_year(check, held.from_day):
@@ -315,7 +315,7 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
     check.put(
         at,
         Unit,
-        f"unit/{code}",
+        Unit.stream_id(code),
         lambda unit: unit.register(name, from_day=from_day, kind=UnitKind(kind)),
         on=from_day,
     )
@@ -347,7 +347,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
         says = f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được"
         check.waits(table.file, says)
         return False
-    days, stream = Days.of(row), f"cluster/{row['cluster']}"
+    days, stream = Days.of(row), Cluster.stream_id(row["cluster"])
     for other in earlier:
         if other.reads("from", "to") and days.meet(Days.of(other)):
             says = f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}"
@@ -395,7 +395,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
 
 def _lives(check: Check, row: FileRow) -> bool:
     """Add an error for a membership outside the time in which the unit exists."""
-    table, stream = check.files.units, f"unit/{row['unit']}"
+    table, stream = check.files.units, Unit.stream_id(row["unit"])
     held = check.held(Unit, stream)
     there = held.exists(row["from"]) or check.plan.state(Unit, stream).exists(row["from"])
     if held.from_day is None or there:
@@ -416,7 +416,7 @@ def _same_membership(check: Check, row: FileRow, last: date | None, held: Bindin
 
     If an act ended it after the files were written, that is no error.
     """
-    table, unit, stream = check.files.units, row["unit"], f"cluster/{row['cluster']}"
+    table, unit, stream = check.files.units, row["unit"], Cluster.stream_id(row["cluster"])
     before = len(check.faults)
     admitted = check.recorded(
         stream, MemberAdmitted, fits=lambda e: (e.unit, e.from_day) == (unit, held.from_day)

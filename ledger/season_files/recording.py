@@ -19,9 +19,12 @@ from psycopg import Connection
 from ledger.actors import CITY, Actor
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.aggregates.season import RegulationAdopted
+from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.events import AnyRecorded, voided
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
@@ -153,7 +156,9 @@ def season_load(
         # That load was taken back, so this one is another command.
         mandate = replace(mandate, command=f"{SEASON_LOAD.act}.{begun.position}.{digest[:32]}")
     council = of_season["council"]
-    if council and ledger.journal.history(f"council/{council}"):  # otherwise the files have errors
+    if council and ledger.journal.history(
+        Council.stream_id(council)
+    ):  # otherwise the files have errors
         scope = Scope(season=season, council=council)
         row = SEASON_LOAD
         require(ledger, row.says, row.clause, row.may, by, day, scope)
@@ -200,13 +205,13 @@ def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
     of_cluster = (*files.clusters.rows, *files.units.rows)
     clusters = sorted({row["cluster"] for row in of_cluster if row["cluster"]})
     streams = [
-        *ledger.journal.streams("cluster/"),
-        f"council/{files.season['council']}",
+        *ledger.journal.streams(Cluster.stream_prefix()),
+        Council.stream_id(files.season["council"]),
         *(f"{kind}/{code}" for code in (*units, *clusters) for kind in CODED),
     ]
     if season:
-        streams += [f"season/{season}", *cards_about(ledger, files, units)]
-        streams += ledger.journal.streams(f"criteria/{season}/")
+        streams += [Season.stream_id(season), *cards_about(ledger, files, units)]
+        streams += ledger.journal.streams(CriteriaSet.stream_prefix(season))
     histories = ledger.journal.histories(streams, whole=True)
     known = _known(ledger, units)
     if named := files.season["regulation"]:
@@ -236,7 +241,8 @@ def _relied_on(plan: Plan) -> dict[str, int]:
     others = {
         stream: len(history)
         for stream, history in plan.histories.items()
-        if stream.startswith(("cluster/", "criteria/")) and stream not in moving
+        if stream.startswith((Cluster.stream_prefix(), CriteriaSet.stream_prefix()))
+        and stream not in moving
     }
     new = [p.stream.split("/") for p in plan.planned if not plan.histories.get(p.stream)]
     unused = {

@@ -144,7 +144,7 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
     if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
         _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
-    card = check.held(Scorecard, f"scorecard/{check.season}/{unit}")
+    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
     if card.own and card.stage is not CardStage.RETURNED:
         differ = len(check.faults)
         _same_card(check, card, rows, on)
@@ -210,7 +210,7 @@ def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None
 def _submit(
     check: Check, unit: str, rows: Sequence[FileRow], on: date, criteria: CriteriaSet
 ) -> None:
-    table, stream = check.files.self_scores, f"scorecard/{check.season}/{unit}"
+    table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
     if not check.regulation.scoring.self:
         check.fault(At(table, rows[0], "unit"), "quy định không có bước đơn vị tự chấm điểm")
         return
@@ -257,7 +257,7 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
 
     The points that the unit sent before other scorecards changed them are accepted too.
     """
-    card = check.plan.state(Scorecard, f"scorecard/{check.season}/{unit}")
+    card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, unit))
     sent = check.recorded(card.stream, SelfScoreSubmitted)
     lines = _lines(sent) if sent else {}
     for row in rows:

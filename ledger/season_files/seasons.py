@@ -37,7 +37,7 @@ def check_season(check: Check) -> None:
     """Plan to open the season and adopt its regulation, unless the ledger has it."""
     known = _council(check), _regulation(check)
     _days_of_papers(check)
-    held = check.held(Season, f"season/{check.season}")
+    held = check.held(Season, Season.stream_id(check.season))
     if held.starts_on is not None:
         _same_season(check, held)
     elif check.files.season["starts_on"] and check.files.season["ends_on"]:
@@ -49,7 +49,7 @@ def _council(check: Check) -> bool:
     council = check.council
     if council is None:
         return False
-    if check.plan.state(Council, f"council/{council}").name:
+    if check.plan.state(Council, Council.stream_id(council)).name:
         return True
     there = ", ".join(check.known.councils) or "chưa có; lập bằng lệnh thidua init"
     check.season_fault("council", "không phải là Hội đồng có trong sổ cái", there)

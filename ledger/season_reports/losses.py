@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from decimal import Decimal
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.events import standing
 from ledger.journal.journal import Cut, Journal
 from ledger.projections.projection import in_memory
@@ -37,11 +37,11 @@ def losses(
     """
     issued = {
         (stream, version): {row.code: row.name for row in of_version.criteria}
-        for stream, history in journal.below(f"criteria/{season}/", until=cut).items()
+        for stream, history in journal.below(CriteriaSet.stream_prefix(season), until=cut).items()
         for version, of_version in CriteriaSet.folded(stream, history).sets.items()
     }
     found: dict[tuple[str, str, str, Decimal, Decimal], list[UnitLoss]] = defaultdict(list)
-    for stream, history in journal.each(journal.streams(f"scorecard/{season}/", cut), cut):
+    for stream, history in journal.each(journal.streams(Scorecard.stream_prefix(season), cut), cut):
         sent = [r.facts for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
         if not sent:
             continue

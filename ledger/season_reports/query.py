@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -54,8 +55,7 @@ class ReportBasis:
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
         """Fix the point in time. Unknown: there was no such season by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        histories = ledger.journal.below("season/", until=Cut(cut.position))
-        seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in histories.items()}
+        seasons = ledger.states(Season, until=Cut(cut.position))
         if season not in seasons or seasons[season].starts_on is None:
             raise unknown_season(ledger, season)
         self.season, self.previous = season, season_before(seasons, season)
@@ -129,7 +129,7 @@ class ReportBasis:
         settled = {
             key[1]: dict(zip(DISPUTE.names, (*key, *row), strict=True))["settled_on"]
             for stream, history in ledger.journal.below(
-                f"dispute/{self.season}/", until=cut
+                Dispute.stream_prefix(self.season), until=cut
             ).items()
             for key, row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
         }

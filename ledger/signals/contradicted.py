@@ -11,9 +11,11 @@ from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
-from ledger.aggregates.criteria import Criterion, RewardedFact
-from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.criteria import CriteriaSet, Criterion, RewardedFact
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.events import AnyRecorded
 from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
@@ -219,9 +221,16 @@ class _OwnMeetings(NamedTuple):
 
     def streams(self, prefix: str) -> Sequence[str]:
         """Return the ids of streams that begin with a prefix, in order."""
-        if prefix.startswith("meeting/"):
+        if Meeting.owns(prefix):
             return self.meetings
-        left_out = prefix.startswith(("dispute/", "party-rating/", "reprimand/", "criteria/"))
+        left_out = prefix.startswith(
+            (
+                Dispute.stream_prefix(),
+                PartyRating.stream_prefix(),
+                ReprimandBatch.stream_prefix(),
+                CriteriaSet.stream_prefix(),
+            )
+        )
         return () if left_out else self.read.streams(prefix)
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:

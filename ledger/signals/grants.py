@@ -40,10 +40,14 @@ def standing_grants(record: SeasonRecord) -> Iterator[StandingGrant]:
     read, year = record.read, record.season
     homes = {
         unit: stream.partition("/")[2]
-        for stream, history in read.histories([f"cluster/{c}" for c in record.clusters]).items()
+        for stream, history in read.histories(
+            [Cluster.stream_id(c) for c in record.clusters]
+        ).items()
         for unit, _ in places(Cluster.folded(stream, history), year, record.on)
     }
-    for stream, history in read.histories([f"award/{year.code(1)}/{u}" for u in homes]).items():
+    for stream, history in read.histories(
+        [Award.stream_id(year.code(1), u) for u in homes]
+    ).items():
         award = Award.folded(stream, history)
         granted = {one.position for one in award.decisions.values() if one.stands}
         if not granted:
@@ -52,7 +56,7 @@ def standing_grants(record: SeasonRecord) -> Iterator[StandingGrant]:
         if scored := record.units.get(unit):
             name, cluster = scored.name, scored.cluster
         else:
-            ((of_unit, past),) = read.histories([f"unit/{unit}"]).items()
+            ((of_unit, past),) = read.histories([Unit.stream_id(unit)]).items()
             name, cluster = Unit.folded(of_unit, past).names.on(year.within(record.on)), homes[unit]
         yield from (
             StandingGrant(unit, name, cluster, r, valid) for r in valid if r.position in granted

@@ -5,6 +5,8 @@ from datetime import date
 from decimal import Decimal
 from typing import Any
 
+from ledger.aggregates.award import Award
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.events import AnyRecorded
 from ledger.journal.journal import Cut
@@ -66,7 +68,7 @@ def read_record(
 ) -> tuple[SeasonRecord, AsOf]:
     """Return a season's record and its point in time. Unknown: there is no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    read, stream = AtOnce(ledger.journal, season, cut), f"season/{season}"
+    read, stream = AtOnce(ledger.journal, season, cut), Season.stream_id(season)
     if Season.folded(stream, read.histories([stream])[stream]).starts_on is None:
         raise unknown_season(ledger, season)
     on = valid_on or ledger.today()
@@ -79,7 +81,11 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     Only the clusters of the units whose scores or awards they concern are read, and of those that
     cite the same files; other comparisons with the rest of the season are missing.
     """
-    own = [event for event in events if event.stream.startswith(("scorecard/", "award/"))]
+    own = [
+        event
+        for event in events
+        if event.stream.startswith((Scorecard.stream_prefix(), Award.stream_prefix()))
+    ]
     if not own:
         return ()
     season, cut = own[0].stream.split("/")[1], Cut(events[0].position - 1)

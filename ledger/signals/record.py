@@ -10,9 +10,10 @@ from datetime import date
 from functools import cached_property
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.dispute import DisagreementRaised
+from ledger.aggregates.dispute import DisagreementRaised, Dispute
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.inquiry import ReasonVolunteered, inquiry_stream
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Paper, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -94,10 +95,13 @@ def season_record(
     With `only`, it has just the clusters of these units.
     """
     regulations = regulations or regulations_in(read)
-    seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in _below(read, "season/").items()}
+    seasons = {
+        s.partition("/")[2]: Season.folded(s, h)
+        for s, h in _below(read, Season.stream_prefix()).items()
+    }
     year = seasons[season]
     rules, day = regulations.of(year, on), year.within(on)
-    states = (Cluster.folded(s, h) for s, h in _below(read, "cluster/").items())
+    states = (Cluster.folded(s, h) for s, h in _below(read, Cluster.stream_prefix()).items())
     clusters = {state.code(1): state for state in states if state.council == year.council}
     # A unit that changed its cluster counts in the last one.
     stays = sorted(
@@ -109,11 +113,15 @@ def season_record(
     wanted = {code for unit, (code, _) in homes.items() if only is None or unit in only}
     homes = {unit: home for unit, home in sorted(homes.items()) if home[0] in wanted}
 
-    guidance = f"guidance/{season}"
+    guidance = Guidance.stream_id(season)
     streams = (
         s
         for unit in homes
-        for s in (f"unit/{unit}", f"scorecard/{season}/{unit}", inquiry_stream(season, unit))
+        for s in (
+            Unit.stream_id(unit),
+            Scorecard.stream_id(season, unit),
+            inquiry_stream(season, unit),
+        )
     )
     histories = read.histories([guidance, *streams])
     quotas = Guidance.folded(guidance, histories[guidance]).quotas
@@ -124,10 +132,10 @@ def season_record(
     members: dict[str, int] = defaultdict(int)
     for unit, (code, left) in homes.items():
         members[code] += not left
-        stream = f"scorecard/{season}/{unit}"
+        stream = Scorecard.stream_id(season, unit)
         card = Scorecard.folded(stream, histories[stream])
         if card.submitted_at and card.outcome not in _NOT_ASSESSED:
-            name = Unit.folded(f"unit/{unit}", histories[f"unit/{unit}"]).names.on(day)
+            name = Unit.folded(Unit.stream_id(unit), histories[Unit.stream_id(unit)]).names.on(day)
             units[code].append(
                 unit_record(
                     card, rules, name=name, cluster=code, left=left, papers=papers[unit],
@@ -161,14 +169,16 @@ def _papers(
     """Return by unit the season's reprimands that stand, each with its places in batches."""
     council = seasons[season].council
     ours = {code for code, one in seasons.items() if one.council == council}
-    batches = read.histories([s for s in read.streams("reprimand/") if s.split("/")[1] in ours])
+    batches = read.histories(
+        [s for s in read.streams(ReprimandBatch.stream_prefix()) if s.split("/")[1] in ours]
+    )
     views = reprimand_states(batches, {}, seasons)  # without cards, all that stand are unapplied
     at: dict[tuple[str, ...], list[Paper]] = defaultdict(list)
     by_unit: dict[str, list[tuple[ReprimandView, list[Paper]]]] = defaultdict(list)
     for view in views:
         first = view.duplicate_of or view
         same = at[view.unit, first.season, first.batch, first.code]
-        same.append((f"reprimand/{view.season}/{view.batch}", view.code))
+        same.append((ReprimandBatch.stream_id(view.season, view.batch), view.code))
         if view.state == "UNAPPLIED" and (view.belongs_to or view.season) == season:
             by_unit[view.unit].append((view, same))
     return by_unit
@@ -183,7 +193,7 @@ def _disputed(read: DossierSources, season: str) -> Mapping[str, dict[str, int]]
 
 
 def _disagreements(read: DossierSources, season: str) -> Iterator[tuple[int, str, str]]:
-    for history in _below(read, f"dispute/{season}/").values():
+    for history in _below(read, Dispute.stream_prefix(season)).values():
         for recorded in standing(history):
             if isinstance(recorded.facts, DisagreementRaised):
                 matter = recorded.facts.matter

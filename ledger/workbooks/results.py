@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates.cluster import Cluster
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, Moment
@@ -118,9 +119,9 @@ def _results(
 
 def _clusters(ledger: Ledger, season: str, at: int) -> list[str]:
     """Return the clusters of a season that were known at a position."""
-    known = ledger.journal.streams("cluster/", Cut(at))
+    known = ledger.journal.streams(Cluster.stream_prefix(), Cut(at))
     listed = season_listed(ledger, season).clusters
-    return [one.cluster for one in listed if f"cluster/{one.cluster}" in known]
+    return [one.cluster for one in listed if Cluster.stream_id(one.cluster) in known]
 
 
 def _shown(register: AwardRegister, valid_on: date | None) -> str:

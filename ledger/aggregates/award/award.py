@@ -95,7 +95,9 @@ class Decision:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Award(State, kind="award", called="hồ sơ khen thưởng của {1}, năm {0}"):
+class Award(
+    State, kind="award", key=("season", "unit"), called="hồ sơ khen thưởng của {1}, năm {0}"
+):
     """A unit's nominations, proposals and decisions: the latest of each level."""
 
     nominated: Level | None = None

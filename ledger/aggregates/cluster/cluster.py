@@ -48,7 +48,7 @@ NAMING = (ClusterEstablished, ClusterRenamed)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Cluster(Roster, kind="cluster", called="cụm, khối {0}"):
+class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0}"):
     """The cluster's current state, with the decisions on it."""
 
     # The City's decisions

@@ -71,7 +71,9 @@ _SOMETHING_WRITTEN = "khiếu nại phải có đơn hoặc nội dung được 
 
 
 @dataclass(frozen=True, kw_only=True)
-class Complaint(State, kind="complaint", called="khiếu nại {1}, năm {0}"):
+class Complaint(
+    State, kind="complaint", key=("season", "complaint"), called="khiếu nại {1}, năm {0}"
+):
     """The current state of a complaint; `courses` are its instances, with their dates."""
 
     stage: ComplaintStage = ComplaintStage.EMPTY

@@ -66,7 +66,9 @@ from ledger.values import DocumentRef
 
 
 @dataclass(frozen=True, kw_only=True)
-class Conduct(Grounds, kind="conduct", called="sổ theo dõi chấp hành của {1}, năm {0}"):
+class Conduct(
+    Grounds, kind="conduct", key=("season", "unit"), called="sổ theo dõi chấp hành của {1}, năm {0}"
+):
     """A unit's grounds, with the decisions that add to them."""
 
     # Decisions on inspections

@@ -65,7 +65,12 @@ class CriteriaDraft(Value):
 
 
 @dataclass(frozen=True, kw_only=True)
-class CriteriaSet(State, kind="criteria", called="bộ tiêu chí nhóm {2} của {1}, năm {0}"):
+class CriteriaSet(
+    State,
+    kind="criteria",
+    key=("season", "cluster", "group"),
+    called="bộ tiêu chí nhóm {2} của {1}, năm {0}",
+):
     """All versions of the table, and the criteria that do not apply to some units."""
 
     sets: Mapping[int, CriteriaSetIssued] = field(default_factory=dict)

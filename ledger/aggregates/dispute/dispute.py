@@ -83,7 +83,9 @@ VOTED_ON = frozenset({DisputeStage.ESCALATED, DisputeStage.DECIDED, DisputeStage
 
 
 @dataclass(frozen=True, kw_only=True)
-class Dispute(State, kind="dispute", called="ý kiến khác nhau {1}, năm {0}"):
+class Dispute(
+    State, kind="dispute", key=("season", "dispute"), called="ý kiến khác nhau {1}, năm {0}"
+):
     """The current state of a disagreement; `result` is the position of its latest result."""
 
     stage: DisputeStage = DisputeStage.EMPTY

@@ -71,7 +71,7 @@ class Delegates(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Meeting(State, kind="meeting", called="cuộc họp {1}, năm {0}"):
+class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc họp {1}, năm {0}"):
     """The meeting as proposed, agreed to, and held."""
 
     kind: MeetingKind | None = None

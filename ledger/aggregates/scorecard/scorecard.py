@@ -83,7 +83,9 @@ __all__ = ["CardStage", "Layer", "Leaf", "Leaves", "Scorecard"]
 
 
 @dataclass(frozen=True, kw_only=True)
-class Scorecard(Review, kind="scorecard", called="phiếu chấm điểm của {1}, năm {0}"):
+class Scorecard(
+    Review, kind="scorecard", key=("season", "unit"), called="phiếu chấm điểm của {1}, năm {0}"
+):
     """The card's current state, with every decision on it."""
 
     @property

@@ -74,7 +74,9 @@ class Model(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class ClusterYear(Work, kind="year", called="hoạt động trong năm {0} của {1}"):
+class ClusterYear(
+    Work, kind="year", key=("season", "cluster"), called="hoạt động trong năm {0} của {1}"
+):
     """The year as recorded so far; documents and models by the position of their event."""
 
     papers: Mapping[int, Paper] = field(default_factory=dict)

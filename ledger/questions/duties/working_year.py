@@ -15,7 +15,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from ledger.actors import Role
-from ledger.aggregates.award import AwardNominated, AwardProposed, FileReceived
+from ledger.aggregates.award import Award, AwardNominated, AwardProposed, FileReceived
 from ledger.aggregates.cluster import LeadershipAssigned, LeadershipIntroduced
 from ledger.aggregates.criteria import CriteriaSetIssued, CriteriaSetReported
 from ledger.aggregates.meeting import MeetingKind
@@ -33,6 +33,7 @@ from ledger.aggregates.scorecard import (
     ExplanationGiven,
     ExplanationRequested,
     ResultNotified,
+    Scorecard,
     ScoresAgreed,
     ScoreVerified,
     SelfScoreSubmitted,
@@ -375,7 +376,7 @@ def self_scores(of: Dossier) -> Iterator[Duty]:
         return
     stay = of.members_on(of.ends_on)
     for unit in dict.fromkeys([*stay, *(place.unit for place in of.members)]):
-        sent = list(of.of(SelfScoreSubmitted, f"scorecard/{of.code}/{unit}"))
+        sent = list(of.of(SelfScoreSubmitted, Scorecard.stream_id(of.code, unit)))
         if unit not in stay and not any(unit in of.members_on(r.on) for r in sent):
             continue
         yield duty(
@@ -396,7 +397,9 @@ def results(of: Dossier) -> Iterator[Duty]:
     preparatory = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
     owed = _head(of, notice.last if notice else None)
     members = [u for u in of.members_on(day or of.ends_on) if u not in of.without_card]
-    notices = {unit: list(of.of(ResultNotified, f"scorecard/{of.code}/{unit}")) for unit in members}
+    notices = {
+        unit: list(of.of(ResultNotified, Scorecard.stream_id(of.code, unit))) for unit in members
+    }
     council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
     if clause := of.notice_clause:
         lead = None if of.rules.is_shipped else of.rules.lead("NOTICE")  # theirs names two duties
@@ -423,7 +426,9 @@ def results(of: Dossier) -> Iterator[Duty]:
     )  # fmt: skip
     if not (of.rules.scoring.review and (clause := of.asked("meeting.concurrence"))):
         return
-    agreed = {unit: list(of.of(ScoresAgreed, f"scorecard/{of.code}/{unit}")) for unit in members}
+    agreed = {
+        unit: list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit))) for unit in members
+    }
     sent = list(of.of(AgreedScoresReported, "year"))
     reports = []
     for unit in members:
@@ -467,7 +472,7 @@ def verification(of: Dossier) -> Iterator[Duty]:
     for unit in of.members_on(of.ends_on) if clause else ():
         if unit in of.without_card:
             continue
-        stream = f"scorecard/{of.code}/{unit}"
+        stream = Scorecard.stream_id(of.code, unit)
         looked: list[AnyRecorded] = [
             *of.of(ScoreVerified, stream),
             *of.of(CouncilScoreDetermined, stream),
@@ -483,7 +488,7 @@ def award_files(of: Dossier) -> Iterator[Duty]:
     if deadline is None or when is None:
         return
     for unit in dict.fromkeys(place.unit for place in of.members):
-        stream = f"award/{of.code}/{unit}"
+        stream = Award.stream_id(of.code, unit)
         received = list(of.of(FileReceived, stream))
         if received or any(of.of(AwardNominated, stream)) or any(of.of(AwardProposed, stream)):
             yield duty(

@@ -50,7 +50,7 @@ def _former_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]
     An adoption ends that, and so does declaring one an error.
     """
     journal = ledger.journal
-    for stream, history in journal.below("season/", until=cut).items():
+    for stream, history in journal.below(Season.stream_prefix(), until=cut).items():
         season, before = stream.partition("/")[2], set[str]()
         for n, recorded in enumerate(history, start=1):
             adopted = Season.folded(stream, history[:n]).regulations

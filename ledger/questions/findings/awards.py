@@ -77,7 +77,7 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
     """
     guided = guidance_of(of)
     for unit, history in _awards(of).items():
-        state = Award(stream=f"award/{of.code}/{unit}")
+        state = Award(stream=Award.stream_id(of.code, unit))
         names = recorded_names(history)
         open_: dict[tuple[Level, str], tuple[Contradiction, AnyRecorded]] = {}
         for recorded in history:
@@ -106,7 +106,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         placing = placing_in(of)
         quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
         yield from _outside(of, placing)
-    states = {unit: Award(stream=f"award/{of.code}/{unit}") for unit in histories}
+    states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.position):
         unit = recorded.stream.split("/")[2]
@@ -126,7 +126,7 @@ def placing_in(of: Dossier) -> Placing:
     units = [unit for unit, left_on in of.members if left_on is None]
     known = {unit: known_in_memory(of.streams, of.code, unit) for unit in units}
     facts = {unit: case(one or NOTHING_KNOWN).facts for unit, one in known.items()}
-    scores = scores_of((s, h) for s, h in of.streams.items() if s.startswith("scorecard/"))
+    scores = scores_of((s, h) for s, h in of.streams.items() if Scorecard.owns(s))
     histories = {s: of.streams.get(s, ()) for s in streams_on_places(of.code, units)}
     cases = ranked_cases(facts, scores, of.rules)
     return place_cases(of.code, of.cluster.code(1), cases, histories, of.rules)
@@ -135,7 +135,7 @@ def placing_in(of: Dossier) -> Placing:
 def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
     for unit, history in _awards(of).items():
-        state = Award.folded(f"award/{of.code}/{unit}", history)
+        state = Award.folded(Award.stream_id(of.code, unit), history)
         for award in of.rules.awards:
             if _is_up_for(state, award.code) and (
                 says := outside_places(placing, of.rules, unit, award.code)
@@ -168,14 +168,14 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
 
 def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
     """Return a unit's card as it was when something was decided."""
-    stream = f"scorecard/{of.code}/{unit}"
+    stream = Scorecard.stream_id(of.code, unit)
     known = [r for r in of.streams.get(stream, ()) if r.position < decided.position]
     return Scorecard.folded(stream, known)
 
 
 def guidance_of(of: Dossier) -> Guidance:
     """Return the annual guidance of the season as it stands."""
-    stream = f"guidance/{of.code}"
+    stream = Guidance.stream_id(of.code)
     state = Guidance(stream=stream)
     for recorded in of.streams.get(stream, ()):
         state = state.after(recorded)
@@ -183,7 +183,7 @@ def guidance_of(of: Dossier) -> Guidance:
 
 
 def _awards(of: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
-    streams = {m.unit: f"award/{of.code}/{m.unit}" for m in of.members}
+    streams = {m.unit: Award.stream_id(of.code, m.unit) for m in of.members}
     return {unit: tuple(of.streams[s]) for unit, s in streams.items() if s in of.streams}
 
 

@@ -92,7 +92,7 @@ def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
     """Yield the members against which a tariff has anything."""
     if not of.rules.tariffs:
         return
-    streams = {place.unit: f"scorecard/{of.code}/{place.unit}" for place in of.members}
+    streams = {place.unit: Scorecard.stream_id(of.code, place.unit) for place in of.members}
     cards = {unit: Scorecard.folded(s, of.streams.get(s, ())) for unit, s in streams.items()}
     found = [*_reprimands(of), *_disciplines(of, cards), *_late_reports(of)]
     if_chiefs = [one for one in _disciplines(of, cards, if_chief=True) if one not in found]
@@ -119,7 +119,7 @@ def _disciplines(
 ) -> Iterator[tuple[str, Charge]]:
     """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
     for stream, history in of.streams.items():
-        if not stream.startswith("conduct/"):
+        if not Conduct.owns(stream):
             continue
         conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
         for one in conduct.disciplines.values():

@@ -8,6 +8,7 @@ from ledger.aggregates.meeting import (
     AttendanceDetailed,
     ConcurrenceWithheld,
     ContentRecorded,
+    Meeting,
     MeetingHeld,
 )
 from ledger.events import AnyRecorded, Event
@@ -132,7 +133,7 @@ def contents(of: Dossier) -> Iterator[Finding]:
 def without_session(of: Dossier) -> Iterator[Finding]:
     """What came out of a meeting that, by what was declared since, was never held (A.I.3)."""
     held = {r.stream for r in of.of(MeetingHeld, "meeting")}
-    own = f"meeting/{of.code}/"
+    own = Meeting.stream_prefix(of.code)
     for recorded in (r for s in _OUTCOMES for r in of.of(Event, s)):
         kind, *codes = recorded.stream.split("/")
         meeting = recorded.facts.__dict__.get("meeting")

@@ -8,6 +8,8 @@ brought it, or to the batch's season if there is no such season.
 from collections.abc import Iterator
 from datetime import date
 
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
 from ledger.events import AnyRecorded
 from ledger.questions.dossier import Dossier
 from ledger.questions.findings.finding import Finding, cured
@@ -23,8 +25,8 @@ _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
 def papers_of(of: Dossier) -> Iterator[ReprimandView]:
     """Yield the documents of the season that name the cluster's units."""
     members = {m.unit for m in of.members}
-    batches = {s: h for s, h in of.streams.items() if s.startswith("reprimand/")}
-    cards = {s: h for s, h in of.streams.items() if s.startswith("scorecard/")}
+    batches = {s: h for s, h in of.streams.items() if ReprimandBatch.owns(s)}
+    cards = {s: h for s, h in of.streams.items() if Scorecard.owns(s)}
     for paper in reprimand_states(batches, cards, of.seasons):
         if paper.unit in members and (paper.belongs_to or paper.season) == of.code:
             yield paper
@@ -32,7 +34,11 @@ def papers_of(of: Dossier) -> Iterator[ReprimandView]:
 
 def reprimands(of: Dossier) -> Iterator[Finding]:
     """Documents of the season on the cluster's units that are not dealt with, or were too late."""
-    histories = (h for s, h in of.streams.items() if s.startswith(("reprimand/", "scorecard/")))
+    histories = (
+        h
+        for s, h in of.streams.items()
+        if s.startswith((ReprimandBatch.stream_prefix(), Scorecard.stream_prefix()))
+    )
     known = {r.position: r for history in histories for r in history}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
     costs = of.rules.windows or of.asked("reprimand.batch") or for_reprimand(of.rules)

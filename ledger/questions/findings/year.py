@@ -25,6 +25,7 @@ from ledger.aggregates.dispute import (
     DisagreementRaised,
     DisagreementReopened,
     DisagreementSettled,
+    Dispute,
     decision_flaws,
     flaw_words,
 )
@@ -35,6 +36,7 @@ from ledger.aggregates.scorecard import (
     ReprimandApplied,
     ResultNotified,
     ReviewCompleted,
+    Scorecard,
     ScoresAgreed,
     SelfScoreMissing,
     SelfScoreSubmitted,
@@ -110,7 +112,7 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
     if not (of.rules.scoring.review and of.asked("score.review")):
         return
     for unit in of.members:
-        stream = f"scorecard/{of.code}/{unit.unit}"
+        stream = Scorecard.stream_id(of.code, unit.unit)
         alone, joined_by, _ = head_alone(
             [
                 *of.of(CriterionAdjusted, stream),
@@ -135,7 +137,7 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
 def moved_after_notice(of: Dossier) -> Iterator[Finding]:
     """Points that the cluster changed after the notice, without a new notice (B.II.2, R-13)."""
     for unit in of.members if of.notice_clause else ():
-        stream = f"scorecard/{of.code}/{unit.unit}"
+        stream = Scorecard.stream_id(of.code, unit.unit)
         notices = list(of.of(ResultNotified, stream))
         if not notices:
             continue
@@ -179,7 +181,7 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
     for unit in of.members_on(day):
         if unit in of.without_card:
             continue
-        agreed = list(of.of(ScoresAgreed, f"scorecard/{of.code}/{unit}"))
+        agreed = list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit)))
         if any(r.on <= day for r in agreed):
             continue
         yield Finding(
@@ -195,7 +197,7 @@ def disagreements(of: Dossier) -> Iterator[Finding]:
     conference = of.conference
     held = conference.held if conference else None
     for stream, history in of.streams.items():
-        if not stream.startswith("dispute/"):
+        if not Dispute.owns(stream):
             continue
         raised = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
         if raised is None or not _ours(of, raised):
@@ -440,7 +442,7 @@ def sessions(of: Dossier) -> Iterator[Finding]:
 
 def _ours(of: Dossier, recorded: AnyRecorded) -> bool:
     """Return whether an event belongs to the cluster; a disagreement stays where it was raised."""
-    if not recorded.stream.startswith("dispute/"):
+    if not Dispute.owns(recorded.stream):
         return True
     return recorded.facts.matter.raised_by in of.members_on(recorded.on)
 

@@ -1,0 +1,47 @@
+"""A stream's id is made by its aggregate, and an act says when it is offered."""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+from ledger.aggregates import KINDS
+from ledger.evidence.single import single_file
+
+ROOT = Path(__file__).parents[2]
+SOURCES = sorted(path for top in ("ledger", "api") for path in (ROOT / top).rglob("*.py"))
+
+
+def ids_in(source: str) -> list[str]:
+    """Return the strings that begin with a kind of stream and a slash."""
+    tree = ast.parse(source)
+    later = {id(v) for f in ast.walk(tree) if isinstance(f, ast.JoinedStr) for v in f.values[1:]}
+    texts = (n.value for n in ast.walk(tree) if isinstance(n, ast.Constant) and id(n) not in later)
+    begins = tuple(kind.stream_prefix() for kind in KINDS.values())
+    return [text for text in texts if isinstance(text, str) and text.startswith(begins)]
+
+
+def test_no_string_spells_the_id_of_a_stream():
+    """The stand-alone verifier knows no aggregate, and has its own strings."""
+    verifier = single_file()
+    spelt = {
+        f"{path.relative_to(ROOT)}: {text}"
+        for path in SOURCES
+        for text in ids_in(path.read_text("utf-8"))
+        if path.parent.name != "evidence" or text not in verifier
+    }
+    assert spelt == set()
+
+
+@pytest.mark.parametrize(
+    ("source", "ids"),
+    [('f"unit/{code}"', ["unit/"]), ('"log/1"', ["log/1"]), ('f"{at}unit/"', []), ('"units/"', [])],
+)
+def test_such_a_string_is_noticed(source, ids):
+    assert ids_in(source) == ids
+
+
+@pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
+def test_the_name_of_a_stream_uses_only_codes_that_its_id_has(kind):
+    assert kind.stream_key
+    assert "{" not in kind.stream_name.format(*kind.stream_key)
