@@ -45,43 +45,6 @@ _LABELS = {
     "shortcoming": "Kết luận hạn chế, khuyết điểm",
 }
 
-_MADE_BY = {
-    "batch": "reprimand.forward",
-    "behalf": "body.register",
-    "body": "body.register",
-    "calendar-address": "calendar.issue-address",
-    "cluster": "cluster.establish",
-    "complaint": "complaint.receive",
-    "council": "council.establish",
-    "criterion": "criteria.issue",
-    "discipline": "conduct.record-discipline",
-    "dispute": "dispute.raise",
-    "dossier-item": "guidance.issue",
-    "group": "criteria.issue",
-    "inspection": "conduct.open-inspection",
-    "matter": "matter.open",
-    "meeting": "meeting.hold",
-    "member": "role.grant",
-    "organisation": "party-organisation.register",
-    "person": "role.grant",
-    "prosecution": "conduct.record-prosecution",
-    "replacement": "conduct.replace-condition",
-    "reprimand": "reprimand.forward",
-    "season": "season.open",
-    "shortcoming": "conduct.find-shortcoming",
-    "unit": "unit.register",
-    "award.decided.v1": "award.decide-all",
-    "cluster.delegation-granted.v1": "cluster.delegate",
-    "inquiry.put.v1": "inquiry.ask",
-    "reprimand.document-withdrawn.v1": "reprimand.withdraw",
-    "scorecard.": "scorecard.submit",
-    "scorecard.explanation-given.v1": "scorecard.explain",
-    "scorecard.explanation-requested.v1": "scorecard.request-explanation",
-    "year.document-adopted.v1": "year.adopt-document",
-    "year.model-registered.v1": "year.register-model",
-}
-"""The act that puts a thing of each kind, or an event of a topic, into the ledger."""
-
 
 def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
     """Return the labels of required fields without a choice, each with the act that makes one."""
@@ -104,7 +67,7 @@ def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
 def _maker(kinds: Iterable[str]) -> Action | None:
     """Return the act that makes the first of some kinds; none if any of many acts would do."""
     first = next(iter(kinds), "")
-    return ACTIONS[_MADE_BY[first]] if first in _MADE_BY else None
+    return next((action for action in ACTIONS.values() if first in action.offer.creates), None)
 
 
 ENVIRONMENT.globals.update(unfillable=unfillable, maker_of=_maker)

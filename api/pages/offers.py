@@ -16,7 +16,7 @@ from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
-from ledger.desk.open_matters import UNTIL_AGREED, is_agreed
+from ledger.desk.open_matters import is_agreed
 from ledger.fields import Topics, marks_of
 from ledger.ledger import Ledger
 from ledger.questions.directory import roles_of, standing_bodies
@@ -137,7 +137,7 @@ def _naming(action: Action, topic: str) -> str:
 
 def _offer(role: PresentRole, action: Action, query: Mapping[str, str], scope: Scope) -> Offer:
     path = f"{desk(role)}/acts/{action.name}?{urlencode(query)}"
-    if action.name in UNTIL_AGREED:
+    if action.offer.until_agreed:
         return Offer(action.says, path, role.viet, cluster=(query["season"], query["cluster"]))
     if not {"season", "unit"} <= query.keys():
         return Offer(action.says, path, role.viet)

@@ -26,6 +26,7 @@ from ledger.acts.faults import lacking, placed
 from ledger.acts.judging import Sound, judged, judging
 from ledger.acts.kept_files import unkept_files
 from ledger.acts.needed import list_needed
+from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
 from ledger.acts.policy import (
     TABLE,
     PolicyRow,
@@ -194,6 +195,11 @@ class Action:
     """The topics of its events, without versions; a correction opens its form for one of them."""
 
     @property
+    def offer(self) -> Offering:
+        """Return when pages offer it."""
+        return offer_of(self.name)
+
+    @property
     def parameters(self) -> tuple[str, ...]:
         """Return the names in the path, in order."""
         return _parameters(self.path)
@@ -231,13 +237,15 @@ def act(  # noqa: PLR0913 — each is a fact of the table
     then: tuple[str, ...] = (),
     stages: Collection[str] = (),
     records: str = "",
+    offer: Offering = ALWAYS,
 ) -> Callable[[Callable[..., Receipt]], Callable[..., Receipt]]:
     """Register a function in the table of acts and in the policy table.
 
     `about` is the topic of the regulation that covers the act; `clause` names a clause directly.
     `locks` says in Vietnamese what nobody can do any more afterwards; `then` names the acts that
     usually come next. `stages` are those of the scorecard in which the act is possible. `records`
-    are the topics of its events, without versions and with spaces between them.
+    are the topics of its events, without versions and with spaces between them. `offer` says
+    when pages offer it.
     """
     clause = clause_about(about) if about else clause
 
@@ -269,7 +277,7 @@ def act(  # noqa: PLR0913 — each is a fact of the table
         in_path = [p.name for p in parameters if p.kind is not inspect.Parameter.KEYWORD_ONLY][1:]
         if in_path != list(action.parameters) or not {*names} <= {*fields}:
             raise TypeError(f"act {name}: path and parameters differ")
-        ACTIONS[name] = action
+        ACTIONS[name], OFFERS[name] = action, offer
         TABLE[name] = PolicyRow(name, says, clause, path, may)
         return function
 

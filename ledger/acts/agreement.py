@@ -9,6 +9,7 @@ from ledger.acts.award_flags import on_card, record_with_reviews
 from ledger.acts.faults import at_places, of_part
 from ledger.acts.lookups import cluster_meeting, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
+from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.reprimand_papers import (
     PaperFound,
     Withdrawn,
@@ -19,6 +20,7 @@ from ledger.acts.reprimand_papers import (
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scorecards import CARD, OF_UNIT
 from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard, ScoresAgreed
+from ledger.aggregates.scorecard.stages import LOCKED, before_agreement, before_council
 from ledger.aggregates.scorecard.terms import (
     BatchCode,
     BatchSeason,
@@ -64,6 +66,7 @@ class Agreed(Value):
     locks=AGREED_FOR_GOOD,
     then=("year.report-agreed-scores", "scorecard.verify"),
     stages={CardStage.REVIEWED},
+    offer=Offering(stages=before_agreement, needs=(AGREEING,), meetings=AT_PREPARATORY),
 )
 def agree(
     desk: Desk,
@@ -120,6 +123,7 @@ def agree(
     may=(COUNCIL, STANDING_BODY),
     stream=CARD,
     stages={CardStage.AGREED},
+    offer=Offering(stages=before_council),
 )
 def verify(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
@@ -158,6 +162,7 @@ class Cited(Value):
         "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
         "định khác của Hội đồng thay được."
     ),
+    offer=Offering(stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED}),
 )
 def determine(
     desk: Desk,

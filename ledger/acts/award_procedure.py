@@ -13,6 +13,7 @@ from ledger.acts.awards import AWARD, OF_UNIT, must_be_award, rules_of_recorded
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import held_meeting, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.offering import AT_CONFERENCE, CONFERRING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.award import (
     Award,
@@ -43,6 +44,7 @@ from ledger.fields import Called
 from ledger.journal.journal import Act, Receipt
 from ledger.refusals import Refused
 from ledger.rulebook.regulation import AwardLevel
+from ledger.rulebook.steps import asks_for_award_files
 from ledger.terms import (
     ClusterCode,
     Document,
@@ -84,6 +86,7 @@ PublishedTo = Annotated[
     records="award.ballot-recorded",
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
+    offer=Offering(meetings=IN_SESSION),
 )
 def record_ballot(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -123,6 +126,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     records="award.ballot-recorded",
     about="meeting.yearend",
     may=(HEAD, DELEGATED),
+    offer=Offering(needs=(CONFERRING,), meetings=AT_CONFERENCE),
 )
 def record_cluster_ballot(
     desk: Desk,
@@ -286,6 +290,7 @@ def standard_in_words(desk: Desk, standard: str, *path: str | int) -> None:
     about="award.file",
     may=(STANDING_BODY,),
     stream=AWARD,
+    offer=Offering(asked=asks_for_award_files),
 )
 def receive_file(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -329,6 +334,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     may=(STANDING_BODY,),
     stream=AWARD,
     then=("award.receive-file",),
+    offer=Offering(levels=Award.has_file, takes_back=True),
 )
 def find_file_incomplete(
     desk: Desk,
@@ -378,6 +384,7 @@ def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str 
     about="award.file",
     may=(STANDING_BODY,),
     stream=AWARD,
+    offer=Offering(levels=Award.has_file, takes_back=True),
 )
 def return_file(
     desk: Desk,

@@ -12,6 +12,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import histories_about, verdict_now
 from ledger.acts.lookups import cluster_meeting, conflict, roster
 from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.offering import AT_CONFERENCE, Offering
 from ledger.acts.rights import (
     CITY,
     COUNCIL,
@@ -112,6 +113,7 @@ def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regul
     about="meeting.yearend",
     may=(HEAD, DELEGATED),
     stream=AWARD,
+    offer=Offering(levels=Award.is_open, meetings=AT_CONFERENCE),
 )
 def nominate(
     desk: Desk,
@@ -157,6 +159,7 @@ def nominate(
     may=(COUNCIL, DISTRICT, FOR_PROPOSER),
     stream=AWARD,
     then=("award.decide",),
+    offer=Offering(levels=Award.is_open),
 )
 def propose(
     desk: Desk,
@@ -200,6 +203,7 @@ def proposer(desk: Desk) -> CouncilOrDistrict:
     about="award.propose",
     may=AUTHORITY_RIGHTS,
     stream=AWARD,
+    offer=Offering(levels=Award.is_returnable, takes_back=True),
 )
 def return_proposal(
     desk: Desk,
@@ -239,6 +243,7 @@ def return_proposal(
     locks=(
         "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
     ),
+    offer=Offering(levels=Award.is_open),
 )
 def decide(
     desk: Desk,
@@ -298,6 +303,7 @@ def decider(
     about="award.standards",
     may=AUTHORITY_RIGHTS,
     stream=AWARD,
+    offer=Offering(levels=Award.granted, takes_back=True),
 )
 def cancel(
     desk: Desk,
@@ -354,6 +360,7 @@ def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulat
     about="award.decide",
     may=(STANDING_BODY,),
     stream=AWARD,
+    offer=Offering(levels=Award.granted),
 )
 def flag_review(
     desk: Desk,

@@ -27,6 +27,7 @@ from ledger.acts.awards import (
 )
 from ledger.acts.lookups import of_cluster
 from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DISTRICT, STANDING_BODY
 from ledger.acts.support import units_by_cluster
 from ledger.aggregates.award import Award, Level, Received, Verdict
@@ -93,6 +94,7 @@ class DecisionOnUnit(UnitAward):
     about="award.file",
     may=(STANDING_BODY,),
     then=("cluster.find-standards",),
+    offer=Offering(shared=True),
 )
 def receive_files(
     desk: Desk,
@@ -138,6 +140,9 @@ def receive_files(
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
     then=("cluster.publish-awards",),
+    offer=Offering(
+        asked=lambda rules: any("STANDARDS" in a.before for a in rules.awards), shared=True
+    ),
 )
 def find_standards(
     desk: Desk,
@@ -187,6 +192,9 @@ def find_standards(
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
     then=("award.propose-all",),
+    offer=Offering(
+        asked=lambda rules: any("PUBLISHED" in a.before for a in rules.awards), shared=True
+    ),
 )
 def publish_awards(
     desk: Desk,
@@ -227,6 +235,7 @@ def publish_awards(
     about="award.propose",
     may=(COUNCIL, DISTRICT, FOR_PROPOSER),
     then=("award.decide-all",),
+    offer=Offering(asked=lambda rules: rules.awards, shared=True),
 )
 def propose_all(
     desk: Desk,
@@ -266,6 +275,7 @@ def propose_all(
     locks=(
         "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
     ),
+    offer=Offering(asked=lambda rules: rules.awards, shared=True, creates=("award.decided.v1",)),
 )
 def decide_all(
     desk: Desk,

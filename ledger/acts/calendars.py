@@ -4,6 +4,7 @@ from typing import Annotated
 
 from ledger.actors import Role
 from ledger.acts.act import Desk, act
+from ledger.acts.offering import Offering
 from ledger.acts.rights import HEAD, MEMBER, STANDING_BODY
 from ledger.aggregates.calendar_feed import AddressLabel, CalendarFeed, SecretHash
 from ledger.fields import CodeOf
@@ -21,6 +22,7 @@ OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
     says="Cấp địa chỉ bí mật để theo dõi lịch nghĩa vụ",
     may=(HEAD, MEMBER, STANDING_BODY),
     stream=FEED,
+    offer=Offering(creates=("calendar-address",)),
 )
 def issue_address(
     desk: Desk,

@@ -21,6 +21,7 @@ from ledger.acts.lookups import registered
 from ledger.acts.meeting_details import UnitCame, detail, record_content
 from ledger.acts.meetings import MANY, hold
 from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.offering import CONFERRING, PREPARING, Offering
 from ledger.acts.review import OF_CLUSTER, adjust_all
 from ledger.acts.rights import DELEGATED, HEAD
 from ledger.acts.scope import resolve
@@ -134,6 +135,7 @@ Invited = Annotated[Guests, MANY]
     ends_with_season=True,
     locks=AGREED_FOR_GOOD,
     then=("dispute.escalate", "year.report-agreed-scores", "cluster.hold-conference"),
+    offer=Offering(needs=(PREPARING,), shared=True, outsiders=True),
 )
 def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -207,6 +209,7 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     may=(HEAD, DELEGATED),
     ends_with_season=True,
     then=("year.report", "award.receive-file"),
+    offer=Offering(needs=(CONFERRING,), shared=True, outsiders=True),
 )
 def hold_conference(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

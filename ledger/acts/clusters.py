@@ -14,6 +14,7 @@ from ledger.acts.award_flags import record_of_clusters
 from ledger.acts.faults import named_by
 from ledger.acts.lookups import new, once_each, unused, with_namesakes
 from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, FOR_CITY
 from ledger.acts.scope import resolve
@@ -54,6 +55,7 @@ EndsMemberships = Annotated[
     may=(CITY, FOR_CITY),
     names=("council",),
     looks_ahead=True,
+    offer=Offering(creates=("cluster",), numbered="CUM"),
 )
 def establish(
     desk: Desk,
@@ -226,6 +228,7 @@ def _dissolving(
     may=(CITY, FOR_CITY),
     stream=CLUSTER,
     looks_ahead=True,
+    offer=Offering(outsiders=True),
 )
 def admit(
     desk: Desk,

@@ -8,6 +8,7 @@ from pydantic import BeforeValidator
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import held_meeting, rules
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.offering import AT_CONFERENCE, HEADS, Offering
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.cluster import Cluster
@@ -56,6 +57,7 @@ SeasonMeant = Annotated[
     about="meeting.yearend",
     may=(HEAD, DELEGATED),
     stream=CLUSTER,
+    offer=Offering(needs=(HEADS,), meetings=AT_CONFERENCE),
 )
 def introduce(
     desk: Desk,
@@ -98,6 +100,7 @@ def introduce(
     stream=CLUSTER,
     names=("season",),
     looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
 )
 def assign(
     desk: Desk,
@@ -143,6 +146,7 @@ def assign(
     stream=CLUSTER,
     names=("season",),
     looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
 )
 def hand_over(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -182,6 +186,7 @@ def hand_over(  # noqa: PLR0913 — each is a field of the body
     stream=CLUSTER,
     names=("season",),
     looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
 )
 def end_leadership(
     desk: Desk,
@@ -214,6 +219,7 @@ def end_leadership(
     stream=CLUSTER,
     names=("season",),
     looks_ahead=True,
+    offer=Offering(needs=(HEADS,), creates=("cluster.delegation-granted.v1",)),
 )
 def delegate(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -275,6 +281,7 @@ def _delegable(desk: Desk, acts: Sequence[str]) -> None:
     stream=CLUSTER,
     names=("season",),
     looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
 )
 def end_delegation(
     desk: Desk,

@@ -10,6 +10,7 @@ from ledger.actors import Role
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import new, registered, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, standing_body
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
 from ledger.aggregates.body import BodyKind
@@ -54,6 +55,7 @@ def _settler(desk: Desk) -> str:
     may=(MEMBER, STANDING_BODY),
     names=("unit",),
     then=("complaint.accept", "complaint.refuse"),
+    offer=Offering(creates=("complaint",), numbered="KN"),
 )
 def receive(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -110,6 +112,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     may=SETTLERS,
     stream=COMPLAINT,
     then=("complaint.decide",),
+    offer=Offering(when=lambda complaint: complaint.is_new),
 )
 def accept(
     desk: Desk, season: SeasonCode, complaint: Code, *, document: Document | None = None
@@ -129,6 +132,7 @@ def accept(
     records="complaint.refused",
     may=SETTLERS,
     stream=COMPLAINT,
+    offer=Offering(when=lambda complaint: complaint.is_new),
 )
 def refuse(
     desk: Desk,
@@ -241,6 +245,7 @@ def decide(
     records="complaint.decision-sent",
     may=SETTLERS,
     stream=COMPLAINT,
+    offer=Offering(when=lambda complaint: complaint.is_decided),
 )
 def send(
     desk: Desk,
@@ -266,6 +271,7 @@ def send(
     records="complaint.withdrawn",
     may=(UNIT, STANDING_BODY),
     stream=COMPLAINT,
+    offer=Offering(when=lambda complaint: complaint.may_be_withdrawn),
 )
 def withdraw(
     desk: Desk,
@@ -290,6 +296,7 @@ def withdraw(
     records="complaint.second-received",
     may=(UNIT, STANDING_BODY),
     stream=COMPLAINT,
+    offer=Offering(when=lambda complaint: complaint.is_first),
 )
 def complain_again(
     desk: Desk,

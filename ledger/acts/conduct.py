@@ -11,6 +11,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.lookups import named_in_words, registered_units
 from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import (
     FOR_ANYBODY,
     FOR_ITSELF_OR_ANYBODY,
@@ -74,6 +75,7 @@ def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], 
     may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
     stream=CONDUCT,
     then=("conduct.conclude-inspection",),
+    offer=Offering(creates=("inspection",), numbered="TT"),
 )
 def open_inspection(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -145,6 +147,7 @@ def conclude_inspection(
     about="award.defer",
     may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
     stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.awaits_remediation),
 )
 def complete_remediation(
     desk: Desk,
@@ -168,6 +171,7 @@ def complete_remediation(
     about="award.defer",
     may=(FOR_ANYBODY,),
     stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.may_be_excepted),
 )
 def approve_exception(
     desk: Desk,
@@ -199,6 +203,7 @@ def approve_exception(
     about="award.defer",
     may=(FOR_ANYBODY,),
     stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.exception),
 )
 def revoke_exception(
     desk: Desk,
@@ -230,6 +235,7 @@ def revoke_exception(
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
     stream=CONDUCT,
+    offer=Offering(creates=("discipline",), numbered="KL"),
 )
 def record_discipline(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -309,6 +315,7 @@ def annul_discipline(
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
     stream=CONDUCT,
+    offer=Offering(creates=("prosecution",), numbered="KT"),
 )
 def record_prosecution(
     desk: Desk,
@@ -341,6 +348,7 @@ def record_prosecution(
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
     stream=CONDUCT,
+    offer=Offering(when=lambda prosecution: prosecution.is_investigated),
 )
 def advance_prosecution(
     desk: Desk,
@@ -396,6 +404,7 @@ def end_prosecution(
     about="party.rating",
     may=(PARTY_ORG_COMMITTEE, PARTY_INSPECTION, FOR_PARTY),
     stream=CONDUCT,
+    offer=Offering(creates=("discipline",), numbered="KD"),
 )
 def record_deep_review(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -11,6 +11,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import cards_here, with_cards_here
 from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import HEADS, Offering
 from ledger.acts.review import OF_CLUSTER
 from ledger.acts.rights import DEPUTY, HEAD
 from ledger.acts.scorecards import CARD
@@ -30,6 +31,7 @@ from ledger.topics import clause_about
     records="scorecard.changes-confirmed",
     about="score.review",
     may=(DEPUTY, HEAD),
+    offer=Offering(needs=(HEADS,)),
 )
 def confirm_changes(
     desk: Desk,

@@ -11,6 +11,7 @@ from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.lookups import of_cluster, registered, rules
 from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.offering import HEADS, Offering
 from ledger.acts.rights import DELEGATED, HEAD
 from ledger.acts.scope import resolve
 from ledger.aggregates.cluster import Cluster
@@ -54,6 +55,7 @@ IssueReason = Annotated[ReasonText | None, NeededWhen("khi ban hành lại bộ 
     ends_with_season=True,
     looks_ahead=True,
     then=("criteria.report",),
+    offer=Offering(shared=True, creates=("criterion", "group")),
 )
 def issue(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -298,6 +300,7 @@ def _bonus_elsewhere(draft: CriteriaDraft, under: Regulation) -> Iterator[str]:
     about="criteria.scale",
     may=(HEAD, DELEGATED),
     stream=CRITERIA,
+    offer=Offering(needs=(HEADS,), asked=lambda rules: rules.asks_for("criteria.report")),
 )
 def report(
     desk: Desk,

@@ -18,6 +18,7 @@ from ledger.acts.lookups import (
     registered,
 )
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
+from ledger.acts.offering import AT_ANY_MEETING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
 from ledger.acts.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
@@ -82,6 +83,7 @@ COLLECTIVE = clause_about("dispute.council")
     about="dispute.council",
     may=(MEMBER,),
     then=("dispute.state-position", "dispute.settle", "dispute.escalate"),
+    offer=Offering(meetings=AT_ANY_MEETING, creates=("dispute",), numbered="YK"),
 )
 def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -207,6 +209,7 @@ def state_position(
     about="dispute.council",
     may=(MEMBER,),
     stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.matter, meetings=AT_ANY_MEETING),
 )
 def reserve(
     desk: Desk,
@@ -252,6 +255,7 @@ def _at_meeting(
     about="dispute.council",
     may=(HEAD, DELEGATED),
     stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_with_cluster, meetings=AT_ANY_MEETING),
 )
 def settle(
     desk: Desk,
@@ -280,6 +284,7 @@ def settle(
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=DISPUTE,
     then=("dispute.record-ballot", "dispute.decide"),
+    offer=Offering(when=lambda dispute: dispute.is_with_cluster),
 )
 def escalate(
     desk: Desk,
@@ -335,6 +340,7 @@ def escalate(
     may=(COUNCIL, STANDING_BODY),
     stream=DISPUTE,
     then=("dispute.decide",),
+    offer=Offering(when=lambda dispute: dispute.votable, meetings=IN_SESSION),
 )
 def record_ballot(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -454,6 +460,7 @@ class Decided(Value):
         "định khác của Hội đồng thay được."
     ),
     then=("dispute.notify",),
+    offer=Offering(when=lambda dispute: dispute.is_with_council, meetings=IN_SESSION),
 )
 def decide(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -535,6 +542,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     about="dispute.council",
     may=(HEAD, DELEGATED),
     stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_decided),
 )
 def notify(
     desk: Desk,
@@ -561,6 +569,7 @@ def notify(
     about="dispute.council",
     may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL),
     stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_closed),
 )
 def reopen(
     desk: Desk,

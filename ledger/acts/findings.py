@@ -8,6 +8,7 @@ from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.conduct import CONDUCT, EXCLUSION, OF_UNIT, on_record
 from ledger.acts.lookups import council_meeting, named_in_words, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.offering import CONFIRMING, IN_SESSION, Offering
 from ledger.acts.reprimand_papers import batches_known
 from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scorecards import CARD
@@ -50,6 +51,7 @@ CONDITION = clause_about("party.condition")
     about="award.lower",
     may=(COUNCIL,),
     stream=CONDUCT,
+    offer=Offering(meetings=IN_SESSION, creates=("shortcoming",), numbered="HC"),
 )
 def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -133,6 +135,7 @@ def withdraw_shortcoming(
     about="party.condition",
     may=(COUNCIL,),
     stream=CONDUCT,
+    offer=Offering(meetings=IN_SESSION, creates=("replacement",), numbered="DK"),
 )
 def replace_condition(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -194,6 +197,7 @@ def withdraw_replacement(
     about="award.conditions",
     may=(COUNCIL, STANDING_BODY),
     stream=CONDUCT,
+    offer=Offering(needs=(CONFIRMING,)),
 )
 def confirm_conditions(
     desk: Desk,

@@ -16,6 +16,7 @@ from ledger.acts.awards import FOR_PROPOSER
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import council_meeting, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import GRADING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, DISTRICT
 from ledger.aggregates.grade import GradeCode, GradeDecided, UnitGrade, grade_stream
 from ledger.fields import Called
@@ -46,6 +47,7 @@ class GradeLine(Value):
     about="award.decide",
     may=DECIDERS,
     stream=UnitGrade.stream_template,
+    offer=Offering(needs=(GRADING,), meetings=IN_SESSION),
 )
 def decide(
     desk: Desk,
@@ -69,6 +71,7 @@ def decide(
     records="grade.decided",
     about="award.decide",
     may=DECIDERS,
+    offer=Offering(needs=(GRADING,), meetings=IN_SESSION, shared=True),
 )
 def decide_all(
     desk: Desk,

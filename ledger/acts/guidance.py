@@ -7,6 +7,7 @@ from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.awards import must_be_award, must_be_awards
 from ledger.acts.lookups import council_meeting, of_cluster
 from ledger.acts.needed import Paper, Reason
+from ledger.acts.offering import IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, DISTRICT, standing_body
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -30,6 +31,7 @@ OF_SEASON = "seasons/{season}/guidance"
     may=(DISTRICT, standing_body(BodyKind.DISTRICT)),
     stream=GUIDANCE,
     looks_ahead=True,
+    offer=Offering(asked=lambda rules: rules.awards, creates=("dossier-item",)),
 )
 def issue(
     desk: Desk,
@@ -66,6 +68,7 @@ def issue(
     may=(COUNCIL,),
     stream=GUIDANCE,
     names=("cluster",),
+    offer=Offering(meetings=IN_SESSION),
 )
 def decide_tie(
     desk: Desk,

@@ -5,6 +5,7 @@ from typing import Annotated
 from ledger.actors import Role
 from ledger.acts.act import Desk, act
 from ledger.acts.needed import Needed
+from ledger.acts.offering import Offering
 from ledger.acts.rights import INSPECTOR, INSPECTORATE, UNIT, Right
 from ledger.aggregates.inquiry import (
     AnswerBy,
@@ -32,6 +33,7 @@ OfHead = Annotated[
     records="inquiry.put",
     may=(INSPECTOR, INSPECTORATE),
     then=("inquiry.answer",),
+    offer=Offering(creates=("inquiry.put.v1",)),
 )
 def ask(
     desk: Desk,

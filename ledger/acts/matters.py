@@ -4,6 +4,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.lookups import named_in_words
 from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
 from ledger.acts.rights import FOR_ITSELF_OR_ANYBODY, INSPECTORATE, PARTY_INSPECTION
 from ledger.aggregates.matter import DEFERRAL, KindOfMatter, MatterCode, Matters, ViolationFound
 from ledger.journal.journal import Act, Receipt
@@ -41,6 +42,7 @@ def named(desk: Desk, kind: str) -> str:
     may=(INSPECTORATE, PARTY_INSPECTION, FOR_ITSELF_OR_ANYBODY),
     stream=MATTERS,
     then=("matter.conclude",),
+    offer=Offering(creates=("matter",), numbered="VV"),
 )
 def open_matter(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -9,6 +9,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.lookups import of_cluster, registered
 from ledger.acts.meetings import MANY, MEETING, OF_MEETING, whose
 from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
 from ledger.aggregates.meeting import Delegates, Meeting
 from ledger.aggregates.meeting.terms import (
@@ -45,6 +46,7 @@ class UnitCame(Value):
     about="meeting.concurrence",
     may=(COUNCIL, STANDING_BODY),
     stream=MEETING,
+    offer=Offering(before_meeting=True),
 )
 def withhold(
     desk: Desk,
@@ -103,6 +105,7 @@ def arrange(
     about="meeting.attendance",
     may=(HEAD, DELEGATED),
     stream=MEETING,
+    offer=Offering(when=lambda meeting: meeting.held_on),
 )
 def detail(
     desk: Desk,
@@ -177,6 +180,7 @@ def explain_absence(
     about="cluster.quorum",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
+    offer=Offering(when=lambda meeting: meeting.held_on),
 )
 def record_content(
     desk: Desk,

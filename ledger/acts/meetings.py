@@ -8,6 +8,7 @@ from ledger.actors import Role
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.lookups import registered, rules
 from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.meeting import Attendance, Meeting, MeetingKind
 from ledger.aggregates.meeting.terms import (
@@ -48,6 +49,7 @@ Codes = Annotated[tuple[Code, ...], MANY]
     stream=MEETING,
     names=("cluster",),
     then=("meeting.concur",),
+    offer=Offering(before_meeting=True),
 )
 def propose(
     desk: Desk,
@@ -80,6 +82,7 @@ def propose(
     may=(COUNCIL, STANDING_BODY),
     stream=MEETING,
     then=("meeting.hold",),
+    offer=Offering(before_meeting=True),
 )
 def concur(
     desk: Desk,
@@ -108,6 +111,7 @@ def concur(
     stream=MEETING,
     names=("cluster",),
     then=("meeting.record-content",),
+    offer=Offering(before_meeting=True, creates=("meeting",)),
 )
 def hold(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

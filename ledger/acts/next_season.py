@@ -17,6 +17,7 @@ from ledger.acts.clusters_leadership import assign
 from ledger.acts.combined import Combined
 from ledger.acts.criteria import clone, issue
 from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import resolve
 from ledger.acts.seasons import SEASON, open_season
@@ -78,6 +79,7 @@ class NextTable(Value):
     about="council.standing-body",
     may=(STANDING_BODY,),
     stream=SEASON,
+    offer=Offering(shared=True),
 )
 def open_next(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

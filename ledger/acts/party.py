@@ -14,6 +14,7 @@ from ledger.acts.faults import of_part
 from ledger.acts.lookups import named_in_words, registered, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.new_codes import NewCodes
+from ledger.acts.offering import Offering
 from ledger.acts.registers import cover, register_organisation
 from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
@@ -124,6 +125,7 @@ class RatingPaper(NamedTuple):
     records="party-rating.recorded",
     about="party.rating",
     may=PROVIDERS,
+    offer=Offering(shared=True),
 )
 def record_all(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -166,6 +168,7 @@ class RatedUnit(Value):
     says="Ghi nhận xếp loại tổ chức đảng theo danh sách đơn vị",
     about="party.rating",
     may=PROVIDERS,
+    offer=Offering(shared=True),
 )
 def record_units(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -6,6 +6,7 @@ from ledger.actors import Role
 from ledger.acts.act import Desk, act
 from ledger.acts.administrators import keep_administrator
 from ledger.acts.lookups import registered
+from ledger.acts.offering import Offering
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
 from ledger.fields import NEW_CODE
@@ -24,6 +25,7 @@ ROLES = RoleBinding.stream_template
     may=(ADMIN,),
     stream=ROLES,
     looks_ahead=True,
+    offer=Offering(creates=("member", "person")),
 )
 def grant(
     desk: Desk,

@@ -6,6 +6,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.clusters import EndsMemberships, record_with_departures
 from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
 from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import Offering
 from ledger.acts.rights import (
     CITY,
     COUNCIL,
@@ -57,6 +58,7 @@ StandingCode = Annotated[
     about="cluster.members",
     may=(CITY, REGISTRY),
     looks_ahead=True,
+    offer=Offering(creates=("council",), numbered="HD"),
 )
 def establish_council(
     desk: Desk,
@@ -156,6 +158,7 @@ def keep_ledger_from(desk: Desk, council: CouncilCode, *, kept_from: KeptFrom) -
     records="body.registered",
     may=(REGISTRY,),
     looks_ahead=True,
+    offer=Offering(creates=("body", "behalf"), numbered="CQ"),
 )
 def register_body(
     desk: Desk,
@@ -293,6 +296,7 @@ def end_body_binding(
     about="cluster.members",
     may=(REGISTRY,),
     looks_ahead=True,
+    offer=Offering(creates=("unit",), numbered="DV"),
 )
 def register_unit(
     desk: Desk,
@@ -382,6 +386,7 @@ def dissolve_unit(
     about="party.condition",
     may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
     looks_ahead=True,
+    offer=Offering(creates=("party-organisation", "organisation"), numbered="TCD"),
 )
 def register_organisation(
     desk: Desk,

@@ -18,6 +18,7 @@ from ledger.acts.clusters import EndsMemberships, record_with_departures
 from ledger.acts.faults import named_by
 from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
 from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
 from ledger.acts.policy import require
 from ledger.acts.rights import CITY, REGISTRY
 from ledger.acts.scope import resolve
@@ -89,6 +90,7 @@ NewBodies = Annotated[
     about="cluster.members",
     may=(CITY, REGISTRY),
     looks_ahead=True,
+    offer=Offering(creates=("unit",), numbered="DV"),
 )
 def reorganise_units(
     desk: Desk,
@@ -128,6 +130,7 @@ def reorganise_units(
     records="body.dissolved body.divided body.inherited",
     may=(CITY, REGISTRY),
     looks_ahead=True,
+    offer=Offering(creates=("body",), numbered="CQ"),
 )
 def reorganise_bodies(
     desk: Desk,

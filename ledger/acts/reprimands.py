@@ -5,6 +5,7 @@ from typing import Annotated
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import registered_units, rules
 from ledger.acts.needed import Paper, Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import FOR_OFFICE, OFFICE
 from ledger.aggregates.reprimand import (
     Month,
@@ -32,6 +33,7 @@ BATCH = ReprimandBatch.stream_template
     may=(OFFICE, FOR_OFFICE),
     stream=BATCH,
     then=("scorecard.apply-reprimand",),
+    offer=Offering(shared=True, creates=("batch", "reprimand")),
 )
 def forward(
     desk: Desk,
@@ -72,6 +74,7 @@ def forward(
     may=(OFFICE, FOR_OFFICE),
     stream=BATCH,
     then=("scorecard.reverse-reprimand",),
+    offer=Offering(creates=("reprimand.document-withdrawn.v1",)),
 )
 def withdraw(
     desk: Desk,

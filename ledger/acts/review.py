@@ -17,6 +17,7 @@ from ledger.acts.lookups import (
     with_cards_here,
 )
 from ledger.acts.needed import NeededWhen, Reason, Seen
+from ledger.acts.offering import AT_PREPARATORY, Offering
 from ledger.acts.recomputing import others_measured
 from ledger.acts.reprimand_papers import paper_for, with_citations, withdrawal_of
 from ledger.acts.rights import (
@@ -158,6 +159,7 @@ def scorer(desk: Desk, card: Scorecard, criterion: str) -> str:
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.complete-review",),
+    offer=Offering(meetings=AT_PREPARATORY),
 )
 def adjust(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -210,6 +212,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     may=(HEAD, DEPUTY),
     ends_with_season=True,
     then=("cluster.complete-reviews",),
+    offer=Offering(until_agreed=True, meetings=AT_PREPARATORY, shared=True),
 )
 def adjust_all(
     desk: Desk,
@@ -443,6 +446,7 @@ def _sent_here(desk: Desk, season: str) -> Sequence[str]:
     about="score.notice",
     may=(HEAD, DEPUTY),
     then=("cluster.agree-scores",),
+    offer=Offering(asked=lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice")),
 )
 def notify(
     desk: Desk,

@@ -9,6 +9,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.award_flags import on_card
 from ledger.acts.lookups import criteria_for, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Reason
+from ledger.acts.offering import NO_SELF_SCORING, SELF_SCORING, Offering
 from ledger.acts.recomputing import others_of
 from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
 from ledger.aggregates.scorecard import (
@@ -59,6 +60,9 @@ FirstLines = Annotated[
     stages=OPEN_FOR_UNIT,
     ends_with_season=True,
     then=("scorecard.open-review",),
+    offer=Offering(
+        needs=(SELF_SCORING,), shared=True, creates=("scorecard.",), latest_criteria=True
+    ),
 )
 def submit(
     desk: Desk,
@@ -87,6 +91,7 @@ def submit(
     stream=CARD,
     ends_with_season=True,
     then=("scorecard.complete-review",),
+    offer=Offering(stages=lambda _: OPEN_FOR_UNIT, needs=(NO_SELF_SCORING,), latest_criteria=True),
 )
 def enter(
     desk: Desk,
@@ -151,6 +156,7 @@ def _first_points(
     stream=CARD,
     stages={CardStage.EMPTY},
     ends_with_season=True,
+    offer=Offering(needs=(SELF_SCORING,)),
 )
 def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Record that the unit sent no self-score, once the last day for it is over."""
@@ -187,6 +193,7 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
     stages={CardStage.SUBMITTED},
     ends_with_season=True,
     then=("scorecard.submit",),
+    offer=Offering(needs=(SELF_SCORING,)),
 )
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Send the card back to the unit before the review."""
@@ -206,6 +213,7 @@ def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason 
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.explain",),
+    offer=Offering(creates=("scorecard.explanation-requested.v1",)),
 )
 def request_explanation(
     desk: Desk,
@@ -234,6 +242,7 @@ def request_explanation(
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.answer-explanation",),
+    offer=Offering(creates=("scorecard.explanation-given.v1",)),
 )
 def explain(
     desk: Desk,

@@ -7,6 +7,7 @@ from typing import Annotated
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import new
 from ledger.acts.needed import Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.season import (
     EndsOn,
@@ -37,6 +38,7 @@ SEASON = Season.stream_template
     names=("council",),
     looks_ahead=True,
     then=("season.adopt-regulation",),
+    offer=Offering(creates=("season",)),
 )
 def open_season(
     desk: Desk,

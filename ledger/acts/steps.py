@@ -4,9 +4,10 @@ The policy table states the rights under the shipped regulations. `rights_in` is
 says how they differ elsewhere; the policy and the pages both ask it.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 
 from ledger.actors import Actor, Role
+from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
 from ledger.acts.policy import TABLE, councils_served
 from ledger.acts.rights import (
     DISTRICT,
@@ -20,78 +21,12 @@ from ledger.acts.rights import (
 )
 from ledger.acts.scope import Scope, resolve
 from ledger.aggregates.body import BodyKind
-from ledger.aggregates.scorecard.stages import (
-    LOCKED,
-    OPEN_FOR_UNIT,
-    CardStage,
-    before_agreement,
-    before_council,
-)
 from ledger.ledger import Ledger
 from ledger.questions.directory import standing_bodies
 from ledger.questions.present_roles import at_work, seasons_of
-from ledger.rulebook.eligibility import to_confirm
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import ClusterMeeting, has_meeting
+from ledger.rulebook.steps import has_meeting
 
-_NEEDS: tuple[tuple[str, Callable[[Regulation], object], Collection[str]], ...] = (
-    (
-        "không có bước đơn vị tự chấm điểm",
-        lambda rules: rules.scoring.self,
-        {"scorecard.submit", "scorecard.miss", "scorecard.return", "cluster.submit-scores"},
-    ),
-    ("giao đơn vị tự chấm điểm trước", lambda rules: not rules.scoring.self, {"scorecard.enter"}),
-    (
-        "không có cụm, khối trưởng và cụm, khối phó",
-        lambda rules: rules.scoring.review,
-        {
-            "cluster.assign-leadership", "cluster.introduce-leadership", "cluster.delegate",
-            "cluster.hand-over-leadership", "cluster.end-leadership", "cluster.end-delegation",
-            "cluster.confirm-changes", "criteria.report", "year.report-agreed-scores", "year.urge",
-        },
-    ),
-    (
-        "không có bước thống nhất điểm",
-        lambda rules: rules.scoring.agreed,
-        {"cluster.agree-scores", "year.report-agreed-scores"},
-    ),
-    (
-        "không có họp trừ bị",
-        lambda rules: has_meeting(rules, "PREPARATORY"),
-        {"cluster.hold-preparatory"},
-    ),
-    (
-        "không có hội nghị tổng kết",
-        lambda rules: has_meeting(rules, "YEAREND"),
-        {"cluster.hold-conference", "cluster.record-ballot"},
-    ),
-    ("không có điều kiện nào phải xác nhận", to_confirm, {"conduct.confirm-conditions"}),
-    ("không có xếp loại", lambda rules: rules.grades, {"grade.decide", "grade.decide-all"}),
-)  # fmt: skip
-"""What to say of a regulation that lacks a step, whether it has it, and the acts of that step."""
-
-_ASKED: Mapping[str, Callable[[Regulation], object]] = {
-    "award.propose-all": lambda rules: rules.awards,
-    "award.decide-all": lambda rules: rules.awards,
-    "guidance.issue": lambda rules: rules.awards,
-    "award.receive-file": lambda rules: (
-        rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
-    ),
-    "cluster.find-standards": lambda rules: any("STANDARDS" in a.before for a in rules.awards),
-    "cluster.publish-awards": lambda rules: any("PUBLISHED" in a.before for a in rules.awards),
-    "cluster.notify-results": lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice"),
-    "criteria.report": lambda rules: rules.asks_for("criteria.report"),
-    "year.report-agreed-scores": lambda rules: rules.asks_for("score.report"),
-}
-"""Acts that can always be recorded, and whether an issued regulation asks for them."""
-
-_AT_MEETING: Mapping[str, ClusterMeeting] = {
-    "scorecard.adjust": "PREPARATORY",
-    "cluster.adjust": "PREPARATORY",
-    "cluster.agree-scores": "PREPARATORY",
-    "award.nominate": "YEAREND",
-}
-"""The kind of meeting that an act names."""
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
 """Who founds an office's own clusters: its committee, or the standing body."""
 _FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
@@ -104,14 +39,13 @@ _OTHER_SCORERS = tuple(
 
 def lacks(rules: Regulation, act: str) -> str | None:
     """Return in Vietnamese why a regulation does not have an act; None if it has it."""
-    return next((says for says, has, acts in _NEEDS if act in acts and not has(rules)), None)
+    return next((step.lacking for step in offer_of(act).needs if not step.is_in(rules)), None)
 
 
 def is_asked(rules: Regulation, act: str) -> bool:
     """Tell whether an act is a step of a regulation, to which people are led."""
-    return not lacks(rules, act) and (
-        rules.is_shipped or act not in _ASKED or bool(_ASKED[act](rules))
-    )
+    asked = offer_of(act).asked
+    return not lacks(rules, act) and (rules.is_shipped or asked is None or bool(asked(rules)))
 
 
 def needs_first_points(scope: Scope, act: str) -> bool:
@@ -171,18 +105,13 @@ def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:
 
 def stages_in(rules: Regulation, act: str, stated: Collection[str]) -> Collection[str]:
     """Return the stages of a card in which an act is possible; `stated` are those of its row."""
-    return {
-        "scorecard.enter": OPEN_FOR_UNIT,
-        "cluster.agree-scores": before_agreement(rules),
-        "scorecard.verify": before_council(rules),
-        "scorecard.determine": before_council(rules) | LOCKED | {CardStage.CLOSED},
-        "cluster.verify-scores": before_council(rules),
-    }.get(act, stated)
+    stages = offer_of(act).stages
+    return stages(rules) if stages else stated
 
 
 def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
     """Return the fields of an act that are about something the regulation does not have."""
-    kind = _AT_MEETING.get(act)
+    kinds = offer_of(act).meetings
     exists = {
         "with_deputy": rules.scoring.review,
         "of_head": rules.scoring.review,
@@ -190,6 +119,9 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
         in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "evaluator": rules.is_shipped,
         "all_clusters": not rules.is_shipped,
-        "meeting": kind is None or has_meeting(rules, kind),
+        "meeting": (
+            (kinds != AT_PREPARATORY or has_meeting(rules, "PREPARATORY"))
+            and (kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))
+        ),
     }
     return frozenset(name for name, there in exists.items() if not there)

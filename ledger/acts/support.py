@@ -10,6 +10,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.lookups import criteria_for, registered
 from ledger.acts.meetings import MANY
 from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, FINANCE, FOR_ANYBODY, INSPECTORATE, OFFICE, STANDING_BODY
 from ledger.acts.seasons import SEASON
 from ledger.aggregates.cluster import Cluster
@@ -31,6 +32,7 @@ EVIDENCE = Evidence.stream_template
     about="evidence.provide",
     may=(OFFICE, FINANCE, INSPECTORATE, FOR_ANYBODY),
     stream=EVIDENCE,
+    offer=Offering(latest_criteria=True),
 )
 def provide(
     desk: Desk,

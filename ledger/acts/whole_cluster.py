@@ -14,6 +14,7 @@ from ledger.acts.award_flags import record_with_reviews
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import cards_here, conflict, criteria_for, with_cards_here
 from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import SELF_SCORING, Offering
 from ledger.acts.recomputing import others_together
 from ledger.acts.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
 from ledger.acts.rights import (
@@ -33,6 +34,7 @@ from ledger.aggregates.scorecard import (
     Scoring,
     SelfScored,
 )
+from ledger.aggregates.scorecard.stages import before_council
 from ledger.events import Event
 from ledger.fields import Called
 from ledger.journal.journal import Act, Receipt
@@ -117,6 +119,7 @@ def complete_reviews(
     about="score.council",
     may=(COUNCIL, STANDING_BODY),
     stages={CardStage.AGREED},
+    offer=Offering(stages=before_council),
 )
 def verify_scores(
     desk: Desk,
@@ -156,6 +159,7 @@ class ScoredLine(Value):
     about="score.review",
     may=SCORING,
     ends_with_season=True,
+    offer=Offering(until_agreed=True, shared=True),
 )
 def score_all(
     desk: Desk,
@@ -222,6 +226,7 @@ class SentLine(SelfScored):
     ends_with_season=True,
     stages=OPEN_FOR_UNIT,
     then=("cluster.open-reviews",),
+    offer=Offering(needs=(SELF_SCORING,), latest_criteria=True),
 )
 def submit_scores(
     desk: Desk,

@@ -8,6 +8,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.lookups import meeting_named, of_cluster
 from ledger.acts.meetings import MANY
 from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import AT_ANY_MEETING, Offering
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER
 from ledger.aggregates.year import ClusterSession, ClusterYear, PaperDraft
 from ledger.aggregates.year.terms import (
@@ -43,6 +44,7 @@ SomeUnits = Annotated[tuple[UnitCode, ...], Field(min_length=1, max_length=1_000
     about="year.programme",
     may=(HEAD, DELEGATED),
     stream=YEAR,
+    offer=Offering(meetings=AT_ANY_MEETING, creates=("year.document-adopted.v1",)),
 )
 def adopt(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -95,6 +97,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
     about="model.register",
     may=(MEMBER,),
     stream=YEAR,
+    offer=Offering(creates=("year.model-registered.v1",)),
 )
 def register(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -135,6 +138,7 @@ def register(  # noqa: PLR0913 — each is a field of the body
     about="model.introduce",
     may=(MEMBER, HEAD, DELEGATED),
     stream=YEAR,
+    offer=Offering(meetings=AT_ANY_MEETING),
 )
 def introduce(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -10,6 +10,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.lookups import held_meeting, of_cluster, registered, roster
 from ledger.acts.meetings import MANY
 from ledger.acts.needed import Paper
+from ledger.acts.offering import AGREEING, AT_PREPARATORY, HEADS, Offering
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
 from ledger.acts.year import OF_YEAR, YEAR, SomeUnits, Units, acting
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -148,6 +149,11 @@ def appraise(
     about="meeting.concurrence",
     may=(HEAD, DELEGATED),
     stream=YEAR,
+    offer=Offering(
+        needs=(HEADS, AGREEING),
+        asked=lambda rules: rules.asks_for("score.report"),
+        meetings=AT_PREPARATORY,
+    ),
 )
 def report_agreed(
     desk: Desk,
@@ -224,6 +230,7 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
     about="year.follow-up",
     may=(HEAD, DELEGATED),
     stream=YEAR,
+    offer=Offering(needs=(HEADS,)),
 )
 def urge(
     desk: Desk,

@@ -15,10 +15,11 @@ from ledger.actors import Actor, Role
 from ledger.acts.act import Action
 from ledger.acts.erasures import APPROVES
 from ledger.acts.new_codes import person_code
+from ledger.acts.offering import IN_SESSION, offer_of
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
-from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
@@ -165,12 +166,12 @@ class Choices(KnownPlace):
         act = self._action.name
         if "unit" not in self._action.parameters:
             return None
-        if act in _TAKES_BACK or act == "award.flag-review":
+        if (possible := self._action.offer.levels) and possible is not Award.is_open:
             return {
                 unit
                 for unit, award in self._awards.items()
                 for level in {*self.rules.rank, *(r.facts.level for r in award.past)}
-                if _ON_LEVEL[act](award, level)
+                if possible(award, level)
             }
         begins = NEW_CODE in marks_in(self._action.hints[self._action.parameters[-1]], object)
         return None if begins else open_within(self._ledger, act, self.season)
@@ -240,14 +241,14 @@ class Choices(KnownPlace):
 
     def _levels(self, *, requestable: bool = False) -> Names:
         """Return the awards of the regulation, without those that the unit's own steps rule out."""
-        act, rules = self._action.name, self.rules
+        offer, rules = self._action.offer, self.rules
         names = {c: rules.award_name(c) for c in (rules.requestable if requestable else rules.rank)}
-        award = self._awards.get(self._place.get("unit", "")) if act in _ON_LEVEL else None
-        if award is None:
+        award = self._awards.get(self._place.get("unit", "")) if offer.levels else None
+        if award is None or offer.levels is None:
             return names
         recorded = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
-        known = recorded | names if act in _TAKES_BACK else names
-        return {c: known[c] for c in rules.in_order(known) if _ON_LEVEL[act](award, c)} or names
+        known = recorded | names if offer.takes_back else names
+        return {c: known[c] for c in rules.in_order(known) if offer.levels(award, c)} or names
 
     def events(self, *topics: str) -> Names:
         """Return the events that can be named, told in words; the latest comes first.
@@ -431,7 +432,7 @@ class Choices(KnownPlace):
     @property
     def _is_on_members(self) -> bool:
         """Tell whether the act is on a cluster, and refuses units that are not its members."""
-        return "cluster" in self._action.parameters and self._action.name not in _ON_OUTSIDERS
+        return "cluster" in self._action.parameters and not self._action.offer.outsiders
 
     @cached_property
     def behalf(self) -> Behalf | None:
@@ -508,7 +509,7 @@ class Choices(KnownPlace):
     @property
     def _meetings_since(self) -> Iterable[str]:
         """Return the meetings that the act can name: no session before the matter it hears."""
-        if self._action.name not in _HEARD or "dispute" not in self._place:
+        if self._action.offer.meetings != IN_SESSION or "dispute" not in self._place:
             return self._meetings
         arose = arose_on(
             self._ledger, self._ledger.state(Dispute, self.season, self._place["dispute"])
@@ -567,7 +568,9 @@ class Choices(KnownPlace):
         if act == "season.open":
             year, taken = self._ledger.today().year, {*self._taken("season")}
             return next(code for n in count(year) if (code := str(n)) not in taken)
-        begins, kind = _NEW.get(self._action.name if act == "new" else act, ("MOI", ""))
+        offer = self._action.offer if act == "new" else offer_of(act)
+        own = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
+        begins, kind = _NUMBERED_PARTS.get(act, own)
         taken = {*self._taken(kind)}
         free = (c for n in count(1) if (c := f"{begins}-{n:02d}") not in taken)
         return next(islice(free, nth, None))
@@ -635,52 +638,11 @@ def _narrowed(
     return tuple(group for group in left if group.names) or tuple(groups)
 
 
-def _has_file(award: Award, level: Level) -> bool:
-    file = award.procedure.of(level).file
-    return file is not None and file.state != "RETURNED"
-
-
-_ON_LEVEL: Mapping[str, Callable[[Award, Level], object]] = {
-    "award.nominate": lambda award, level: not award.granted(level),
-    "award.propose": lambda award, level: not award.granted(level),
-    "award.return-proposal": lambda award, level: any(level == of for _, of in award.proposals),
-    "award.decide": lambda award, level: not award.granted(level),
-    "award.cancel": Award.granted,
-    "award.flag-review": Award.granted,
-    "award.find-file-incomplete": _has_file,
-    "award.return-file": _has_file,
-}
-"""For which levels of a unit's award an act is possible."""
-_TAKES_BACK = frozenset(
-    {"award.return-proposal", "award.cancel", "award.find-file-incomplete", "award.return-file"}
-)
-"""Acts that also take an award which was recorded under an earlier regulation."""
-_HEARD = frozenset({"dispute.record-ballot", "dispute.decide"})
-_ON_OUTSIDERS = frozenset({"cluster.admit", "cluster.hold-preparatory", "cluster.hold-conference"})
-"""Acts on a cluster that name other units too: a new member, or guests."""
-_NEW: Mapping[str, tuple[str, str]] = {
-    "conduct.open-inspection": ("TT", "inspection"),
-    "conduct.record-discipline": ("KL", "discipline"),
-    "conduct.record-prosecution": ("KT", "prosecution"),
-    "conduct.record-deep-review": ("KD", "discipline"),
-    "conduct.find-shortcoming": ("HC", "shortcoming"),
-    "conduct.replace-condition": ("DK", "replacement"),
-    "matter.open": ("VV", "matter"),
-    "dispute.raise": ("YK", "dispute"),
-    "complaint.receive": ("KN", "complaint"),
-    "cluster.establish": ("CUM", "cluster"),
-    "council.establish": ("HD", "council"),
-    "body.register": ("CQ", "body"),
-    "unit.register": ("DV", "unit"),
-    "party-organisation.register": ("TCD", "party-organisation"),
-    "unit.reorganise": ("DV", "unit"),
-    "body.reorganise": ("CQ", "body"),
-    "documents": ("VB", ""),
-    "dossier_items": ("GT", ""),
-    "meeting": ("HOP", "meeting"),
+_NUMBERED_PARTS = {
+    "documents": ("VB", ""), "dossier_items": ("GT", ""), "meeting": ("HOP", "meeting"),
     "group": ("NHOM", "group"),
-}
-"""How the code begins that an act proposes, and what has such codes."""
+}  # fmt: skip
+"""How a proposed code begins in a part of a path or in a list, and what has such codes."""
 _OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
 """Kinds of streams with one for each unit in each season."""
 _SCORERS = {

@@ -62,10 +62,6 @@ STREAMS: Mapping[str, str] = {
 _BEGIN = (*BEGINNINGS, MeetingArranged, MeetingHeld, MeetingProposed, ReprimandBatchForwarded)
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
 """Acts on what happens in a season, by the first part of their names."""
-_ON_LATEST = frozenset(
-    {"scorecard.submit", "cluster.submit-scores", "evidence.provide", "scorecard.enter"}
-)
-"""These acts and those on criteria mean the latest issue; others the one that a card has."""
 
 
 def _all(_: AnyRecorded) -> bool:
@@ -107,7 +103,8 @@ class KnownPlace:
     @cached_property
     def needless(self) -> frozenset[str]:
         """Return the fields of the act that are about something the regulation does not have."""
-        return needless_fields(self.rules, self._action.name)
+        required = {name for name, f in self._action.body.model_fields.items() if f.is_required()}
+        return needless_fields(self.rules, self._action.name) - required
 
     @cached_property
     def clusters_lacking_criteria(self) -> Sequence[str]:
@@ -517,8 +514,7 @@ class KnownPlace:
 
     @property
     def _is_on_cards(self) -> bool:
-        act = self._action.name
-        return act not in _ON_LATEST and not act.startswith("criteria.")
+        return not (self._action.offer.latest_criteria or self._action.name.startswith("criteria."))
 
     @property
     def unit_meant(self) -> str:

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.actors import Actor, Role
+from ledger.acts.act import ACTIONS
 from ledger.acts.erased_names import ERASED
 from ledger.desk import forms, reissues
 from ledger.desk.draft_rows import renamed, renumbering, row_of, subjects
@@ -22,15 +23,7 @@ from ledger.desk.open_matters import is_overtaken
 from ledger.ledger import Ledger
 from ledger.questions.present_roles import at_work
 
-ACTS = frozenset(
-    {
-        "scorecard.submit", "cluster.adjust", "cluster.score", "cluster.hold-preparatory",
-        "cluster.hold-conference", "party-rating.record-all", "reprimand.forward",
-        "cluster.receive-files", "cluster.find-standards", "cluster.publish-awards",
-        "award.propose-all", "award.decide-all", "criteria.issue", "grade.decide-all",
-        "season.open-next", "party-rating.record-units",
-    }
-)  # fmt: skip
+ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
 """The acts with many lines, which one person rarely fills in alone."""
 _LEADERS = frozenset({Role.HEAD, Role.DEPUTY})
 

@@ -42,6 +42,7 @@ from ledger.rulebook.awarding import AwardCase, contradictions, steps_asked
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.quota import TIES, Candidate, over, places
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import asks_for_award_files
 from ledger.values import DocumentRef, Points, Value
 
 AwardStatus = Literal[
@@ -260,8 +261,7 @@ def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
     """Tell whether the regulation or the annual guidance asks for award files."""
     guidance = register.guidance
     guided = guidance and (guidance.dossier_items or guidance.dossier_deadline)
-    due = any(deadline.code == "FILE" for deadline in rules.deadlines)
-    return bool(guided) or due or rules.asks_for("award.file")
+    return bool(guided) or asks_for_award_files(rules)
 
 
 def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:

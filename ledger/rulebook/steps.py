@@ -20,6 +20,11 @@ def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 
+def asks_for_award_files(rules: Regulation) -> bool:
+    """Tell whether a regulation asks for award files, or has a day for them."""
+    return rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
+
+
 def layer_names(scoring: ScoringSteps) -> dict[str, str]:
     """Return the names of all four layers of figures, by code."""
     return {

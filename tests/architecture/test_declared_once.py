@@ -1,11 +1,16 @@
 """A stream's id is made by its aggregate, and an act says when it is offered."""
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
 
+from ledger import desk
+from ledger.acts.act import ACTIONS
+from ledger.acts.policy import TABLE
 from ledger.aggregates import KINDS
+from ledger.events import TOPICS
 from ledger.evidence.single import single_file
 
 ROOT = Path(__file__).parents[2]
@@ -45,3 +50,26 @@ def test_such_a_string_is_noticed(source, ids):
 def test_the_name_of_a_stream_uses_only_codes_that_its_id_has(kind):
     assert kind.stream_key
     assert "{" not in kind.stream_name.format(*kind.stream_key)
+
+
+def test_the_desk_has_no_table_of_acts():
+    """A function may treat one act apart; what holds for several stands on each of them."""
+    tables = {
+        f"{path.name}: {ast.unparse(statement)[:40]}"
+        for path in Path(desk.__file__).parent.rglob("*.py")
+        for statement in ast.parse(path.read_text("utf-8")).body
+        if isinstance(statement, ast.Assign | ast.AnnAssign)
+        and any(getattr(node, "value", None) in [*ACTIONS] for node in ast.walk(statement))
+    }
+    assert tables == set()
+
+
+def test_a_table_elsewhere_names_only_acts_that_exist():
+    """Menus and lists of work keep their tables, since the order is their content."""
+    known = {*TABLE, *(topic.rpartition(".")[0] for topic in TOPICS), *TOPICS}
+    for path in SOURCES:
+        for table in ast.walk(ast.parse(path.read_text("utf-8"))):
+            parts = getattr(table, "keys", None) or getattr(table, "elts", ())
+            names = {p.value for p in parts if isinstance(p, ast.Constant)}
+            dotted = {n for n in names if re.fullmatch(r"[a-z-]+\.[a-z-]+", str(n))}
+            assert not dotted & ACTIONS.keys() or dotted <= known, path

@@ -130,6 +130,18 @@ class Award(
         """Tell whether the unit's nomination for an award or a title stands."""
         return level == self.nominated or level in self.titles
 
+    def is_open(self, level: Level) -> bool:
+        """Tell whether an award can still be nominated, proposed or decided."""
+        return not self.granted(level)
+
+    def is_returnable(self, level: Level) -> bool:
+        """Tell whether an award has a proposal that can be returned."""
+        return self.is_open(level) and any(level == proposed for _, proposed in self.proposals)
+
+    def has_file(self, level: Level) -> bool:
+        """Tell whether the file of an award was received, and not returned."""
+        return self.procedure.holds_file(level)
+
     def granted(self, level: Level) -> bool:
         """Tell whether this level is granted and not cancelled."""
         return level in self.decisions and self.decisions[level].stands

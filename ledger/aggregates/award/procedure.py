@@ -258,9 +258,13 @@ class Procedure:
             level=level, wording=Wording.of(rules).stored(level), document=paper, reason=why
         )
 
-    def _has_file(self, level: Level, rules: Regulation | None) -> None:
+    def holds_file(self, level: Level) -> bool:
+        """Tell whether the file of an award was received, and not returned."""
         file = self.of(level).file
-        if file is None or file.state == "RETURNED":
+        return file is not None and file.state != "RETURNED"
+
+    def _has_file(self, level: Level, rules: Regulation | None) -> None:
+        if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
             raise Refused(says, under=DOSSIER, field="level")
 

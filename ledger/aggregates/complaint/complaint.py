@@ -88,6 +88,31 @@ class Complaint(
         """Return the current instance."""
         return self.courses[-1].instance if self.courses else "FIRST"
 
+    @property
+    def is_new(self) -> bool:
+        """Tell whether it was received, and neither accepted nor refused."""
+        return self.stage is ComplaintStage.RECEIVED
+
+    @property
+    def is_undecided(self) -> bool:
+        """Tell whether it still waits for a decision."""
+        return self.stage in UNDECIDED
+
+    @property
+    def is_decided(self) -> bool:
+        """Tell whether its instance has decided it."""
+        return self.stage in {ComplaintStage.DECIDED, ComplaintStage.SENT}
+
+    @property
+    def is_first(self) -> bool:
+        """Tell whether a second complaint can follow."""
+        return self.instance == "FIRST" and self.stage is not ComplaintStage.WITHDRAWN
+
+    @property
+    def may_be_withdrawn(self) -> bool:
+        """Tell whether it is neither decided nor withdrawn."""
+        return not self.is_decided and self.stage is not ComplaintStage.WITHDRAWN
+
     # Decisions of the complainant
 
     def receive(
@@ -135,7 +160,7 @@ class Complaint(
     ) -> SecondComplaintReceived:
         """Complain a second time, after the first decision or if there was none in time."""
         matter = self._there("khiếu nại lần hai")
-        if self.instance == "SECOND":
+        if not self.is_first:
             raise Refused("đã khiếu nại lần hai; Luật Khiếu nại 2011 không có lần ba", under=None)
         faults = Faults()
         faults.check(
@@ -158,7 +183,7 @@ class Complaint(
     ) -> ComplaintWithdrawn:
         """Withdraw the complaint by a signed letter, at any time before the decision (Đ.10)."""
         matter = self._there("rút khiếu nại")
-        if self.stage in {ComplaintStage.DECIDED, ComplaintStage.SENT}:
+        if not self.may_be_withdrawn:
             raise Refused("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
         return ComplaintWithdrawn(
             matter=matter,
@@ -173,7 +198,7 @@ class Complaint(
     def accept(self, settled_by: str, *, document: DocumentRef | None = None) -> ComplaintAccepted:
         """Accept the complaint for settlement."""
         matter = self._there("thụ lý")
-        if self.stage is not ComplaintStage.RECEIVED:
+        if not self.is_new:
             raise Refused("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
         return ComplaintAccepted(
             matter=matter, instance=self.instance, settled_by=settled_by, document=document
@@ -190,7 +215,7 @@ class Complaint(
     ) -> ComplaintRefused:
         """Refuse to settle the complaint, on a ground of Luật Khiếu nại 2011 Đ.11, in writing."""
         matter = self._there("từ chối thụ lý")
-        if self.stage is not ComplaintStage.RECEIVED:
+        if not self.is_new:
             raise Refused("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
         faults = Faults()
         faults.check(
@@ -295,7 +320,7 @@ class Complaint(
     ) -> ComplaintDecisionSent:
         """Send the decision; it can be sent to further addressees later."""
         matter = self._there("gửi quyết định giải quyết")
-        if self.stage not in {ComplaintStage.DECIDED, ComplaintStage.SENT}:
+        if not self.is_decided:
             raise Refused("chưa có quyết định giải quyết khiếu nại để gửi")
         if not addressees:
             raise Refused("phải nêu nơi nhận quyết định", field="addressees")
@@ -318,7 +343,7 @@ class Complaint(
 
     def _undecided(self, act: str) -> Matter:
         matter = self._there(act)
-        if self.stage not in UNDECIDED:
+        if not self.is_undecided:
             raise Refused(f"không {act} được: khiếu nại {self.stage.viet}")
         return matter
 

@@ -122,7 +122,7 @@ class Conduct(
     ) -> RemediationCompleted:
         """Record that everything a conclusion or recommendation required was remedied."""
         inspection = self.inspection(code)
-        if inspection.status != "REMEDIATION_PENDING":
+        if not inspection.awaits_remediation:
             raise Refused(
                 f"{code} không có kết luận, kiến nghị còn phải khắc phục",
                 under=DEFERRAL,
@@ -150,7 +150,7 @@ class Conduct(
                 under=DEFERRAL,
                 field="code",
             )
-        if inspection.exception:
+        if not inspection.may_be_excepted:
             raise Refused(f"{ground} đã được chấp thuận ngoại lệ", under=DEFERRAL, field="code")
         basis, why = resting_on(document, reason, "chấp thuận ngoại lệ", DEFERRAL)
         return DeferralExceptionApproved(
@@ -267,7 +267,7 @@ class Conduct(
     ) -> ProsecutionAdvanced:
         """Record that a case under investigation led to prosecution."""
         prosecution = self.running(code)
-        if prosecution.stage == "PROSECUTED":
+        if not prosecution.is_investigated:
             raise Refused(f"vụ việc {code} đã truy tố", under=EXCLUSION, field="code")
         return ProsecutionAdvanced(
             code=code,

@@ -86,6 +86,18 @@ class InspectionState(Ground):
     status: InspectionStatus = "OPEN"
     exception: DeferralExceptionState | None = None
 
+    @property
+    def awaits_remediation(self) -> bool:
+        """Tell whether its conclusion asks for something that is not remedied yet."""
+        return self.status == "REMEDIATION_PENDING"
+
+    @property
+    def may_be_excepted(self) -> bool:
+        """Tell whether it defers an award, and no exception was approved."""
+        return not self.exception and (
+            self.awaits_remediation or (self.status == "OPEN" and self.signs_of_violation)
+        )
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DisciplineState(Ground):
@@ -104,6 +116,11 @@ class ProsecutionState(Ground):
     stage: ProsecutionStage
     ended: ProsecutionOutcome | None = None
     offence_unit: str | None = None
+
+    @property
+    def is_investigated(self) -> bool:
+        """Tell whether it has neither ended nor led to prosecution."""
+        return not self.ended and self.stage != "PROSECUTED"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -103,6 +103,26 @@ class Dispute(
     decision: CouncilDecisionIssued | None = None
     notified: tuple[str, ...] = ()
 
+    @property
+    def is_with_cluster(self) -> bool:
+        """Tell whether the cluster can still settle it, or report it."""
+        return self.stage is DisputeStage.RAISED
+
+    @property
+    def is_with_council(self) -> bool:
+        """Tell whether it waits for the council's decision."""
+        return self.stage is DisputeStage.ESCALATED
+
+    @property
+    def is_decided(self) -> bool:
+        """Tell whether the council has decided it."""
+        return self.stage in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}
+
+    @property
+    def is_closed(self) -> bool:
+        """Tell whether it was settled or decided."""
+        return self.stage in CLOSED
+
     # Decisions of the members
 
     def raise_disagreement(
@@ -174,7 +194,7 @@ class Dispute(
     def settle(self, *, outcome: str | None, meeting: str | None = None) -> DisagreementSettled:
         """Record that the cluster settled it, before it was reported to the council."""
         matter = self._open("ghi nhận đã thống nhất")
-        if self.stage is DisputeStage.ESCALATED:
+        if not self.is_with_cluster:
             raise Refused(
                 "ý kiến đã báo cáo Hội đồng, nay do Hội đồng quyết định", under=COLLECTIVE
             )
@@ -194,7 +214,7 @@ class Dispute(
     ) -> DisagreementEscalated:
         """Report it for the council's decision; it is shown if the Head is itself a party."""
         matter = self._open("báo cáo Hội đồng")
-        if self.stage is DisputeStage.ESCALATED:
+        if not self.is_with_cluster:
             raise Refused("ý kiến đã được báo cáo Hội đồng", under=COLLECTIVE)
         return DisagreementEscalated(
             matter=matter,
@@ -226,7 +246,7 @@ class Dispute(
         """Record the ballot over all members, by member or by count, with its flaws."""
         if self.matter is None or self.stage not in VOTED_ON:
             raise Refused("Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo", under=COLLECTIVE)
-        if self.ballot is not None and self.stage is not DisputeStage.ESCALATED:
+        if not self.votable:
             raise Refused("đã ghi kết quả biểu quyết và Hội đồng đã quyết định", under=COLLECTIVE)
         return ballot_recorded(
             self.matter,
@@ -243,9 +263,7 @@ class Dispute(
     @property
     def votable(self) -> bool:
         """Tell whether a ballot can be recorded: before the decision, or as the first after it."""
-        return self.stage is DisputeStage.ESCALATED or (
-            self.decision is not None and self.ballot is None
-        )
+        return self.is_with_council or (self.is_decided and self.ballot is None)
 
     @property
     def arose(self) -> AnyRecorded | None:
@@ -277,7 +295,7 @@ class Dispute(
         Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
         whose members voted; it is shown if a party is among them.
         """
-        if self.matter is None or self.stage is not DisputeStage.ESCALATED:
+        if self.matter is None or not self.is_with_council:
             raise Refused(
                 "Hội đồng chỉ quyết định ý kiến đã được báo cáo và chưa quyết định",
                 under=COLLECTIVE,
@@ -314,7 +332,7 @@ class Dispute(
         self, addressees: Sequence[str], *, document: DocumentRef | None = None
     ) -> CouncilDecisionNotified:
         """Notify the addressees of the decision; further ones can be notified later."""
-        if self.matter is None or self.stage not in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}:
+        if self.matter is None or not self.is_decided:
             raise Refused("chưa có quyết định của Hội đồng để thông báo", under=COLLECTIVE)
         if not addressees:
             raise Refused("thông báo phải nêu nơi nhận", under=COLLECTIVE, field="addressees")
@@ -326,7 +344,7 @@ class Dispute(
         self, *, reason: str | None, document: DocumentRef | None = None
     ) -> DisagreementReopened:
         """Open a settled or decided disagreement again, as a new round."""
-        if self.matter is None or self.stage not in CLOSED:
+        if self.matter is None or not self.is_closed:
             raise Refused("chỉ mở lại ý kiến đã thống nhất hoặc đã có quyết định", under=COLLECTIVE)
         return DisagreementReopened(
             matter=self.matter,
@@ -341,7 +359,7 @@ class Dispute(
     def _open(self, act: str) -> Matter:
         if self.matter is None:
             raise Refused(f"chưa {act} được: ý kiến chưa được nêu", under=COLLECTIVE)
-        if self.stage in CLOSED:
+        if self.is_closed:
             raise Refused(
                 f"không {act} được nữa: ý kiến đã thống nhất hoặc đã có quyết định; cần thì mở lại",
                 under=COLLECTIVE,

@@ -1,0 +1,79 @@
+"""When pages offer an act, and what its form may name: `@act(…, offer=Offering(…))`.
+
+The decision itself refuses the rest. An offer asks the same property of the aggregate, so it only
+spares people a form that cannot be recorded.
+"""
+
+from collections.abc import Callable, Collection
+from typing import Any, NamedTuple
+
+from ledger.aggregates.award import Award, Level
+from ledger.aggregates.meeting import MeetingKind
+from ledger.rulebook.eligibility import to_confirm
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import has_meeting
+
+
+class OptionalStep(NamedTuple):
+    """A step that only some regulations have, and what to say of one that lacks it."""
+
+    lacking: str
+    is_in: Callable[[Regulation], object]
+
+
+SELF_SCORING = OptionalStep("không có bước đơn vị tự chấm điểm", lambda rules: rules.scoring.self)
+NO_SELF_SCORING = OptionalStep("giao đơn vị tự chấm điểm trước", lambda r: not r.scoring.self)
+HEADS = OptionalStep("không có cụm, khối trưởng và cụm, khối phó", lambda r: r.scoring.review)
+AGREEING = OptionalStep("không có bước thống nhất điểm", lambda rules: rules.scoring.agreed)
+PREPARING = OptionalStep("không có họp trừ bị", lambda rules: has_meeting(rules, "PREPARATORY"))
+CONFERRING = OptionalStep("không có hội nghị tổng kết", lambda rules: has_meeting(rules, "YEAREND"))
+CONFIRMING = OptionalStep("không có điều kiện nào phải xác nhận", to_confirm)
+GRADING = OptionalStep("không có xếp loại", lambda rules: rules.grades)
+
+AT_PREPARATORY = frozenset({MeetingKind.PREPARATORY})
+AT_CONFERENCE = frozenset({MeetingKind.YEAREND})
+IN_SESSION = frozenset({MeetingKind.COUNCIL})
+AT_ANY_MEETING = frozenset(MeetingKind) - IN_SESSION
+
+
+class Offering(NamedTuple):
+    """How an act is offered; by default always, and to one person at a time."""
+
+    when: Callable[[Any], object] | None = None
+    """Whether the matter that its path ends with allows it; by default, until that has ended."""
+    levels: Callable[[Award, Level], object] | None = None
+    """For which of a unit's awards it is possible."""
+    takes_back: bool = False
+    """Whether it also takes an award that was recorded under an earlier regulation."""
+    stages: Callable[[Regulation], Collection[str]] | None = None
+    """The stages of a card in which it is possible, where they depend on the regulation."""
+    until_agreed: bool = False
+    """Whether it is on all cards of a cluster, until that has agreed its scores."""
+    needs: tuple[OptionalStep, ...] = ()
+    """A regulation without these does not have the act."""
+    asked: Callable[[Regulation], object] | None = None
+    """Whether an issued regulation leads people to it; it can be recorded all the same."""
+    meetings: frozenset[MeetingKind] = frozenset()
+    """The kinds of meetings at which it is done; its form lists those that were held."""
+    before_meeting: bool = False
+    """Whether it is about a meeting that was not held yet."""
+    shared: bool = False
+    """Whether colleagues fill in one form together."""
+    creates: tuple[str, ...] = ()
+    """The kinds of things or events that it makes; a form that lacks one leads here."""
+    numbered: str = ""
+    """How the code begins that its form proposes for the first of those, such as TT for TT-01."""
+    outsiders: bool = False
+    """Whether an act on a cluster names other units too: a new member, or guests."""
+    latest_criteria: bool = False
+    """Whether its lines are those of the latest criteria, rather than those that a card has."""
+
+
+ALWAYS = Offering()
+OFFERS: dict[str, Offering] = {}
+"""By the name of the act; filled by `act`."""
+
+
+def offer_of(act: str) -> Offering:
+    """Return how an act is offered; one that only a command puts has no conditions."""
+    return OFFERS.get(act, ALWAYS)
