@@ -102,7 +102,7 @@ def receive(history: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> l
     came = b.get("received_on") or act.on
     if b["known_on"] > came or not (b.get("content") or b.get("document")):
         no(422)
-    if any(f.get("complaint") == b["code"] for f in history):
+    if any(f.get("complaint") == b["code"] for f in known):
         no(409)
     matter = (unit, b["against"], who)
     return [fact(act, "complaint received", matter, came=came, known_on=b["known_on"])]

@@ -58,7 +58,7 @@ def at_meeting(known: list[Fact], act: Any, scope: Any, no: Any) -> None:
 def raise_it(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
     b, code = act.body, act.body["code"]
     at_meeting(known, act, scope, no)
-    if any(f["stream"] == f"dispute/{SEASON}/{code}" for f in _h):
+    if any(f["stream"] == f"dispute/{SEASON}/{code}" for f in known):
         no(409)
     unit, criterion = b.get("unit"), b.get("criterion")
     if unit and unit not in of_year(known, scope.cluster):
