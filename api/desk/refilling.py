@@ -120,6 +120,8 @@ def _known(recorded: AnyRecorded) -> Known:
     facts |= {n: facts[n].rpartition("/")[2] for n in fields_with(kind, STREAM) if facts[n]}
     if parts[0] == "unit" and not e.named_from:  # only an event that gives a name had it typed
         facts.pop("name", None)
+    if facts.get("whole_cluster"):
+        facts["units"] = ()
     match e:
         case ReprimandApplied():
             facts["document"] = e.reprimand_code

@@ -107,7 +107,9 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     restored = tuple(r for r in told if r.position in before and r.position not in after)
     void = before & after
     counted = [r for r in told if r.position not in void]
-    fallen, leaning = _fallen(counted, after - before)
+    # What was recorded before a restoring did not go on from it.
+    since = position if isinstance(named.facts, EnteredInError) else 0
+    fallen, leaning = _fallen(counted, after - before, since)
     out = {r.position for r in counted if r.position in after or r.position in fallen}
     touched = {
         stream: [r for r in histories[stream] if _counts(r, void)]
@@ -162,9 +164,9 @@ def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _fallen(
-    events: Sequence[AnyRecorded], gone: Collection[int]
+    events: Sequence[AnyRecorded], gone: Collection[int], since: int = 0
 ) -> tuple[dict[int, ExclusionCause], dict[int, ExclusionCause]]:
-    """Return the events that fall with some that are gone, and those that only name one.
+    """Return the events after `since` that fall with some that are gone, and those naming one.
 
     An entry of a register may have been made again after what needs it, so the events are read
     until no further one falls.
@@ -176,7 +178,7 @@ def _fallen(
         lost = {key: at[-1] for key, at in entries.items() if out.issuperset(at)}
         givers, leaning, known = dict(lost), dict[int, ExclusionCause](), len(fallen)
         for recorded in events:
-            if (position := recorded.position) not in out:
+            if (position := recorded.position) not in out and position > since:
                 if cause := _first_out(_needs(recorded, givers), givers, out):
                     fallen[position] = cause
                     out.add(position)

@@ -242,3 +242,11 @@ def test_a_card_is_not_restored_for_a_void_unit(office):
     gone = take_back(office, first_of(office, f"scorecard/2024/{LAST}")).position
     take_back(office, first_of(office, f"unit/{LAST}"))
     assert "đang là ghi nhầm" in refused(office, Refused, gone, along="ACT")
+
+
+def test_taking_back_a_restoring_voids_only_what_it_restored(office):
+    office.reviewed(A)
+    opened = office.stand.journal.history(f"scorecard/2024/{A}")[1].position
+    alone = take_back(office, opened, along="NOTHING").position
+    restoring = take_back(office, alone, along="ACT").position
+    assert voided(office, take_back(office, restoring, along="ACT")) == ["fact.entered-in-error"]
