@@ -1,6 +1,6 @@
 # Sổ cái thi đua: PostgreSQL 18 và ứng dụng, chỉ mở ở 127.0.0.1.
 #
-# Các biến đặt trong tệp .env cạnh tệp này; ý nghĩa ở docs/installing.md.
+# Các biến đặt trong tệp .env cạnh tệp này; ý nghĩa ở docs/operator/installing.md.
 #   docker compose run --rm --no-deps ledger thidua keys new                    # một lần; rồi sao lưu khóa
 #   docker compose up --detach
 #   POSTGRES_PASSWORD=… THIDUA_ISSUER=demo THIDUA_DEMO=1 docker compose up      # chạy thử

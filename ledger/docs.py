@@ -75,11 +75,15 @@ def events_page() -> str:
 
 
 PAGES: Mapping[str, Callable[[], str]] = {
-    "docs/rulebook.md": rulebook_page,
-    **{f"docs/rulebook-{r}.md": partial(rulebook_page, id=r) for r in SHIPPED if r != DEFAULT},
-    "docs/policy.md": policy_page,
-    "docs/events.md": events_page,
-    "docs/feeds.md": feeds_page,
+    "docs/reference/rulebook.md": rulebook_page,
+    **{
+        f"docs/reference/rulebook-{r}.md": partial(rulebook_page, id=r)
+        for r in SHIPPED
+        if r != DEFAULT
+    },
+    "docs/reference/policy.md": policy_page,
+    "docs/reference/events.md": events_page,
+    "docs/reference/feeds.md": feeds_page,
     "docs/adr/README.md": decisions_page,
     f"ledger/{HELP}": help_page,
 }
@@ -176,7 +180,7 @@ def _clause(clause: ClauseText, rules: Regulation) -> Iterator[str]:
     if clause.source:
         yield f"- Nguồn: {'; '.join(_where_from(clause, rules))}"
     if carried_out:
-        yield f"- Mã thực hiện: [{Path(carried_out.code).name}](../{carried_out.code})"
+        yield f"- Mã thực hiện: [{Path(carried_out.code).name}](../../{carried_out.code})"
 
 
 def _where_from(clause: ClauseText, rules: Regulation) -> Iterator[str]:

@@ -255,7 +255,7 @@ class ServiceHealth:
 _STRANGER = (
     "{} là khóa {}, mà khóa đang ký sổ là {}: khóa đó chỉ còn trong bộ nhớ của dịch vụ. Hãy chép "
     "đúng khóa vào chỗ đó trước khi khởi động lại dịch vụ; đã mất hẳn thì đừng dừng dịch vụ, xem "
-    "docs/incidents.md, mục «Khóa»"
+    "docs/operator/incidents.md, mục «Khóa»"
 )
 
 

@@ -35,7 +35,7 @@ REMEDIES: dict[NeedKind, Remedy] = {
     ),
     "FAULTY": Remedy(
         "đang có lỗi",
-        "Sửa theo docs/incidents.md, rồi xem lại:",
+        "Sửa theo docs/operator/incidents.md, rồi xem lại:",
         "thidua ledgers list {all}",
         grave=True,
     ),

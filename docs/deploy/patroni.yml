@@ -1,4 +1,4 @@
-# Một máy của cụm PostgreSQL ba máy: chép thành /etc/patroni/config.yml (chủ là postgres, quyền 600). Xem docs/two-hosts.md.
+# Một máy của cụm PostgreSQL ba máy: chép thành /etc/patroni/config.yml (chủ là postgres, quyền 600). Xem docs/operator/two-hosts.md.
 # Tệp này là của db1. Ở db2, db3 chỉ đổi năm dòng có ghi «máy này». Ba mật khẩu giống nhau ở cả ba máy.
 scope: thidua
 name: db1  # máy này

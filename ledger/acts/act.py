@@ -6,7 +6,7 @@
 
 The routes, the request bodies, the policy matrix and the command line are generated from this
 table. Parameters before the star are in the path; those after it form the request body.
-`docs/changing.md` lists the steps for adding an act.
+`docs/programmer/changing.md` lists the steps for adding an act.
 """
 
 import inspect

@@ -1,6 +1,6 @@
 """The policy matrix: each act with its clause, its path, and who may submit it.
 
-docs/policy.md is generated from it; tests check it for every role and act.
+docs/reference/policy.md is generated from it; tests check it for every role and act.
 """
 
 from collections.abc import Iterator
@@ -35,7 +35,7 @@ def _entry(row: PolicyRow) -> PolicyEntry:
 
 
 def policy_page() -> str:
-    """Return the text of docs/policy.md."""
+    """Return the text of docs/reference/policy.md."""
     return "\n".join(_lines()) + "\n"
 
 
@@ -53,7 +53,7 @@ def _lines() -> Iterator[str]:
     yield "cơ quan cấp trên, làm việc ở mọi Hội đồng mà vai trò cho phép."
     yield ""
     yield "Dưới quy định do cơ quan tự ban hành, có việc không có hoặc do người khác làm: xem"
-    yield "[Ít bước hơn](regulations.md#ít-bước-hơn)."
+    yield "[Ít bước hơn](../office/regulations.md#ít-bước-hơn)."
     yield ""
     readers = ", ".join(role.viet for role in NOTHING_TO_PUT)
     yield f"Mọi người có vai trò đều được đọc. Chỉ đọc, không làm việc gì: {readers}."

@@ -71,4 +71,4 @@ KINDS: dict[str, type[State]] = {
         ClusterYear,
     )
 }
-"""Kinds of streams by the first part of their ids, in the order of docs/vocabulary.md."""
+"""Kinds of streams by the first part of their ids, ordered as in docs/programmer/vocabulary.md."""

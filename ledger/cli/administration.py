@@ -305,7 +305,7 @@ def _greeting(ledger: Ledger) -> str:
         )
     return (
         "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
-        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/api.md."
+        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md."
     )
 
 

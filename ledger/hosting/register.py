@@ -103,7 +103,7 @@ def open_register(service: Settings) -> Iterator[Register]:
 def directory_of(service: Settings) -> Path:
     """Return the register's directory. CannotRun, as for `Register`."""
     if service.ledgers is None:
-        raise CannotRun("thiếu THIDUA_LEDGERS, thư mục chứa các sổ (xem docs/province.md)")
+        raise CannotRun("thiếu THIDUA_LEDGERS, thư mục chứa các sổ (xem docs/operator/province.md)")
     refuse_shared(service)
     return service.ledgers
 

@@ -1,4 +1,7 @@
-"""Messages for operators: what is safe, what has stopped and what to do (docs/incidents.md)."""
+"""Messages for operators: what is safe, what has stopped and what to do.
+
+docs/operator/incidents.md has a row for each.
+"""
 
 from typing import NamedTuple
 

@@ -81,5 +81,5 @@ def missing(directory: Path) -> str:
     return (
         f"không có chính sách nhân chứng {policy_file(directory)}. Sự kiện vẫn được ghi và an "
         "toàn; nhật ký không ký và không công bố gì. Hãy khôi phục tệp đó từ bản sao lưu, hoặc "
-        "viết lại theo docs/installing.md, mục «Nhật ký minh bạch»"
+        "viết lại theo docs/operator/installing.md, mục «Nhật ký minh bạch»"
     )

@@ -44,8 +44,8 @@ _ONE_AT_A_TIME = (
 _SECOND = (
     "Mỗi sổ chỉ có một nhật ký, và nhật ký của sổ này ở thư mục {path} (máy {machine}); {here} "
     "{what}. Chưa ghi gì. Các máy phải dùng chung chính thư mục đó, gồm log, promises và log-home: "
-    "gắn nó vào máy này rồi đặt THIDUA_SHARED (docs/two-hosts.md). Chỉ khi thư mục đó đã chuyển "
-    "hẳn về đây, hoặc đã mất, mới chạy «thidua log move-here»"
+    "gắn nó vào máy này rồi đặt THIDUA_SHARED (docs/operator/two-hosts.md). Chỉ khi thư mục đó "
+    "đã chuyển hẳn về đây, hoặc đã mất, mới chạy «thidua log move-here»"
 )
 
 

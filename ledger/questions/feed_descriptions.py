@@ -1,4 +1,4 @@
-"""The columns of the feeds, described for programs (JSON Schema) and for people (docs/feeds.md)."""
+"""The columns of the feeds, for programs (JSON Schema) and for people (docs/reference/feeds.md)."""
 
 from typing import Any
 
@@ -60,7 +60,8 @@ def feeds_page() -> str:
         "",
         "<!-- Sinh ra bằng python -m ledger.docs từ khai báo của các luồng. Không sửa tay. -->",
         "",
-        "Cách lấy số liệu: [reporting.md](reporting.md). Các cột khóa cùng xác định một dòng.",
+        "Cách lấy số liệu: [reporting.md](../office/reporting.md).",
+        "Các cột khóa cùng xác định một dòng.",
         "Số thập phân viết như `57.50`, ngày như `2024-12-20`, đúng, sai là `true`, `false`.",
         "Bản sau có thể thêm cột vào cuối.",
     ]

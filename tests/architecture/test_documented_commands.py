@@ -9,7 +9,8 @@ import typer
 from ledger.cli import app
 
 ROOT = Path(__file__).parents[2]
-GUIDES = ["README.md", "CHANGELOG.md", *(f"docs/{g.name}" for g in (ROOT / "docs").glob("*.md"))]
+PAGES = sorted(str(page.relative_to(ROOT)) for page in (ROOT / "docs").rglob("*.md"))
+GUIDES = ["README.md", "CHANGELOG.md", *(p for p in PAGES if not p.startswith("docs/adr/"))]
 CODE = re.compile(r"`([^`]+)`|^    (.+)$|«(thidua [^»]+)»", re.MULTILINE)
 COMMAND = re.compile(r"(?:^|[\s/|])thidua( [a-z][^\s|>#]*(?: [^\s|>#]+)*)")
 PROGRAM = typer.main.get_command(app)

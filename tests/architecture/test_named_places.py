@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-GUIDES = ["README.md", *(f"docs/{g.name}" for g in (ROOT / "docs").glob("*.md"))]
+PAGES = sorted(str(page.relative_to(ROOT)) for page in (ROOT / "docs").rglob("*.md"))
+GUIDES = ["README.md", *(page for page in PAGES if not page.startswith("docs/adr/"))]
 FILE = re.compile(r"`((?:api|docs|ledger|scripts|tests)/[\w./-]+)`")
 MODULE = re.compile(r"`((?:api|ledger)(?:\.\w+){2,})`")
 """With one dot it may be a table of the database."""
@@ -50,7 +51,7 @@ def anchors(guide: Path) -> set[str]:
 
 def test_every_link_of_a_guide_leads_to_a_file_and_a_heading():
     broken = []
-    for guide in (ROOT / name for name in GUIDES):
+    for guide in (ROOT / name for name in ("README.md", "CHANGELOG.md", *PAGES)):
         for file, anchor in re.findall(r"\]\(([\w./-]*)(?:#([^)]+))?\)", guide.read_text("utf-8")):
             target = guide.parent / file if file else guide
             if not target.exists() or (anchor and anchor not in anchors(target)):
@@ -60,7 +61,7 @@ def test_every_link_of_a_guide_leads_to_a_file_and_a_heading():
 
 def test_every_section_that_a_message_names_exists():
     code = "".join(path.read_text("utf-8") for path in (ROOT / "ledger").rglob("*.py"))
-    named = re.findall(r"(docs/[\w-]+\.md), mục «([^»]+)»", code)
+    named = re.findall(r"(docs/[\w/-]+\.md), mục «([^»]+)»", code)
     assert named
     for guide, heading in named:
         assert f"## {heading}\n" in (ROOT / guide).read_text("utf-8")

@@ -1,4 +1,4 @@
-"""docs/vocabulary.md: what the code names stands in it, and what it names stands in the code."""
+"""docs/programmer/vocabulary.md: what the code names stands in it, and what it names stands in the code."""
 
 import ast
 import re
@@ -18,7 +18,7 @@ from ledger.rulebook import complaints, eligibility, regulation, sessions
 from ledger.terms import Conflict
 
 ROOT = Path(__file__).parents[2]
-WORDS = (ROOT / "docs" / "vocabulary.md").read_text("utf-8")
+WORDS = (ROOT / "docs" / "programmer" / "vocabulary.md").read_text("utf-8")
 SECTIONS = dict(re.findall(r"^## (\d)\..*?\n(.*?)(?=^## |\Z)", WORDS, re.MULTILINE | re.DOTALL))
 CODED = re.compile(r"`([^`]+)`")
 ROW = re.compile(r"^\| `([^`]+)` \|", re.MULTILINE)

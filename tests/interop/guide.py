@@ -1,4 +1,4 @@
-"""docs/verifying.md as a program: its blocks of commands, run as they stand there."""
+"""docs/inspector/verifying.md as a program: its blocks of commands, run as they stand there."""
 
 import os
 import re
@@ -11,7 +11,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[1]
-GUIDE = REPOSITORY / "docs" / "verifying.md"
+GUIDE = REPOSITORY / "docs" / "inspector" / "verifying.md"
 JUDGES = Path(os.environ.get("THIDUA_JUDGES") or REPOSITORY / ".judges")
 INSTALLING = "cai-dat"
 """Blocks that install what scripts/judges and .ci/run install: compared, not run."""

@@ -1,4 +1,4 @@
-"""Other people's programs judge a bundle and a log of ours, by the commands of docs/verifying.md.
+"""Other people's programs judge a bundle and a log of ours, by the commands of docs/inspector/verifying.md.
 
 Each accepts what is genuine and refuses every edit that its commands look at.
 """

@@ -11,7 +11,7 @@ from ledger.log.advice import ALARMS, TROUBLES
 ROOT = Path(__file__).parents[2]
 SECTION = re.search(
     r"^## Nhật ký minh bạch\n(.*?)(?:^## |\Z)",
-    (ROOT / "docs/incidents.md").read_text("utf-8"),
+    (ROOT / "docs/operator/incidents.md").read_text("utf-8"),
     re.MULTILINE | re.DOTALL,
 )[1]
 RAISED = {"Alarm": ALARMS, "Trouble": TROUBLES}

@@ -45,7 +45,7 @@ def test_the_unit_is_valid_and_starts_again_only_where_that_can_help(tmp_path):
 
 @pytest.mark.slow
 def test_the_guides_commands_lead_from_an_empty_database_to_the_first_backup(postgres, tmp_path):
-    guide = (CLONE / "docs" / "installing.md").read_text().partition("\n## Thiết lập\n")[0]
+    guide = (CLONE / "docs/operator/installing.md").read_text().partition("\n## Thiết lập\n")[0]
     copied = re.findall(r"^    (?:cp|install) .*?(docs/deploy/\S+)", guide, re.MULTILINE)
     assert [name for name in copied if not (CLONE / name).is_file()] == []
     program = str(Path(sys.executable).with_name("thidua"))

@@ -51,7 +51,7 @@ def warnings(page):
 @pytest.mark.slow
 def test_the_guides_line_makes_a_backup_with_the_path_of_cron(stored, tmp_path):
     """Only places and the account differ from the guide. `runuser` serves nobody but root."""
-    guide = (CLONE / "docs" / "installing.md").read_text()
+    guide = (CLONE / "docs" / "operator" / "installing.md").read_text()
     (line,) = re.findall(r"echo '(?:\S+ ){5}root (.*)' > /etc/cron.d/thidua", guide)
     script = (CLONE / "docs" / "deploy" / "thidua").read_text()
     script = script.replace("--user thidua", f"--user {pwd.getpwuid(os.geteuid()).pw_name}")

@@ -59,7 +59,7 @@ def test_the_file_for_two_hosts_has_all_that_the_file_for_one_has(one, two):
 
 
 def test_the_runbook_compares_all_code_that_forbids_two_releases_at_once():
-    runbook = (DEPLOY.parent / "two-hosts.md").read_text().replace("\\\n", "")
+    runbook = (DEPLOY.parent / "operator" / "two-hosts.md").read_text().replace("\\\n", "")
     [paths] = re.findall(r"git diff .* -- (.*)", runbook)
     assert {*paths.split()} == {f"ledger/{part}" for part in (*MAKES_ROWS, "journal/schema")}
 

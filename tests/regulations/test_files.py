@@ -255,7 +255,7 @@ def test_a_ground_that_could_never_be_applied_is_a_fault():
 def test_the_summary_and_the_manual_leave_out_no_field_of_the_format():
     root = Path(__file__).parents[2]
     source = (root / "ledger/regulation_files/summary.py").read_text("utf-8")
-    manual = (root / "docs/regulations.md").read_text("utf-8")
+    manual = (root / "docs/office/regulations.md").read_text("utf-8")
     schema = Regulation.model_json_schema(by_alias=False)
     ours = {"Construction", "Reading", "RoleRebound"}
     models = [schema, *(model for name, model in schema["$defs"].items() if name not in ours)]

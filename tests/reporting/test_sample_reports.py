@@ -22,7 +22,7 @@ from tests.demo.whole import whole_demo
 from tests.pages.conftest import application
 from tests.reporting.reading import role
 
-MANUAL = (server.CLONE / "docs" / "reporting.md").read_text("utf-8")
+MANUAL = (server.CLONE / "docs" / "office" / "reporting.md").read_text("utf-8")
 SECTION = MANUAL.partition("\n## Ba báo cáo mẫu\n")[2].partition("\n## ")[0]
 QUERIES = re.findall(r"```sql\n(.*?)```", SECTION, re.DOTALL)
 COUNTED = {"awards": "granted", "losses": "units", "clusters": "compared"}

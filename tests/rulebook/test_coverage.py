@@ -77,13 +77,13 @@ def test_the_page_says_what_the_ledger_does_with_an_example_and_leads_to_the_cod
         of_clause = page.split(f"\n## {clause}\n")[1].split("\n## ")[0]
         assert f"- **Sổ cái làm gì:** {told.does}\n" in of_clause
         assert f"- **Ví dụ:** {told.example}\n" in of_clause
-        assert f"](../{told.code})" in of_clause
+        assert f"](../../{told.code})" in of_clause
         assert (ROOT / told.code).is_file()
     assert "test_" not in page
 
 
 def test_a_page_out_of_date_is_told_and_then_written(tmp_path, capsys):
     assert main(["--check"], root=tmp_path) == 1
-    assert "docs/rulebook.md" in capsys.readouterr().err
+    assert "docs/reference/rulebook.md" in capsys.readouterr().err
     assert main([], root=tmp_path) == 0
     assert main(["--check"], root=tmp_path) == 0

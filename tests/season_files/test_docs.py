@@ -8,7 +8,7 @@ import pytest
 from ledger.season_files.files import LAYOUTS, _season
 from ledger.tables.table import read_table as read
 
-PAPER = Path(__file__).resolve().parents[2] / "docs" / "season-files.md"
+PAPER = Path(__file__).resolve().parents[2] / "docs" / "office" / "season-files.md"
 EXAMPLE = re.compile(r"^## (\w+\.(?:csv|toml)).*?^```\w+\n(.*?)^```", re.MULTILINE | re.DOTALL)
 EXAMPLES = dict(EXAMPLE.findall(PAPER.read_text("utf-8")))
 

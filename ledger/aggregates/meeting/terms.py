@@ -16,7 +16,7 @@ class MeetingKind(StrEnum):
     """What a meeting is for.
 
     A new kind has a row in `_KINDS` below. If a regulation says who attends it or by when it is
-    held, see "Add a code" in docs/changing.md.
+    held, see "Add a code" in docs/programmer/changing.md.
     """
 
     PREPARATORY = "PREPARATORY"
