@@ -15,7 +15,7 @@ CITY = "CITY"
 
 
 class Role(StrEnum):
-    """A role of the guidance (domain §10), in which a person acts for a body or a unit."""
+    """A role that the guidance names, in which a person acts for a body or a unit."""
 
     ADMIN = "ADMIN"
     CITY = "CITY"

@@ -10,7 +10,7 @@ from ledger.actors import Role
 from ledger.acts.policy import TABLE, PolicyRow
 
 NOTHING_TO_PUT = (Role.FEED_CONSUMER,)
-"""Roles that can read but submit nothing (domain §10)."""
+"""Roles that can read but submit nothing."""
 
 
 class PolicyEntry(NamedTuple):

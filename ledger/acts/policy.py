@@ -179,7 +179,7 @@ def _fits(right: Right, by: Actor, on: date, scope: Scope, standing: Mapping[str
 
 
 def _of_roles(scope: Scope) -> bool:
-    """Tell whether the act is about an event on roles, which only administrators handle (§10)."""
+    """Tell whether the act is about an event on roles, which only administrators handle."""
     return scope.recorded is not None and scope.recorded.stream.startswith("role/")
 
 
@@ -354,7 +354,7 @@ def must_work_there(ledger: Ledger, by: Actor) -> None:
 
 
 def may_read(ledger: Ledger, person: str, on: date) -> bool:
-    """Tell whether a person may read: anyone who has any role on that day may (domain §10)."""
+    """Tell whether a person may read: anyone who has any role on that day may."""
     return bool(roles_of(ledger, person).held(on))
 
 

@@ -33,7 +33,7 @@ from ledger.values import Code, DocumentRef, viet_day
 
 
 class BodyKind(StrEnum):
-    """What a body is for (domain §10)."""
+    """What a body is for; a right to record on its behalf names the kinds that it covers."""
 
     CITY = "CITY"
     DISTRICT = "DISTRICT"

@@ -1,7 +1,8 @@
 """The demo (dữ liệu mẫu): two seasons of six invented clusters, recorded with the ledger's acts.
 
-places, tables -> directory (an office's files) persons -> who acts year, reviews, awards (five
-clusters) story, story_end (domain §13) -> steps -> seeding. The season that is under way:
+places, tables -> directory (an office's files); persons (who acts); year, reviews, awards (five
+clusters); story, story_end (the sixth: seven wards, each with a case of its own) -> steps ->
+seeding. The season that is under way:
 running_rules -> running -> running_end, running_signs.
 """
 

@@ -67,14 +67,14 @@ def conferences(t: DemoSeeder) -> None:
 
 @on("2024-12-26")
 def late_reprimand(t: DemoSeeder) -> None:
-    """Let the council apply a reprimand that came after the cluster's lock (domain §5.2 row 23)."""
+    """Let the council apply a reprimand that came after the cluster's lock; PM03 falls to 897."""
     (late,) = PAPERS[12]
     _determine(t, "PM03", "P.1", "-5", seen="0.00", document=late.document)
 
 
 @on("2024-12-27")
 def council_moves_a_figure(t: DemoSeeder) -> None:
-    """Lower PM01 below the flags' threshold before anybody has decided (row 20)."""
+    """Lower PM01 below the flags' threshold before anybody has decided."""
     document = paper("Quyết định mẫu số 31/QĐ-HĐTĐKT ngày 27/12/2024")
     _determine(t, "PM01", "I.3", "-6", document=document)
 
@@ -111,7 +111,7 @@ def decisions(t: DemoSeeder) -> None:
 
 @on("2025-01-20")
 def council_moves_a_figure_after_the_award(t: DemoSeeder) -> None:
-    """Lower PM02 below the flags' threshold after its award, which stays flagged (row 21)."""
+    """Lower PM02 below the flags' threshold after its award, which stays flagged."""
     document = paper("Quyết định mẫu số 02/QĐ-HĐTĐKT ngày 20/01/2025")
     _determine(t, "PM02", "I.3", "-6", document=document)
 

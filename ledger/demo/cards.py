@@ -11,7 +11,7 @@ from ledger.demo.places import COUNCIL, SEASON, DemoCluster, Member
 from ledger.demo.steps import Decision, DemoSeeder, paper
 
 LATE = ("PM01", "PM02", "PM03")
-"""Three wards whose figures the council changes late (domain §5.2, rows 20, 21, 23)."""
+"""Three wards that the council lowers late: before an award, after one, and for a reprimand."""
 _CODES = {
     MeetingKind.PREPARATORY: "TRU-BI",
     MeetingKind.SIGNING: "GIAO-UOC",

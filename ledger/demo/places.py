@@ -68,7 +68,7 @@ class DemoCluster:
 
 @cache
 def criteria(table: str) -> tuple[DemoCriterion, ...]:
-    """Return a table of criteria: ward, office or school (domain §6.3, §6.4; for tests only)."""
+    """Return an invented table of criteria: ward, office or school. No office has issued it."""
     text = (files(__package__) / "tables" / f"{table}.csv").read_text(encoding="utf-8")
     return tuple(DemoCriterion(**row) for row in csv.DictReader(text.splitlines()))
 
@@ -91,7 +91,7 @@ STORY = DemoCluster(
         Member("PG", "UBND phường Mẫu G", Decimal("0.00"), None),
     ),
 )
-"""The cluster of the story (domain §13); G sends no self-score."""
+"""The seven wards whose year `story.py` tells; G sends no self-score."""
 
 _LEVELS = (
     ("972.50", EXCELLENT), ("958.00", EXCELLENT), ("941.25", EXCELLENT), ("931.00", GOOD),
@@ -103,7 +103,7 @@ _FIXED = {
     "PM02": ("905.00", EXCELLENT),
     "PM03": ("902.00", EXCELLENT),
 }
-"""Three wards whose figures the council changes late (domain §5.2, rows 20, 21, 23)."""
+"""Three wards just above the flags' threshold, which the council later takes below it."""
 _STEP = 5
 """Coprime to twelve, so that levels do not follow the order of names."""
 

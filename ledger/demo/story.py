@@ -1,4 +1,4 @@
-"""Demo: the story (chuyện mẫu) of a cluster of seven wards (domain §13), up to 18 December.
+"""Demo: the story (chuyện mẫu) of a cluster of seven wards, up to 18 December.
 
 A disputes a figure and the council decides. B is just at the threshold and under inspection. C, the
 Head, lowers its own score below it. D has a prosecution after the conference. E is lowered, F
@@ -90,7 +90,7 @@ def provisional_ratings(t: DemoSeeder) -> None:
 
 @on("2024-12-20")
 def official_rating(t: DemoSeeder) -> None:
-    """Record A's official rating, which differs from the provisional one (row 22)."""
+    """Record A's official rating, which differs from the provisional one."""
     _rate(t, A, "GOOD", "OFFICIAL", seen="EXCELLENT")
 
 

@@ -1,4 +1,4 @@
-"""Demo: the end of the story: the disagreement, the conference, the awards (domain §13)."""
+"""Demo: the end of the story: the disagreement, the conference, the awards."""
 
 from decimal import Decimal
 

@@ -228,7 +228,7 @@ def short_name(cluster: str) -> str:
 class NamesView(dict[str, str]):
     """The name behind each code; `on` returns the name that was effective on a day.
 
-    An event is shown with the names of its own day, so old records keep old names (domain §7.8).
+    An event is shown with the names of its own day, so old records keep old names.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""The names behind the codes of persons, for callers who may see them (domain §9.6).
+"""The names behind the codes of persons: personal data, shown only to callers who may see them.
 
 Members of a council, of its standing body, and inspectors see names. All others see only codes, and
 so do feeds, exports and the command line.

@@ -1,4 +1,4 @@
-"""The story of the demo, act by act, with its figures (domain §13)."""
+"""The story of the demo, act by act, with its figures."""
 
 from datetime import date
 from decimal import Decimal

@@ -1,4 +1,4 @@
-"""What a scorecard's figures are, layer by layer, and those of the demo story (domain §13)."""
+"""What a scorecard's figures are, layer by layer, and those of the demo story."""
 
 from decimal import Decimal
 from random import Random
@@ -187,7 +187,7 @@ def test_every_event_says_in_words_what_happened():
     )
 
 
-# The story of the demo (domain §13)
+# The story of the demo
 
 STORY = {
     "I.1": ("quantitative", "70", "SELF", "70"),

@@ -1,4 +1,4 @@
-"""What would follow from another decision, on the story of the demo (domain §13): each kind of supposition."""
+"""What would follow from another decision, on the story of the demo: each kind of supposition."""
 
 from decimal import Decimal
 

@@ -1,4 +1,4 @@
-"""What the working year asks of a cluster, worked out naively from the accepted acts (§2.3, R-06 to R-14, R-19, R-28),
+"""What the working year asks of a cluster, worked out naively from the accepted acts (R-06 to R-14, R-19, R-28),
 and which findings that leaves: as of a day, from what is put for days up to it.
 
 Answers are {duty: (state, days)} and sets of (finding, unit); only what the year of the seeded seasons can touch.

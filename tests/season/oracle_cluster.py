@@ -67,7 +67,7 @@ def grant(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
     if b["role"] in {"STANDING_BODY", "OFFICE", "FINANCE", "INSPECTORATE", "SCORER"}:
         kinds = (*kinds, "unit")  # an office that is itself scored
     if not any(f["stream"] == f"{kind}/{b['body']}" for kind in kinds for f in known):
-        no(422)  # a role is of a unit, of a council, or of a body (domain §10)
+        no(422)  # a role is of a unit, of a council, or of a body
     if (last and last < first) or any(meets(r, first, last) for r in same):
         no(422)
     return [

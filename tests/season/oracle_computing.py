@@ -1,4 +1,4 @@
-"""What a table that computes makes of what was achieved (B.I, §6.2), and how one unit's figure
+"""What a table that computes makes of what was achieved (B.I), and how one unit's figure
 moves the lines of the others that are scored against the cluster's leader."""
 
 from typing import Any

@@ -1,4 +1,4 @@
-"""The formulas of a table (§6.2), in exact fractions; points are rounded half up once, at the end."""
+"""The formulas of a table, in exact fractions; points are rounded half up once, at the end."""
 
 import re
 from decimal import Decimal

@@ -1,5 +1,5 @@
 """What the law says of papers that others take the place of (NĐ 30/2020 Đ.18.3, R-27), of names
-behind references (§9.6), of secret addresses, and of matters still being verified (R-21)."""
+behind references, of secret addresses, and of matters still being verified (R-21)."""
 
 from typing import Any
 

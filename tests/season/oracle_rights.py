@@ -1,4 +1,4 @@
-"""Who may put what (domain §10), and what an act concerns on its day."""
+"""Who may put what, and what an act concerns on its day."""
 
 from datetime import date
 from types import SimpleNamespace
@@ -350,7 +350,7 @@ def fits(  # noqa: PLR0911 — one case per kind of right
     if where == "entrusted":
         return acts_for_head(known, scope.cluster, body, act.on, act.name)
     if where == "council" and scope.target and scope.target["stream"].startswith("role/"):
-        return False  # who holds which role is the administrators' business (domain §10)
+        return False  # who holds which role is the administrators' business
     if where == "council" and role == "COUNCIL":
         return bool(body == scope.council)
     if where == "council":

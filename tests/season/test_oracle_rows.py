@@ -1,4 +1,4 @@
-"""The oracle rows of the domain that need a ledger (§5.2, rows 20 to 26), through acts.
+"""Worked cases that need a ledger, through acts: late changes of figures and ratings, quorum, days.
 
 What was known on a day is what stands at the position after the last act put for that day.
 """

@@ -1,4 +1,4 @@
-"""The duties of the working year: who has them, and how each was met as of a day (§2.3).
+"""The duties of the working year: who has them, and how each was met as of a day.
 
 Duties are computed, never stored: the due date from the regulation, the fulfilment from the events.
 So a due date moves with the date of the conference, and a duty is overdue until the ledger has the
