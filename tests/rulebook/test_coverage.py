@@ -67,7 +67,7 @@ def test_the_page_quotes_every_clause_and_names_what_is_not_yet_carried_out():
         assert f"\n## {clause.id}\n" in page
         assert clause.verbatim.split("\n")[0] in page
         assert COVERED.not_yet.get(clause.id, "") in page
-    assert "[quorum.py](../ledger/rulebook/quorum.py)" in page
+    assert "[quorum.py](../../ledger/rulebook/quorum.py)" in page
 
 
 @pytest.mark.parametrize("id_", SHIPPED)
