@@ -1,13 +1,16 @@
 """The program `thidua`: what it says of itself comes without loading the ledger."""
 
+import re
 import subprocess
 import sys
 import tomllib
 from importlib.metadata import distribution
 
 import pytest
+from typer.main import get_command
 
 from ledger import settings
+from ledger.cli import app, help_page
 from ledger.settings import Settings, default_data_directory
 from tests.server import CLONE
 
@@ -28,6 +31,18 @@ def test_help_lists_every_command_without_loading_the_ledger():
     nothing = said()
     assert (nothing.returncode, nothing.stdout) == (2, "")
     assert page.stdout in nothing.stderr
+
+
+def test_help_begins_with_the_first_step_and_names_each_command_once():
+    listed = re.findall(r"^  ([a-z][\w-]*)  ", help_page.help_page(), re.MULTILINE)
+    assert listed[0] == "start"
+    assert sorted(listed) == sorted(get_command(app).commands)
+
+
+def test_a_command_without_a_reader_is_named_when_the_page_is_written(monkeypatch):
+    monkeypatch.setitem(help_page.GROUPS, "Bắt đầu", "start")
+    with pytest.raises(LookupError, match="serve"):
+        help_page.help_page()
 
 
 def test_it_says_its_version():
