@@ -18,6 +18,7 @@ from threading import Lock
 from time import monotonic
 from typing import Any, TypeVar
 
+from ledger.events import STREAMS
 from ledger.journal.recorder import LedgerRecorder
 
 T = TypeVar("T")
@@ -125,3 +126,7 @@ class Kept:
             cache.answers[key] = now, answer
         kept: T = answer
         return kept
+
+    def until_any_event(self, key: Hashable, ask: Callable[[], T], *, at: int | None = None) -> T:
+        """Return the answer to a question that an event of any kind can change."""
+        return self.answer(STREAMS.keys(), key, ask, at=at)

@@ -117,3 +117,14 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
     assert asked() == (0, 2)
     assert asked() == (0, 2)
     assert stand.ledger._recorder.history() == history + 1
+
+
+def test_an_answer_about_everything_is_asked_anew_after_an_event_of_any_kind(stand):
+    def request(answer):
+        stand.ledger.kept.look()
+        return stand.ledger.kept.until_any_event("all", lambda: answer)
+
+    add_unit(stand, "PA")
+    assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
+    stand.journal.decide(Scorecard, CARD, submit, under=UNDER)
+    assert copy_context().run(request, 3) == 3

@@ -16,7 +16,6 @@ from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
 from ledger.acts.steps import rights_among, scopes_of
-from ledger.aggregates import KINDS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.case_files.cases import INSPECTING
 from ledger.ledger import Ledger
@@ -143,7 +142,7 @@ def _turns(
         return []
     by = Actor(person=person, body=role.body, role=role.role)
     key = ("turns", season, by, ledger.today())
-    waiting = ledger.kept.answer(KINDS.keys(), key, lambda: turns(ledger, season, by))
+    waiting = ledger.kept.until_any_event(key, lambda: turns(ledger, season, by))
     return [(turn, address_of(turn, season, desk(role))) for turn in waiting]
 
 

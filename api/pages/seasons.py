@@ -26,7 +26,7 @@ from ledger.questions.calendar import dossiers_of_season, duties_in, findings_in
 from ledger.questions.directory import NamesView, names_in_season
 from ledger.questions.dispute_list import disputes
 from ledger.questions.eligibility import eligibilities_at
-from ledger.questions.event_list import KINDS, Wanted, event_list
+from ledger.questions.event_list import Wanted, event_list
 from ledger.questions.present_roles import at_work
 from ledger.questions.season_duties import not_in_time
 from ledger.questions.season_overview import (
@@ -129,7 +129,7 @@ def _kept(ledger: Ledger, ask: Callable[[Ledger, str, PageCut], T], season: str,
     if cut.as_of is not None or cut.valid_on:
         return ask(ledger, season, cut)
     key = (ask, season, ledger.today())
-    return ledger.kept.answer({*KINDS, "regulation"}, key, lambda: ask(ledger, season, cut))
+    return ledger.kept.until_any_event(key, lambda: ask(ledger, season, cut))
 
 
 @router.get("/seasons/{season}/units")

@@ -10,7 +10,7 @@ a signal. Stream: `inquiry/<season>/<unit>`, of the unit that answers or that th
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import Annotated, Self
+from typing import Annotated, NamedTuple, Self
 
 from ledger.events import ERASABLE, AnyRecorded, Event, State, StatedText
 from ledger.fields import FOR_PROGRAMS, STATED, Called, Link, Topics
@@ -109,6 +109,18 @@ class ReasonVolunteered(
         return f"Người ghi nêu lý do khi sổ báo trước dấu hiệu «{self.title}»"
 
 
+class Inquiry(NamedTuple):
+    """A question: the unit that it is about, its day, and the days of its answers by position."""
+
+    about: str
+    due: Day | None
+    answers: Mapping[int, date]
+
+    def late(self, today: date) -> int:
+        """Return by how many days the first answer came late, or is overdue."""
+        return days_late(self.due, next(iter(self.answers.values()), today))
+
+
 @dataclass(frozen=True, kw_only=True)
 class Inquiries(
     State,
@@ -116,10 +128,9 @@ class Inquiries(
     key=("season", "unit"),
     called="sổ giải trình với thanh tra của {1}, năm {0}",
 ):
-    """The questions to a unit in a season: what each is about and its day, by position."""
+    """The questions to a unit in a season, by position."""
 
-    asked: Mapping[int, tuple[str, Day | None]] = field(default_factory=dict)
-    answered: frozenset[int] = frozenset()
+    asked: Mapping[int, Inquiry] = field(default_factory=dict)
 
     def ask(
         self,
@@ -149,8 +160,8 @@ class Inquiries(
         faults.check(inquiry in self.asked, says, field="inquiry")
         faults.given(answer, "phải ghi nội dung giải trình", field="answer")
         faults.refuse()
-        about, due = self.asked[inquiry]
-        late = 0 if inquiry in self.answered else days_late(due, on)
+        about, due, earlier = self.asked[inquiry]
+        late = 0 if earlier else days_late(due, on)
         return InquiryAnswered(
             inquiry=inquiry, about=about, late=late or None, document=document, answer=answer
         )
@@ -163,7 +174,10 @@ class Inquiries(
         """Return the questions after one more event."""
         match recorded.facts:
             case InquiryPut(about=about, due=due):
-                return replace(self, asked={**self.asked, recorded.position: (about, due)})
-            case InquiryAnswered(inquiry=inquiry):
-                return replace(self, answered=self.answered | {inquiry})
+                return replace(
+                    self, asked={**self.asked, recorded.position: Inquiry(about, due, {})}
+                )
+            case InquiryAnswered(inquiry=at) if asked := self.asked.get(at):
+                answered = asked._replace(answers={**asked.answers, recorded.position: recorded.on})
+                return replace(self, asked={**self.asked, at: answered})
         return self

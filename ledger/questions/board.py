@@ -11,7 +11,6 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.actors import Actor, Role
-from ledger.aggregates import KINDS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
@@ -129,7 +128,7 @@ def boards(
         ]
 
     key = ("near duties", season, valid_on, on)
-    years = ledger.kept.answer(KINDS.keys(), key, read, at=upto.position)
+    years = ledger.kept.until_any_event(key, read, at=upto.position)
     found = [_divided(ledger, season, by, years, on) for by in roles]
     return tuple(
         Board(

@@ -16,8 +16,6 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
 from ledger.aggregates.scorecard import (
     CardStage,
-    CriterionAdjusted,
-    ExplanationAnswered,
     Layer,
     Scorecard,
     SelfScoreSubmitted,
@@ -298,15 +296,7 @@ _REPRIMANDS = {
 
 def _unanswered(card: Scorecard) -> dict[int, str]:
     """Return the explanations that nobody has answered: the criterion of each, by position."""
-    if card.stage not in _OPEN:
-        return {}
-    answers = (r.facts for r in card.past)
-    answered = {
-        facts.explanation
-        for facts in answers
-        if isinstance(facts, ExplanationAnswered | CriterionAdjusted)
-    }
-    return {at: c for at, c in card.explanations.items() if at not in answered}
+    return card.open_explanations if card.stage in _OPEN else {}
 
 
 def _lacking(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:

@@ -330,11 +330,9 @@ def _open(
     award: Sequence[AnyRecorded],
     criterion: str | None,
 ) -> Iterator[OpenHeard]:
-    given = {r.facts.request for r in card if isinstance(r.facts, ExplanationGiven)}
-    for r in card:
-        asked = isinstance(r.facts, ExplanationRequested) and r.facts.criterion == criterion
-        if asked and r.position not in given:
-            yield OpenHeard(position=r.position, topic=r.topic)
+    for position, asked in Scorecard.folded(stream, card).open_requests.items():
+        if asked == criterion:
+            yield OpenHeard(position=position, topic=ExplanationRequested.topic)
     if flag := _waiting(stream, card, criterion):
         yield OpenHeard(position=flag.position, topic=flag.topic)
     for r in award:

@@ -6,13 +6,10 @@ from typing import NamedTuple
 
 from ledger.aggregates.inquiry import (
     Inquiries,
-    InquiryAnswered,
     InquiryPut,
     ReasonVolunteered,
-    days_late,
 )
 from ledger.aggregates.season import Season
-from ledger.events import AnyRecorded, standing
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
@@ -62,11 +59,9 @@ def inquiries(
     histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
     if not ledger.journal.history(Season.stream_id(season), Cut(at.position)):
         raise unknown_season(ledger, season)
-    valid = sorted((r for h in histories.values() for r in standing(h)), key=lambda r: r.position)
-    answers: dict[int, list[AnyRecorded]] = {}
-    for recorded in valid:
-        if isinstance(recorded.facts, InquiryAnswered):
-            answers.setdefault(recorded.facts.inquiry, []).append(recorded)
+    states = [Inquiries.folded(stream, history) for stream, history in histories.items()]
+    valid = dict(sorted((r.position, r) for state in states for r in state.past))
+    asked = {position: one for state in states for position, one in state.asked.items()}
     today = valid_on or (
         ledger.today() if as_of is None else at.recorded_at.astimezone(VIETNAM).date()
     )
@@ -82,18 +77,17 @@ def inquiries(
                 events=r.facts.events,
                 due=r.facts.due,
                 question=event_view(r),
-                answers=tuple(map(event_view, given)),
-                late=days_late(r.facts.due, given[0].on if given else today),
+                answers=tuple(event_view(valid[answer]) for answer in asked[position].answers),
+                late=asked[position].late(today),
             )
-            for r in valid
-            if isinstance(r.facts, InquiryPut)
-            for given in [answers.get(r.position, [])]
+            for position, r in valid.items()
+            if position in asked and isinstance(r.facts, InquiryPut)
         ),
         volunteered=tuple(
             VolunteeredView(
                 unit=r.stream.rpartition("/")[2], signal=r.facts.signal, event=event_view(r)
             )
-            for r in valid
+            for r in valid.values()
             if isinstance(r.facts, ReasonVolunteered)
         ),
     )
@@ -113,13 +107,12 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
 
     def ask() -> dict[str, list[OpenInquiry]]:
         found: dict[str, list[OpenInquiry]] = {}
-        for stream, history in ledger.journal.below(Inquiries.stream_prefix()).items():
-            state = Inquiries.folded(stream, history)
-            found[state.code(2)] = found.get(state.code(2), []) + [
+        for state in ledger.states(Inquiries).values():
+            found.setdefault(state.code(2), []).extend(
                 OpenInquiry(state.code(1), position, about, due)
-                for position, (about, due) in state.asked.items()
-                if position not in state.answered
-            ]
+                for position, (about, due, answers) in state.asked.items()
+                if not answers
+            )
         return found
 
     return tuple(ledger.kept.answer({"inquiry"}, "unanswered inquiries", ask).get(unit, ()))

@@ -12,8 +12,6 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
-    ExplanationGiven,
-    ExplanationRequested,
     Layer,
     Scorecard,
 )
@@ -186,14 +184,11 @@ def own_lines(
 
 def asked_to_explain(card: Scorecard) -> list[AskedToExplain]:
     """Return the explanations that a unit still owes."""
-    given = {r.facts.request for r in card.past if isinstance(r.facts, ExplanationGiven)}
+    owed = card.open_requests if card.stage in OPEN_FOR_HEAD else {}
     return [
-        AskedToExplain(
-            criterion=r.facts.criterion, position=r.position, reason=event_view(r).reason
-        )
+        AskedToExplain(criterion=owed[r.position], position=r.position, reason=event_view(r).reason)
         for r in card.past
-        if isinstance(r.facts, ExplanationRequested) and r.position not in given
-        if card.stage in OPEN_FOR_HEAD
+        if r.position in owed
     ]
 
 

@@ -10,15 +10,14 @@ from ledger.aggregates.criteria import VIET_REWARDED, CriteriaSetIssued, Rewarde
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.scorecard import (
     LOCKED,
-    CouncilScoreDetermined,
-    LineRecomputed,
+    Layer,
     RecomputationFlagged,
     Scorecard,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.events import AnyRecorded, standing, voided
+from ledger.events import AnyRecorded, voided
 from ledger.journal.journal import Cut
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.projection import in_memory
@@ -281,23 +280,10 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
 
 def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
     """Return, by criterion, the new points of a locked card that await the council's decision."""
-    found: dict[str, Decimal] = {}
     if not any(type(r.facts) is RecomputationFlagged for r in history):
-        return found
-    for recorded in standing(history):
-        facts = recorded.facts
-        if isinstance(facts, SelfScoreSubmitted):
-            found.clear()
-        elif isinstance(facts, CouncilScoreDetermined):
-            for figure in facts.lines:
-                found.pop(figure.criterion, None)
-        elif isinstance(facts, LineRecomputed):
-            found.pop(facts.criterion, None)
-        elif isinstance(facts, RecomputationFlagged):
-            found[facts.criterion] = facts.computed.points
-            if facts.computed.points == facts.standing:
-                del found[facts.criterion]
-    return found
+        return {}
+    card = Scorecard.folded(history[0].stream, history)
+    return {c: points for c, points in card.due.items() if points != card.figure(c, Layer.COUNCIL)}
 
 
 def _whole_layers(lines: dict[str, LineView]) -> dict[str, dict[str, Decimal]]:

@@ -20,7 +20,6 @@ from ledger.aggregates.scorecard import (
     TAKES,
     CardStage,
     CriterionAdjusted,
-    ExplanationGiven,
     Layer,
     ReprimandApplied,
     Scorecard,
@@ -157,13 +156,11 @@ def _explanations(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     card = _card_in_review(ledger, season, by)
     if card is None:
         return
-    given = {r.facts.request for r in card.past if isinstance(r.facts, ExplanationGiven)}
-    for position, criterion in card.requests.items():
-        if position not in given:
-            yield Turn(
-                says=f"Giải trình tiêu chí {criterion}", units=(by.body,), act="scorecard.explain",
-                asked={"unit": by.body, "criterion": criterion, "request": position},
-            )  # fmt: skip
+    for position, criterion in card.open_requests.items():
+        yield Turn(
+            says=f"Giải trình tiêu chí {criterion}", units=(by.body,), act="scorecard.explain",
+            asked={"unit": by.body, "criterion": criterion, "request": position},
+        )  # fmt: skip
 
 
 def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:

@@ -15,7 +15,6 @@ from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.award_register import award_register
 from ledger.questions.directory import names_in_season
 from ledger.questions.dispute_list import disputes
-from ledger.questions.event_list import KINDS
 from ledger.questions.season_overview import ClusterOverview, season_overview
 from ledger.questions.self_scoring import season_before
 from ledger.refusals import Unknown
@@ -173,8 +172,6 @@ REPORTS = {
     "awards": ReportKind("Khen thưởng theo cụm, khối", ClusterAwards, ReportBasis.awards),
     "disagreements": ReportKind("Ý kiến khác nhau", DisagreementCourse, ReportBasis.disagreements),
 }
-RESTS_ON = frozenset({*KINDS, "regulation"})
-"""The kinds of streams whose events can change a report."""
 
 
 def season_report(

@@ -16,7 +16,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
 from ledger.questions.directory import NamesView, season_in_words
 from ledger.season_reports.files import report_sheet
-from ledger.season_reports.query import RESTS_ON, ReportBasis
+from ledger.season_reports.query import ReportBasis
 from ledger.season_reports.rows import ClusterYears, CriterionLoss, ReportRow
 from ledger.season_reports.years import means
 from ledger.values import Code, viet_whole
@@ -112,7 +112,7 @@ def _kept(ledger: Ledger, season: str, cut: PageCut) -> _Reports:
     if cut.as_of is not None or cut.valid_on:
         return _reports(ledger, season, cut)
     key = (_reports, season, ledger.today())
-    return ledger.kept.answer(RESTS_ON, key, lambda: _reports(ledger, season, cut))
+    return ledger.kept.until_any_event(key, lambda: _reports(ledger, season, cut))
 
 
 def _reports(ledger: Ledger, season: str, cut: PageCut) -> _Reports:

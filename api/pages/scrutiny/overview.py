@@ -3,7 +3,6 @@
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date
 
-from ledger.aggregates import KINDS
 from ledger.case_files.contents import ConcludedSignal
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
@@ -21,7 +20,7 @@ def kept_signals(
     if as_of is not None or valid_on:
         return signals(ledger, season, as_of=as_of, valid_on=valid_on)
     key = (signals, season, ledger.today())
-    return ledger.kept.answer(KINDS.keys(), key, lambda: signals(ledger, season))
+    return ledger.kept.until_any_event(key, lambda: signals(ledger, season))
 
 
 def still_open(

@@ -17,6 +17,7 @@ from ledger.aggregates.scorecard.events import (
     CriterionAdjusted,
     CriterionScored,
     ExplanationAnswered,
+    ExplanationGiven,
     ExplanationRequested,
     ReprimandApplied,
     ReprimandReversed,
@@ -471,6 +472,19 @@ class Review(Computing):
         return ExplanationRequested(
             criterion=criterion, figure=self.figure(criterion, Layer.REVIEW), reason=reason
         )
+
+    @property
+    def open_requests(self) -> dict[int, str]:
+        """Return the criteria that the unit was asked to explain and has not, by the request."""
+        given = {r.facts.request for r in self.past if isinstance(r.facts, ExplanationGiven)}
+        return {at: criterion for at, criterion in self.requests.items() if at not in given}
+
+    @property
+    def open_explanations(self) -> dict[int, str]:
+        """Return the criteria of the explanations that nobody has answered, by their position."""
+        answers = (ExplanationAnswered, CriterionAdjusted)
+        answered = {r.facts.explanation for r in self.past if isinstance(r.facts, answers)}
+        return {at: c for at, c in self.explanations.items() if at not in answered}
 
     def answer_explanation(
         self, explanation: int, *, accepted: bool, reason: str | None, no_head: bool = False
