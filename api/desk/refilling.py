@@ -87,8 +87,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     whole["end_memberships"] = any(isinstance(r.facts, MemberLeft) for r in own)
     if "season" in action.parameters and "for_season" in action.body.model_fields:
         whole["season"] = _recorded_in(ledger, first, whole.get("for_season")) or whole["season"]
-    if "present" in whole and "guests" not in action.body.model_fields:  # one list has both
-        whole["present"] = (*whole["present"], *whole.get("guests", ()))
+    if whole.get("guests") and "guests" not in action.body.model_fields:  # one list has both
+        whole["present"] = (*whole.get("present", ()), *whole["guests"])
     place = {name: str(whole.get(name, "")) for name in action.parameters}
     typed = [*new_form(ledger, hat.actor, action, place)]
     for name, field in action.body.model_fields.items():

@@ -65,6 +65,7 @@ _AFTER: Mapping[str, tuple[tuple[str, ...], ...]] = {
     "party-organisation.unit-coverage-ended": (("party-organisation.unit-covered", "unit"),),
     "role.ended": (("role.granted", "body", "role"),),
     "award.proposal-returned": (("award.proposed", "level", "proposed_by"),),
+    "award.proposed": (("award.proposal-returned", "level", "proposed_by"),),
     "meeting.held": (),
     "conduct.prosecution-ended": (),
     "scorecard.closed": (),
