@@ -44,7 +44,7 @@ seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «m
 	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act
 
 signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; in số liệu
-	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/signals/test_planted.py -k twenty
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py -k twenty
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
 	$(PYTHON) -m bench

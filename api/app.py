@@ -5,7 +5,16 @@ from pathlib import Path
 
 from fastapi import FastAPI
 
-from api import (
+from api import monitoring
+from api.characters import TextOnly
+from api.contract import describer
+from api.exchange import AbsoluteForm, Exchange
+from api.finding import FoundByPath
+from api.incidents import Incidents
+from api.metrics import Metrics
+from api.problems import install
+from api.requests import Observed, remember_errors
+from api.routes import (
     acts,
     calendars,
     complaints,
@@ -16,7 +25,6 @@ from api import (
     files,
     lists,
     log,
-    monitoring,
     organisation,
     papers,
     regulations,
@@ -27,19 +35,11 @@ from api import (
     workbooks,
     years,
 )
-from api import open as open_questions
-from api.characters import TextOnly
-from api.contract import describer
-from api.exchange import AbsoluteForm, Exchange
-from api.finding import FoundByPath
-from api.incidents import Incidents
-from api.metrics import Metrics
-from api.problems import install
-from api.requests import Observed, remember_errors
+from api.routes import open as open_questions
 from api.sign_in.guard import Guard, SecurityHeaders
 from api.sign_in.identity import Identity
-from ledger.health import ServiceHealth
 from ledger.ledger import Ledger
+from ledger.operations.health import ServiceHealth
 
 _SAYS = (
     "Sổ cái thi đua: mỗi việc là một POST lên đối tượng của nó; mỗi câu hỏi là một GET, "

@@ -15,12 +15,12 @@ from starlette.responses import Response
 from api.exchange import versions
 from api.problems import NotServed
 from api.sign_in.identity import Caller, Identity
-from ledger.actors import Actor, Role
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
 from ledger.questions.cuts import IsoDay, WrittenMoment
-from ledger.questions.persons import Seer, seer
-from ledger.refusals import NotAllowed
+from ledger.questions.organising.persons import Seer, seer
 
 A = TypeVar("A", bound=Answer)
 

@@ -21,8 +21,8 @@ from starlette.types import Message
 from api.characters import must_be_text
 from api.heavy_work import LARGE_BODIES
 from api.problems import NotServed
-from ledger.json_input import JsonNumber, faults_of_form, shown, whole_number
-from ledger.values import position_written
+from ledger.kernel.json_input import JsonNumber, faults_of_form, shown, whole_number
+from ledger.kernel.values import position_written
 
 BODY_BYTES = 2 * 1024 * 1024
 """The largest request body that is read."""

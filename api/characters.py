@@ -1,7 +1,7 @@
 """Characters that no text has and the database cannot store: NUL, and halves of a UTF-16 pair.
 
 They are refused where a request enters: in its address here, in forms and names of files by
-`api.bodies`, in JSON by the types of `ledger.values`. HTTP itself allows no NUL in a header.
+`api.bodies`, in JSON by the types of `ledger.kernel.values`. HTTP itself allows no NUL in a header.
 """
 
 import re
@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from api.problems import FieldProblem, NotServed, pointer, problem, respond
-from ledger.json_input import shown
+from ledger.kernel.json_input import shown
 
 UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
 

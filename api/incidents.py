@@ -19,7 +19,7 @@ from typing import Self
 
 from api.sign_in.keys import OLD_KEYS
 from api.tracebacks import written
-from ledger.values import VIETNAM
+from ledger.kernel.values import VIETNAM
 
 LOOK_SECONDS = 3.0
 """How often the parts of the service are checked."""

@@ -40,20 +40,20 @@ from api.sign_in.identity import Identity
 from api.sign_in.keys import OLD_KEYS
 from api.switchboard.application import Switchboard, limits_of
 from api.workers import Reported, Workers, handed_over, taken_socket
-from ledger.bootstrap import (
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.kernel.system_errors import why
+from ledger.ledger import Ledger
+from ledger.log.running import Running
+from ledger.office.desk.delivery import Delivering
+from ledger.operations.bootstrap import (
     Addresses,
     CannotRun,
     addresses,
 )
-from ledger.bootstrap.reports import report_keeper
-from ledger.desk.delivery import Delivering
-from ledger.health import ServiceHealth
-from ledger.hosting.register import Register, open_register
-from ledger.ledger import Ledger
-from ledger.log.running import Running
-from ledger.reporting.keeping import ReportKeeper
+from ledger.operations.bootstrap.reports import report_keeper
+from ledger.operations.health import ServiceHealth
+from ledger.operations.hosting.register import Register, open_register
 from ledger.settings import Settings
-from ledger.system_errors import why
 
 __all__ = ["FAULT", "MEND_FIRST", "TRY_AGAIN", "CannotServe", "believed", "run", "serve", "work"]
 

@@ -28,10 +28,10 @@ from prometheus_client.exposition import choose_encoder
 from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 
-from ledger.backup.last_backup import last_backup
-from ledger.health import ServicePart
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.merkle.reading import MerkleError
+from ledger.operations.backup.last_backup import last_backup
+from ledger.operations.health import ServicePart
+from ledger.proofs.merkle.reading import MerkleError
 
 disable_created_metrics()  # type: ignore[no-untyped-call] # series that say only when one began
 METHODS = frozenset({"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})

@@ -20,8 +20,8 @@ from api.sign_in.identity import Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
-from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.kernel.actors import Role
 from ledger.ledger import DATABASE_AWAY, Ledger
 
 OPEN = ("/metrics",)

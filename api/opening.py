@@ -14,8 +14,16 @@ from api.metrics import Metrics
 from api.sign_in.identity import Identity, identity
 from api.sign_in.keys import KeysAway
 from api.tracebacks import written
-from ledger.acts.log import begin_by_itself
-from ledger.bootstrap import (
+from ledger.acts.administering.log import begin_by_itself
+from ledger.audit.verification import check_ledger
+from ledger.journal.migrations import EditedMigration
+from ledger.journal.server.postgres import MendFirst, ServerUnavailable
+from ledger.kernel.system_errors import given_back, in_words
+from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.log.running import RunningLog
+from ledger.office.desk import delivery, person_choice
+from ledger.office.desk.delivery import Mail, MailUnusable
+from ledger.operations.bootstrap import (
     POOL_SIZE,
     Addresses,
     CannotRun,
@@ -30,18 +38,10 @@ from ledger.bootstrap import (
     refuse_owner,
     warn,
 )
-from ledger.desk import delivery, person_choice
-from ledger.desk.delivery import Mail, MailUnusable
-from ledger.health import ServiceHealth, ServicePart
-from ledger.hosting.publishing import published_for
-from ledger.journal.migrations import EditedMigration
-from ledger.journal.postgres import MendFirst, ServerUnavailable
-from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.log.running import RunningLog
-from ledger.merkle.reading import MerkleError
+from ledger.operations.health import ServiceHealth, ServicePart
+from ledger.operations.hosting.publishing import published_for
+from ledger.proofs.merkle.reading import MerkleError
 from ledger.settings import Settings
-from ledger.system_errors import given_back, in_words
-from ledger.verification import check_ledger
 
 MEND_FIRST = 1
 """Exit status if the service cannot start until somebody has fixed the cause."""

@@ -12,11 +12,9 @@ from starlette.exceptions import HTTPException
 from starlette.requests import Request
 from starlette.responses import Response
 
-from ledger.journal.replication import is_not_replicated
-from ledger.json_input import in_vietnamese
-from ledger.ledger import DATABASE_AWAY
-from ledger.questions.clauses import cite_refusal
-from ledger.refusals import (
+from ledger.journal.server.replication import is_not_replicated
+from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.refusals import (
     Conflict,
     Invalid,
     LedgerError,
@@ -27,10 +25,12 @@ from ledger.refusals import (
     place,
     together,
 )
+from ledger.kernel.values import Value
+from ledger.ledger import DATABASE_AWAY
+from ledger.proofs.signing.keys import KeyUnusable
+from ledger.proofs.signing.promises import PromisesBroken
+from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
-from ledger.signing.keys import KeyUnusable
-from ledger.signing.promises import PromisesBroken
-from ledger.values import Value
 
 MEDIA_TYPE = "application/problem+json"
 RETRY_AFTER_SECONDS = 2

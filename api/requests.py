@@ -25,8 +25,8 @@ from api.metrics import NO_ROUTE, Metrics
 from api.problems import RETRY_AFTER_SECONDS, problem, respond
 from api.sign_in.keys import KeysAway
 from api.tracebacks import place, written
-from ledger.health import ServiceHealth, ServicePart
-from ledger.values import VIETNAM
+from ledger.kernel.values import VIETNAM
+from ledger.operations.health import ServiceHealth, ServicePart
 
 HEADER = "X-Request-ID"
 _GIVEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{7,63}")

@@ -14,7 +14,6 @@ from random import Random
 from typing import Any
 from zlib import crc32
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.scorecard import (
     Addressee,
     Adjustment,
@@ -23,11 +22,12 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScored,
 )
-from ledger.events import Event, State
 from ledger.journal.entries import ChainEnd
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Event, State
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import Leaf
-from ledger.values import DocumentRef
 
 LINES = 35
 REGULATION = "ha-dong-2024"

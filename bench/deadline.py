@@ -20,7 +20,7 @@ from urllib.parse import urlencode
 
 from api.sign_in.sessions import COOKIE
 from bench.season import YEAR, Served, leaves, person, served
-from ledger.desk import sessions
+from ledger.office.desk import sessions
 
 _SECOND = 1.0
 _IDLE = 4.0

@@ -17,11 +17,11 @@ from bench.ground import Ground, journal
 from bench.history import in_order, settle
 from bench.office import CLUSTER_OF
 from bench.signing import WithoutEntries
-from ledger.actors import Role
 from ledger.aggregates.scorecard import Scorecard
-from ledger.events import Event
 from ledger.journal.journal import Act, Journal
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
 
 STREAM = 40
 """How many events a stream has when the measured decision is put to it."""

@@ -15,16 +15,16 @@ from psycopg.sql import SQL, Identifier
 
 from api.main import COLLECTING
 from bench.signing import KEYS
-from ledger.journal.embedded import embedded
 from ledger.journal.entries import SignedEntries
 from ledger.journal.journal import Journal
 from ledger.journal.migrations import APP_ROLE, migrate
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
+from ledger.journal.server.embedded import embedded
 from ledger.projections import tables
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep
+from ledger.proofs.signing.promises import Promises
 from ledger.settings import Settings
-from ledger.signing.promises import Promises
 
 _IN_MEMORY = {"tmpfs", "ramfs"}
 _BLOCK = 8192

@@ -22,9 +22,9 @@ from bench.signing import KEY
 from ledger.journal.journal import Journal
 from ledger.log.entry_checks import Trust
 from ledger.log.integrator import Integrator
-from ledger.merkle.reading import ProofError
-from ledger.signing.entry import Entry
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.reading import ProofError
+from ledger.proofs.signing.entry import Entry
+from ledger.proofs.signing.signatures import verify
 
 Signed = tuple[bytes, bytes, bytes]
 """A public key, what it signed, and the signature."""

@@ -15,10 +15,10 @@ from pathlib import Path
 from bench import season
 from bench.ground import ground
 from bench.signing import KEYS
-from ledger.actors import Role
-from ledger.bootstrap import open_ledger
+from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.season_files import init, season_load
+from ledger.office.season_files import init, season_load
+from ledger.operations.bootstrap import open_ledger
 
 _ON = date(2026, 12, 1)
 _MIB = 1024

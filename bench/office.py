@@ -9,14 +9,14 @@ from random import Random
 from typing import Any
 
 from bench.cards import REGULATION, Life, Turn, actor, leaves, paper, whole_life
-from ledger.actors import Role
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, Criterion
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.events import Event, State
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event, State
 from ledger.rulebook.regulation import regulation
 
 COUNCIL = "HD"

@@ -2,7 +2,7 @@
 
 Entries have the length of real ones. Tiles are files, as they are published; every proof reads its
 tiles and the note anew and is written as a proof file. Nodes above the lowest tiles are remembered
-by the process (`ledger.merkle.proofs`), as they are where a service makes proofs.
+by the process (`ledger.proofs.merkle.proofs`), as they are where a service makes proofs.
 """
 
 from collections.abc import Iterator
@@ -12,13 +12,13 @@ from random import Random
 
 from bench.figures import Figure, in_turns
 from bench.ground import Ground
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note, SignatureLine
-from ledger.merkle.proof_text import TlogProof
-from ledger.merkle.proofs import inclusion_proof, root_from_tiles
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tiles import WIDTH, TileReader, new_tiles, tile_path
-from ledger.merkle.tree import leaf_hashes, root_of
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note, SignatureLine
+from ledger.proofs.merkle.proof_text import TlogProof
+from ledger.proofs.merkle.proofs import inclusion_proof, root_from_tiles
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tiles import WIDTH, TileReader, new_tiles, tile_path
+from ledger.proofs.merkle.tree import leaf_hashes, root_of
 
 NAMES = (
     "tree-against-bare-sha256",

@@ -33,15 +33,15 @@ from bench.memory import held_kib
 from bench.season import running
 from bench.serving import expect
 from ledger import demo
-from ledger.bootstrap import addresses, keyring, open_log
-from ledger.bootstrap.opening import configured
-from ledger.bootstrap.reports import report_keeper
 from ledger.demo.places import SEASON
-from ledger.desk import sessions
-from ledger.hosting.adding import add_ledger, begin_empty
-from ledger.hosting.register import Register
-from ledger.journal.embedded import embedded
-from ledger.journal.postmaster import Postmaster
+from ledger.journal.server.embedded import embedded
+from ledger.journal.server.postmaster import Postmaster
+from ledger.office.desk import sessions
+from ledger.operations.bootstrap import addresses, keyring, open_log
+from ledger.operations.bootstrap.opening import configured
+from ledger.operations.bootstrap.reports import report_keeper
+from ledger.operations.hosting.adding import add_ledger, begin_empty
+from ledger.operations.hosting.register import Register
 from ledger.settings import FIRST_START, Settings
 
 LEDGERS, SPREAD = 126, 10

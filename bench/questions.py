@@ -20,16 +20,16 @@ from bench.figures import Figure, in_turns
 from bench.ground import Ground
 from bench.office import Size
 from bench.signing import KEYS
-from ledger.bootstrap import open_ledger
 from ledger.journal.mapper import decode, decode_whole
 from ledger.ledger import Ledger
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.dossier import Upto, dossier
-from ledger.questions.eligibility import eligibility
-from ledger.questions.explanation import explanation
-from ledger.questions.scorecard import scorecard
-from ledger.questions.search import search
-from ledger.questions.standings import standings
+from ledger.operations.bootstrap import open_ledger
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.inspecting.search import search
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
+from ledger.questions.working_year.dossier import Upto, dossier
 
 _WARM = 5
 _PLAIN = (

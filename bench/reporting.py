@@ -28,9 +28,9 @@ from bench.office import Size
 from bench.rebuilding import rebuild
 from bench.season import Served
 from bench.serving import MANY, UNITS, expect, self_scores
-from ledger.bootstrap import open_ledger
-from ledger.reporting.keeping import ReportKeeper
-from ledger.reporting.layout import OF_FEEDS, SOURCES, TRACKING, extend
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.layout import OF_FEEDS, SOURCES, TRACKING, extend
+from ledger.operations.bootstrap import open_ledger
 
 FILLING = ("reports-fill-against-stock-runner", "reports-fill-memory-large-against-small")
 FOLLOWING = (

@@ -14,11 +14,11 @@ from typing import NamedTuple
 
 from api.main import demo_token
 from bench.clients import Address
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.bootstrap import addresses, keyring, open_ledger, promises
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.season_files import init, season_load
+from ledger.office.season_files import init, season_load
+from ledger.operations.bootstrap import addresses, keyring, open_ledger, promises
 from ledger.settings import Settings
 
 YEAR = "2026"

@@ -19,11 +19,11 @@ from bench.clients import Answered, answered, request
 from bench.figures import Figure, in_turns
 from bench.ground import Ground
 from bench.season import STANDING, YEAR, Served, leaves, person
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.questions.board import board
-from ledger.questions.calendar import calendar, clusters_of
-from ledger.questions.scorecard import scorecard
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.working_year.board import board
+from ledger.questions.working_year.calendar import calendar, clusters_of
 
 UNITS = 60
 MANY = 50

@@ -15,12 +15,12 @@ from bench.invented.cases import plant
 from bench.invented.honest import honest
 from bench.invented.playing import SEASON, found, play
 from bench.signing import KEYS
-from ledger.bootstrap import open_ledger
-from ledger.events import _FOLDED
+from ledger.audit.signals.query import signals
 from ledger.journal.event_rows import decode_known
+from ledger.kernel.events import _FOLDED
 from ledger.ledger import Ledger
-from ledger.questions.calendar import findings_of_season
-from ledger.signals.query import signals
+from ledger.operations.bootstrap import open_ledger
+from ledger.questions.working_year.calendar import findings_of_season
 
 NAMES = ("signals-against-findings", "signals-of-ten-times-the-units")
 _TIMES = 10

@@ -5,10 +5,10 @@ from pathlib import Path
 
 from psycopg import Cursor
 
-from ledger.events import AnyRecorded
 from ledger.journal.entries import Made, Row, SignedEntries
 from ledger.journal.mapper import Stored
-from ledger.signing.keys import APP, AppKey, Keyring
+from ledger.kernel.events import AnyRecorded
+from ledger.proofs.signing.keys import APP, AppKey, Keyring
 
 KEY = AppKey.new("bench.thidua.local/app")
 KEYS = Keyring(Path("/nonexistent"), {APP: KEY.text()})

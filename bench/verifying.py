@@ -23,7 +23,8 @@ from bench.integrating import CORES, head, signatures, verified
 from bench.memory import watched
 from bench.office import Size
 from bench.signing import KEY
-from ledger.evidence.findings import SOUND
+from ledger.audit.evidence.findings import SOUND
+from ledger.audit.verification import Request, verify_ledger
 from ledger.log.beginning import begin, witness_file
 from ledger.log.entry_checks import Trust
 from ledger.log.integrator import Integrator
@@ -31,11 +32,10 @@ from ledger.log.running import RunningLog
 from ledger.log.signer import Signer
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import VerifierKey
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
-from ledger.verification import Request, verify_ledger
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 
 NAMES = (
     "verification-without-signatures",

@@ -1,5 +1,5 @@
 """The ledger: every act of an emulation season as an immutable event, and results from them."""
 
-from ledger.old_names import serve_old_names
+from ledger.compat.old_names import serve_old_names
 
 serve_old_names()

@@ -9,24 +9,24 @@ from typing import Any, NamedTuple, Self, TypeVar
 
 from psycopg import Connection
 
-from ledger.actors import Actor
 from ledger.aggregates.criteria import CriteriaSetIssued
-from ledger.events import AnyRecorded, State
 from ledger.journal import document_files
 from ledger.journal.application import LedgerApplication, bound
 from ledger.journal.event_rows import MOMENT
 from ledger.journal.history_marks import OfThisHistory
 from ledger.journal.inserting import Command
 from ledger.journal.journal import Cut, Journal, fingerprint
+from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
 from ledger.journal.names import StoredName, names
-from ledger.journal.postgres import HOLD_TABLES
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
-from ledger.kept import Kept
+from ledger.journal.server.postgres import HOLD_TABLES
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import VIETNAM, end_of_day
 from ledger.log.view import LogView
-from ledger.refusals import Refused, Unknown
-from ledger.values import VIETNAM, end_of_day
 
 S = TypeVar("S", bound=State)
 

@@ -10,46 +10,54 @@ from datetime import date
 from decimal import Decimal
 from pathlib import Path
 
-from ledger.actors import Actor, Role
 from ledger.acts import act as acts
-from ledger.bootstrap.opening import addresses, configured
-from ledger.bootstrap.verification_request import verification_request
-from ledger.desk.papers import with_outdated
-from ledger.events import Recorded
-from ledger.evidence.findings import BundleFindings
-from ledger.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.evidence.findings import BundleFindings
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.signals.query import signals
+from ledger.audit.verification import VerificationResult, verify_ledger
 from ledger.journal.application import LedgerApplication
 from ledger.journal.batches import Batch, BatchProjection, BatchRunner, BatchView
 from ledger.journal.journal import Receipt
 from ledger.journal.notifications import HistoryChanged
-from ledger.journal.programs import ServerUnavailable
-from ledger.json_input import judged
+from ledger.journal.server.programs import ServerUnavailable
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Recorded
+from ledger.kernel.json_input import judged
+from ledger.kernel.refusals import (
+    Conflict,
+    Invalid,
+    LedgerError,
+    NotAllowed,
+    Refused,
+    Stale,
+    Unknown,
+)
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import (
+from ledger.office.desk.papers import with_outdated
+from ledger.operations.bootstrap.opening import addresses, configured
+from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.proofs.signing.keys import KeyUnusable
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.disagreements.dispute import dispute
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.history import event, events, history
+from ledger.questions.inspecting.search import search
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
+from ledger.questions.working_year.calendar import (
     calendar,
     findings_of_cluster,
     findings_of_season,
     findings_of_unit,
 )
-from ledger.questions.dispute import dispute
-from ledger.questions.dispute_list import disputes
-from ledger.questions.eligibility import eligibility
-from ledger.questions.explanation import explanation
-from ledger.questions.feeds import feed
-from ledger.questions.history import event, events, history
-from ledger.questions.reprimands import reprimands
-from ledger.questions.scenario import Scenario
-from ledger.questions.scorecard import scorecard
-from ledger.questions.search import search
-from ledger.questions.standings import standings
-from ledger.questions.what_if import what_if
-from ledger.refusals import Conflict, Invalid, LedgerError, NotAllowed, Refused, Stale, Unknown
 from ledger.settings import Settings
-from ledger.signals.query import signals
-from ledger.signing.keys import KeyUnusable
-from ledger.verification import VerificationResult, verify_ledger
 
 __all__ = [
     "Actor",

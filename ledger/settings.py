@@ -1,4 +1,4 @@
-"""Settings from the environment. Only this module and ledger/bootstrap read the environment."""
+"""Settings from the environment. Only this module and the package `bootstrap` read it."""
 
 import hashlib
 import os

@@ -13,14 +13,14 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.acts.act import ACTIONS
-from ledger.bootstrap import prepare
-from ledger.hosting.register import Register
 from ledger.journal.journal import Journal
 from ledger.ledger import Ledger
+from ledger.operations.bootstrap import prepare
+from ledger.operations.hosting.register import Register
 from ledger.settings import Settings
 from tests import server
-from tests.hosting.wards import registered
 from tests.opening import check_ledger, open_ledger
+from tests.operations.hosting.wards import registered
 from tests.refused import every_refusal_is_read
 from tests.season.not_played import NOT_REACHED
 from tests.seeds import REACHED
@@ -32,6 +32,7 @@ gc.set_threshold(50_000, 20, 50)  # as in the service
 
 os.environ.setdefault("THIDUA_WORKERS", "1")  # a service of a test that is not about several
 
+TESTS = Path(__file__).parent
 VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 """Whether a test's ledger is verified after it. `make test` spares that; CI does not."""
 SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
@@ -44,7 +45,7 @@ hypothesis.settings.load_profile("untimed")
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
-        if item.path.parent.name in SLOW_FOLDERS and item.path.parent.parent.name == "tests":
+        if item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS):
             item.add_marker(pytest.mark.slow)
 
 

@@ -16,9 +16,9 @@ from hypothesis import strategies as st
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from ledger import values
 from ledger.aggregates import KINDS
-from ledger.events import TOPICS, EnteredInError, Event
+from ledger.kernel import values
+from ledger.kernel.events import TOPICS, EnteredInError, Event
 
 PAPER = {"printed": "Quyết định số 77/QĐ-UBND ngày 05/12/2024", "number": "77", "symbol": "QĐ-UBND"}
 STREAMS = {

@@ -16,9 +16,9 @@ from typing import Any, Generic, TypeVar
 
 import pytest
 
-from ledger.actors import Actor, Role
-from ledger.events import AnyRecorded, Event, Recorded, State
-from ledger.refusals import Conflict, Refused
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, Event, Recorded, State
+from ledger.kernel.refusals import Conflict, Refused
 
 S = TypeVar("S", bound=State)
 

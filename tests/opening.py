@@ -4,13 +4,14 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from ledger import bootstrap, verification
+from ledger.audit import verification
+from ledger.audit.verification import Discrepancy
 from ledger.journal.entries import Made, SignedEntries
 from ledger.ledger import Ledger
-from ledger.signing.keys import APP, AppKey, Keyring
-from ledger.signing.promises import Promises
-from ledger.signing.signatures import verify
-from ledger.verification import Discrepancy
+from ledger.operations import bootstrap
+from ledger.proofs.signing.keys import APP, AppKey, Keyring
+from ledger.proofs.signing.promises import Promises
+from ledger.proofs.signing.signatures import verify
 
 KEY = AppKey.parse(
     "PRIVATE+KEY+thidua.example.vn/thu/app+b5057618+AeUhqLsdx0s83DsMPPggeEV7fwVQpcHluyo2AButl5Oo"

@@ -10,7 +10,7 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates import KINDS
-from ledger.events import TOPICS
+from ledger.kernel.events import TOPICS
 
 _WORD = re.compile(r"[A-Za-z][A-Za-z0-9_.-]*(?:/[A-Za-z0-9_./-]+)?")
 _CHOICE = re.compile(r"([A-Za-z][A-Za-z0-9_./-]*) \([^()]*[^\W\d_]{2}[^()]*\)")

@@ -14,7 +14,7 @@ from ledger.acts import act
 from ledger.acts.act import Action
 from ledger.acts.faults import HEADERS, part_of
 from ledger.acts.needed import Needed, NeededWhen
-from ledger.refusals import LedgerError, Moved
+from ledger.kernel.refusals import LedgerError, Moved
 from tests.plain import codes_in
 
 

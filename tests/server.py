@@ -14,8 +14,8 @@ import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
-from ledger.journal.embedded import embedded
-from ledger.journal.postmaster import Postmaster
+from ledger.journal.server.embedded import embedded
+from ledger.journal.server.postmaster import Postmaster
 
 ROOM_BYTES = 2_000_000_000
 CLONE = Path(__file__).resolve().parent.parent

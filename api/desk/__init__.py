@@ -7,37 +7,17 @@ through `put`, as the API's requests do.
 
 from fastapi import FastAPI
 
-from api.desk import (
-    accounts,
-    award_sheets,
-    backup_page,
-    board,
-    case_reports,
-    cases,
-    corrections,
-    council_sessions,
-    criteria_tables,
-    grade_sheet,
-    hearings,
-    inspections,
-    letterheads,
-    meetings,
-    newcomers,
-    next_season_sheet,
-    office_files,
-    own_cards,
-    papers,
-    reading_passes,
-    recording,
-    reminder_letters,
-    reviews,
-    roles,
-    season_files,
-    self_scores,
-    slips,
-    unit_list,
-)
+from api.desk import office_files
+from api.desk.administering import accounts, backup_page, newcomers, reading_passes, roles
+from api.desk.awarding import award_sheets, grade_sheet, inspections
+from api.desk.correcting import corrections
+from api.desk.disagreements import council_sessions, hearings
+from api.desk.forms import recording, slips
+from api.desk.inspecting import case_reports, cases
+from api.desk.organising import next_season_sheet, season_files, unit_list
 from api.desk.regulation_form import editing
+from api.desk.scoring import criteria_tables, own_cards, reviews, self_scores
+from api.desk.working_year import board, letterheads, meetings, papers, reminder_letters
 
 __all__ = ["join"]
 

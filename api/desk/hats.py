@@ -9,8 +9,8 @@ from api.asking import ROLE_OF_BODY, Asked, By, acting
 from api.pages.hat import ROOMS, Hat
 from ledger.acts.policy import holds_role
 from ledger.acts.steps import present_scopes, scopes_of
-from ledger.questions.present_roles import at_work, seasons_of
-from ledger.refusals import NotAllowed
+from ledger.kernel.refusals import NotAllowed
+from ledger.questions.organising.present_roles import at_work, seasons_of
 
 __all__ = ["ROOMS", "Hat", "Worn"]
 

@@ -17,20 +17,23 @@ from api.asking import Asked, reader
 from api.bodies import LimitedRequest
 from api.desk.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
 from api.desk.filling.filled_form import DEFAULT
+from api.desk.forms.places import chosen
+from api.desk.forms.proposals import proposed
+from api.desk.forms.sent import NAME_LENGTH, PLACE, SentForm
+from api.desk.forms.sheets import action_for
+from api.desk.forms.slips import action_of
 from api.desk.hats import Hat, Worn
-from api.desk.places import chosen
-from api.desk.proposals import proposed
-from api.desk.sent import NAME_LENGTH, PLACE, SentForm
-from api.desk.sheets import action_for
-from api.desk.slips import action_of
 from api.pages.rendering import ENVIRONMENT, Page, render
 from api.problems import NotServed
 from ledger.acts.act import Action
 from ledger.aggregates.season import Season
-from ledger.desk import forms, shared
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Form, Typed
-from ledger.desk.office_files import (
+from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.office.desk import forms, shared
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.office_files import (
     KEPT_DAYS,
     OfficeFile,
     explain,
@@ -38,9 +41,7 @@ from ledger.desk.office_files import (
     office_file,
     remove_file,
 )
-from ledger.ledger import Ledger
-from ledger.questions.directory import names_now
-from ledger.refusals import Unknown
+from ledger.questions.organising.directory import names_now
 from ledger.tables import Sheets, UnreadableFile, open_sheets
 from ledger.tables.candidates import years_of
 from ledger.tables.headings import plain
@@ -48,7 +49,6 @@ from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.questions import answered, answers_in
-from ledger.workbooks.sheet import XLSX, workbook
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 

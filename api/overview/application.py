@@ -14,11 +14,11 @@ from api.overview.needs import BACKUP_DAYS, VERIFICATION_DAYS, overview
 from api.pages.rendering import ENVIRONMENT, Page
 from api.problems import answered, problem
 from api.sign_in.guard import SAFE_HEADERS
-from ledger.hosting.register import Register
-from ledger.hosting.state import STAGES
-from ledger.hosting.survey import Survey
-from ledger.system_errors import in_words
-from ledger.values import VIETNAM
+from ledger.kernel.system_errors import in_words
+from ledger.kernel.values import VIETNAM
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import STAGES
+from ledger.operations.hosting.survey import Survey
 
 _CHALLENGE = {"WWW-Authenticate": 'Basic realm="thidua-operator", charset="UTF-8"'}
 _WHO = (

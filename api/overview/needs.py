@@ -4,9 +4,9 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Literal, NamedTuple
 
-from ledger.hosting.outcomes import LastRun
-from ledger.hosting.state import LedgerState, Stage
-from ledger.values import VIETNAM, Value, viet_day
+from ledger.kernel.values import VIETNAM, Value, viet_day
+from ledger.operations.hosting.outcomes import LastRun
+from ledger.operations.hosting.state import LedgerState, Stage
 
 BACKUP_DAYS, VERIFICATION_DAYS = 2, 8
 """A nightly backup and a weekly verification may each be a day late."""

@@ -12,30 +12,16 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.staticfiles import StaticFiles
 
-from api.pages import (
-    awards,
-    calendars,
-    changed_awards,
-    comparing,
-    disputes,
-    duties,
-    event_list,
-    events,
-    guide,
-    log,
-    proving,
-    regulations,
-    results,
-    search,
-    seasons,
-    start,
-    suppositions,
-    units,
-)
+from api.pages import disputes, regulations
 from api.pages.asked_cut import asked_cut
+from api.pages.awarding import awards, changed_awards
+from api.pages.inspecting import event_list, events, log, proving, search, suppositions
 from api.pages.rendering import Page, render
 from api.pages.reporting import routes as reports
+from api.pages.scoring import comparing, results, seasons, units
 from api.pages.scrutiny import routes as scrutiny
+from api.pages.starting import guide, start
+from api.pages.working_year import calendars, duties
 from api.problems import Problem
 
 __all__ = ["join"]

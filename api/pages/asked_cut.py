@@ -6,8 +6,8 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.problems import Problem
+from ledger.kernel.values import position_written
 from ledger.questions.cuts import day_written
-from ledger.values import position_written
 
 _FIELDS = ("as_of", "valid_on")
 _ACCEPTED = {

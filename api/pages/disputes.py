@@ -1,6 +1,6 @@
 """Pages of the disagreements: the list of a season, and the hearing file of one.
 
-The sheet from which the council decides is in `api.desk.hearings`.
+The sheet from which the council decides is in `api.desk.disagreements.hearings`.
 """
 
 from typing import Annotated
@@ -13,14 +13,14 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, called, render
-from ledger.actors import Role
-from ledger.code_names import names_of
-from ledger.questions.directory import names_in_season
-from ledger.questions.dispute import dispute as whole_dispute
-from ledger.questions.dispute import hearing_file
-from ledger.questions.dispute_list import StateAsked, TurnAsked, disputes
-from ledger.questions.present_roles import at_work
-from ledger.values import Code
+from ledger.kernel.actors import Role
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import Code
+from ledger.questions.disagreements.dispute import dispute as whole_dispute
+from ledger.questions.disagreements.dispute import hearing_file
+from ledger.questions.disagreements.dispute_list import StateAsked, TurnAsked, disputes
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.present_roles import at_work
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 

@@ -5,11 +5,11 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.rendering import address
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.rights import Right
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked, rights_among
+from ledger.kernel.actors import Actor, Role
 
 _LEADERS = (
     ("Bộ tiêu chí", "criteria.issue"),

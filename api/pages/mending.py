@@ -2,15 +2,15 @@
 
 from typing import Protocol
 
-from ledger.actors import Role
-from ledger.acts.errors import ABOVE_THE_LOCK, FINAL
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
-from ledger.events import EnteredInError, standing
+from ledger.kernel.actors import Role
+from ledger.kernel.events import EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import EventView, event_view
-from ledger.questions.present_roles import PresentRole, at_work
+from ledger.questions.organising.present_roles import PresentRole, at_work
 
 COMPUTED = frozenset(
     kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged)

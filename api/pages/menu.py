@@ -7,13 +7,13 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.sign_in.identity import Caller
-from ledger.actors import Role
-from ledger.case_files.cases import INSPECTING
+from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.clauses import rules_at_hand
-from ledger.questions.directory import season_in_words
-from ledger.questions.officials import official_names
-from ledger.questions.present_roles import AtWork, PresentRole, seasons_of
+from ledger.office.case_files.cases import INSPECTING
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import season_in_words
+from ledger.questions.organising.officials import official_names
+from ledger.questions.organising.present_roles import AtWork, PresentRole, seasons_of
 
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
 _AWARDS = "Khen thưởng"

@@ -10,17 +10,17 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.menu import READERS, desk
-from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
-from ledger.desk.open_matters import is_agreed
-from ledger.fields import Topics, marks_of
+from ledger.kernel.actors import Actor
+from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.questions.directory import roles_of, standing_bodies
-from ledger.questions.present_roles import PresentRole, at_work
+from ledger.office.desk.open_matters import is_agreed
+from ledger.questions.organising.directory import roles_of, standing_bodies
+from ledger.questions.organising.present_roles import PresentRole, at_work
 
 THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})
 """Names in the addresses of pages that say which thing a page shows."""

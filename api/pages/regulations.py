@@ -11,15 +11,15 @@ from api.downloads import download
 from api.pages.menu import desk
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.desk.adoptions import regulations_named
+from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.questions.directory import directory, names_now
-from ledger.questions.present_roles import at_work
-from ledger.questions.regulation_change import rules_compared, wording_compared
-from ledger.questions.regulations import regulation_list, regulation_view
-from ledger.questions.taking_over import offered_regulations
+from ledger.office.desk.adoptions import regulations_named
+from ledger.questions.organising.directory import directory, names_now
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.regulation_change import rules_compared, wording_compared
+from ledger.questions.organising.regulations import regulation_list, regulation_view
+from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.copies import copy_of
-from ledger.values import Code
 
 router = APIRouter(prefix="/regulations", include_in_schema=False, dependencies=[Depends(reader)])
 

@@ -25,39 +25,47 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse
 
 from api.pages import words
-from api.pages.facts import rows
+from api.pages.inspecting.facts import rows
 from api.pages.mending import COMPUTED, entry_of, meant_by, origin_of, role_to_mend
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
+from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
-from api.pages.tours import strip
-from api.pages.waterfall import signed
+from api.pages.starting.tours import strip
 from api.sign_in.guard import SAFE
 from api.sign_in.identity import Caller
-from ledger.actors import Role
 from ledger.aggregates.award import AUTHORITIES
 from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
 from ledger.aggregates.year import Period
-from ledger.case_files.cases import inspecting_as
-from ledger.documents.period_facts import why_no_report
-from ledger.events import EnteredInError
+from ledger.exports.documents.period_facts import why_no_report
+from ledger.kernel.actors import Role
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import (
+    VIETNAM,
+    counted,
+    end_of_day,
+    viet,
+    viet_day,
+    viet_moment,
+    viet_whole,
+)
 from ledger.ledger import Ledger
+from ledger.office.case_files.cases import inspecting_as
 from ledger.questions.answer import CutView, EventView
-from ledger.questions.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.cuts import IsoDay, WrittenMoment
-from ledger.questions.directory import NamesView, season_in_words
-from ledger.questions.explanation import Explanation
-from ledger.questions.officials import official_apart, official_called
+from ledger.questions.inspecting.proof import proof_view
+from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
+from ledger.questions.organising.directory import NamesView, season_in_words
+from ledger.questions.organising.officials import official_apart, official_called
+from ledger.questions.organising.present_roles import at_work
 from ledger.questions.plain_words import for_officials, item_named, plainly, role_at, with_titles
-from ledger.questions.present_roles import at_work
-from ledger.questions.proof import proof_view
-from ledger.refusals import Unknown
+from ledger.questions.scoring.explanation import Explanation
 from ledger.rulebook.regulation import DEFAULT, SILENT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under
 from ledger.rulebook.validity import out_of_date
-from ledger.values import VIETNAM, counted, end_of_day, viet, viet_day, viet_moment, viet_whole
 
 
 class Page(NamedTuple):

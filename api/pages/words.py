@@ -3,22 +3,22 @@
 import re
 from typing import Final
 
-from api.pages.place_words import place_gist
-from api.pages.timeline import gist, paper_number
+from api.pages.awarding.place_words import place_gist
+from api.pages.scoring.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.aggregates.scorecard import SCORERS
 from ledger.aggregates.scorecard.stages import CardStage, Layer
-from ledger.code_names import names_of
+from ledger.kernel.code_names import names_of
+from ledger.kernel.terms import Conflict
 from ledger.log.view import Proven
-from ledger.questions.award_register import AWARD_STATUSES
-from ledger.questions.award_words import AWARDS, RATINGS
-from ledger.questions.eligibility import fits_lowered, verdict_tone, verdict_words
-from ledger.questions.proof import ProofView
-from ledger.questions.reprimand_states import STATES, TURNS
-from ledger.questions.scorecard import LAYER_FIELDS
+from ledger.questions.awarding.award_register import AWARD_STATUSES
+from ledger.questions.awarding.award_words import AWARDS, RATINGS
+from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
+from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.scoring.reprimand_states import STATES, TURNS
+from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
 from ledger.rulebook.steps import first_points, layer_names, layers_under
-from ledger.terms import Conflict
 
 __all__ = [
     "AWARDS",

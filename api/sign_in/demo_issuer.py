@@ -9,7 +9,7 @@ from pathlib import Path
 from joserfc import jwt
 from joserfc.jwk import KeySet, OKPKey
 
-from ledger.durable import write_first
+from ledger.kernel.durable import write_first
 
 NAME = "urn:thidua:demo-issuer"
 TOKEN_SECONDS = 12 * 3600

@@ -13,13 +13,17 @@ from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
-from ledger.enrolment.officials import checked_name
-from ledger.first_start.address import PATH, forget_used, opens
-from ledger.first_start.office_founding import found_office
-from ledger.first_start.usual_bodies import OFFICE_KINDS, proposed_first_day, proposed_names
+from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, Faults, Refused, Unknown
-from ledger.values import viet_day
+from ledger.office.enrolment.officials import checked_name
+from ledger.operations.first_start.address import PATH, forget_used, opens
+from ledger.operations.first_start.office_founding import found_office
+from ledger.operations.first_start.usual_bodies import (
+    OFFICE_KINDS,
+    proposed_first_day,
+    proposed_names,
+)
 
 router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
 

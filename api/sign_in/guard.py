@@ -27,7 +27,7 @@ from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
 from ledger.acts.policy import may_read
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.reading_passes.secret import PREFIX, admit
+from ledger.office.reading_passes.secret import PREFIX, admit
 
 OPEN = frozenset({"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/v1/assessments"})
 OPEN_BELOW = ("/v1/clauses/", "/static/", "/tlog/", "/sign-in/", "/calendars/")

@@ -16,10 +16,10 @@ from api.sign_in.keys import keys_at
 from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
-from ledger.desk import person_choice
-from ledger.desk.local_accounts import LOCAL
 from ledger.ledger import Ledger
-from ledger.questions import accounts
+from ledger.office.desk import person_choice
+from ledger.office.desk.local_accounts import LOCAL
+from ledger.questions.organising import accounts
 from ledger.settings import Settings
 
 NO_DEMO = "chỉ bản trình diễn mới cho chọn người; hãy đăng nhập ở cơ quan mình"

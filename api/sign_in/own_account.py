@@ -12,10 +12,10 @@ from api.pages.qr_codes import qr_picture
 from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.passwords import Typed, faults_of
-from ledger.desk import letters, local_accounts, one_time_codes
-from ledger.desk.guesses import TooSoon
+from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
-from ledger.refusals import Refused
+from ledger.office.desk import letters, local_accounts, one_time_codes
+from ledger.office.desk.guesses import TooSoon
 
 router = APIRouter(prefix="/account", include_in_schema=False, route_class=Route)
 

@@ -11,16 +11,16 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked
 from api.pages.rendering import Page, render
-from api.pages.start import groups
+from api.pages.starting.start import groups
 from api.problems import NotServed
 from api.sign_in import first_page, open_sessions, own_account, passwords, stopping_letters, unsent
 from api.sign_in.cookies import OWN, over_tls, own_cookies
 from api.sign_in.entrance import CALLBACK, LEFT, callback, enter, own_path
 from api.sign_in.identity import Identity
 from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
-from ledger.desk import local_accounts
 from ledger.ledger import Ledger
-from ledger.questions.directory import directory, names_now, people
+from ledger.office.desk import local_accounts
+from ledger.questions.organising.directory import directory, names_now, people
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False)
 

@@ -11,10 +11,10 @@ from api.bodies import Route
 from api.pages.rendering import Page, render
 from api.sign_in.cookies import over_tls
 from api.sign_in.entrance import enter, own_path
-from ledger.desk import local_accounts
-from ledger.desk.guesses import KNOWN_DAYS, TooSoon
-from ledger.questions.officials import official_called
-from ledger.refusals import Refused, Unknown
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.office.desk import local_accounts
+from ledger.office.desk.guesses import KNOWN_DAYS, TooSoon
+from ledger.questions.organising.officials import official_called
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False, route_class=Route)
 

@@ -5,7 +5,7 @@ from base64 import b64decode
 
 from starlette.requests import Request
 
-from ledger.reading_passes.secret import PREFIX
+from ledger.office.reading_passes.secret import PREFIX
 
 CHALLENGE = 'Basic realm="thidua"'
 """Excel and Power BI can keep a password, but not a bearer token."""

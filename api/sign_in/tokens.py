@@ -21,8 +21,8 @@ from joserfc.errors import BadSignatureError, JoseError, UnsupportedAlgorithmErr
 from joserfc.jwk import Key, KeySet
 from joserfc.jws import JWSRegistry
 
-from ledger.refusals import Invalid
-from ledger.values import code
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import code
 
 _CURVES = {
     "Ed25519": ("Ed25519",), "EdDSA": ("Ed25519", "Ed448"),

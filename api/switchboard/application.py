@@ -15,21 +15,21 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from api import acts
 from api.exchange import AbsoluteForm
 from api.heavy_work import OPENING, RETRY_SECONDS, within_share
 from api.incidents import Incidents
 from api.metrics import NO_ROUTE, Metrics
 from api.overview.application import operator_app
 from api.problems import NotServed, answered, problem
+from api.routes import acts
 from api.sign_in.identity import LOOPBACK
 from api.switchboard.ledgers import Limits, NotOpened, OpenLedgers, Slot, about
 from api.switchboard.own_host import OfRegister, SharedParts, healthz, own_host
 from api.switchboard.rounds import Rounds
-from ledger.bootstrap import CannotRun, speaking_of
-from ledger.hosting.inheriting import host_of
-from ledger.hosting.listing import HOST
-from ledger.hosting.register import Register
+from ledger.operations.bootstrap import CannotRun, speaking_of
+from ledger.operations.hosting.inheriting import host_of
+from ledger.operations.hosting.listing import HOST
+from ledger.operations.hosting.register import Register
 
 CONNECTIONS = 80
 """Of all processes of one service together."""

@@ -15,14 +15,14 @@ from api.heavy_work import WAIT_SECONDS, LedgerShare
 from api.incidents import Cause, Incidents
 from api.metrics import Metrics
 from api.opening import ServedLedger, believed, why_not_opened
-from ledger.bootstrap import Addresses, CannotRun, log_directory, speaking_of
-from ledger.first_start.address import forget_used
-from ledger.hosting.listing import Listing
-from ledger.hosting.not_served import note_not_served
-from ledger.hosting.outcomes import lost_database
-from ledger.hosting.register import Register
-from ledger.hosting.upgraded import upgraded_addresses
-from ledger.journal.connection_budget import BUDGET
+from ledger.journal.server.connection_budget import BUDGET
+from ledger.operations.bootstrap import Addresses, CannotRun, log_directory, speaking_of
+from ledger.operations.first_start.address import forget_used
+from ledger.operations.hosting.listing import Listing
+from ledger.operations.hosting.not_served import note_not_served
+from ledger.operations.hosting.outcomes import lost_database
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.upgraded import upgraded_addresses
 from ledger.settings import Settings
 
 

@@ -17,12 +17,12 @@ from api.heavy_work import RETRY_SECONDS
 from api.metrics import Metrics
 from api.monitoring import knows_secret
 from api.problems import answered, problem
-from ledger.bootstrap import log_view, promise_file
-from ledger.health import ServicePart, why_away
-from ledger.hosting.not_served import why_not_served
-from ledger.hosting.register import Register
-from ledger.signing.promises import last_promised
-from ledger.system_errors import in_words
+from ledger.kernel.system_errors import in_words
+from ledger.operations.bootstrap import log_view, promise_file
+from ledger.operations.health import ServicePart, why_away
+from ledger.operations.hosting.not_served import why_not_served
+from ledger.operations.hosting.register import Register
+from ledger.proofs.signing.promises import last_promised
 
 FRESH_SECONDS = 2.0
 """For so long the server is not asked again."""

@@ -23,7 +23,11 @@ from api.switchboard.ledgers import (
     about,
     not_opened,
 )
-from ledger.bootstrap import (
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.log.running import RunningLog
+from ledger.office.desk.delivery import post
+from ledger.operations.bootstrap import (
     CannotRun,
     keyring,
     log_view,
@@ -32,14 +36,10 @@ from ledger.bootstrap import (
     promise_file,
     speaking_of,
 )
-from ledger.bootstrap.reports import report_keeper
-from ledger.desk.delivery import post
-from ledger.health import ServicePart, in_the_way, note_reports_trouble
-from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.log.running import RunningLog
-from ledger.merkle.reading import MerkleError
-from ledger.reporting.keeping import ReportKeeper
-from ledger.signing.promises import last_promised
+from ledger.operations.bootstrap.reports import report_keeper
+from ledger.operations.health import ServicePart, in_the_way, note_reports_trouble
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.promises import last_promised
 
 AT_ONCE, SLOW_AT_ONCE, MOST = 2, 2, 6
 """Jobs of one kind: new ones, those begun for ledgers that were slow last time, and all."""

@@ -15,7 +15,7 @@ from random import Random
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.reprimand import ReprimandKind
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 
 SIXTY = (7, 15, 8, 12, 9, 9)
 """The sizes of the clusters of a season of 60 units."""

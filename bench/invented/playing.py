@@ -18,10 +18,10 @@ from bench.invented.honest import (
     rosters,
 )
 from bench.season import ADMIN, STANDING, person, write_table
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.season_files import init, season_load
+from ledger.office.season_files import init, season_load
 
 SEASON = "2024"
 _FIRST, _LAST = date(2024, 1, 1), date(2024, 12, 31)

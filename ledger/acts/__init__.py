@@ -1,98 +1,22 @@
 """What people may do: one function per act, with where it is posted and who may put it.
 
+The acts are in the packages, by subject; the modules beside them are what every act goes through.
 Importing this package fills `ledger.acts.act.ACTIONS`.
 """
 
-from ledger.acts import (
-    accounts,
-    agreement,
-    award_procedure,
-    awards,
-    awards_together,
-    calendars,
-    cluster_meetings,
-    clusters,
-    clusters_leadership,
-    complaints,
-    conduct,
-    confirmations,
-    criteria,
-    disputes,
-    erasures,
-    errors,
-    evidence_bundles,
-    findings,
-    grades,
-    guidance,
-    inquiries,
-    issued_documents,
-    log,
-    matters,
-    meeting_details,
-    meetings,
-    names,
-    next_season,
-    party,
-    persons,
-    reading_passes,
-    registers,
-    regulations,
-    reorganisations,
-    report_sharing,
-    reprimands,
-    review,
-    scorecards,
-    seasons,
-    spellings,
-    support,
-    whole_cluster,
-    year,
-    year_work,
-)
+from importlib import import_module
+from pathlib import Path
 
-__all__ = [
-    "accounts",
-    "agreement",
-    "award_procedure",
-    "awards",
-    "awards_together",
-    "calendars",
-    "cluster_meetings",
-    "clusters",
-    "clusters_leadership",
-    "complaints",
-    "conduct",
-    "confirmations",
-    "criteria",
-    "disputes",
-    "erasures",
-    "errors",
-    "evidence_bundles",
-    "findings",
-    "grades",
-    "guidance",
-    "inquiries",
-    "issued_documents",
-    "log",
-    "matters",
-    "meeting_details",
-    "meetings",
-    "names",
-    "next_season",
-    "party",
-    "persons",
-    "reading_passes",
-    "registers",
-    "regulations",
-    "reorganisations",
-    "report_sharing",
-    "reprimands",
-    "review",
-    "scorecards",
-    "seasons",
-    "spellings",
-    "support",
-    "whole_cluster",
-    "year",
-    "year_work",
-]
+_LISTED = """
+    accounts scorecards agreement awards award_procedure meetings seasons support
+    awards_together calendars clusters_leadership disputes meeting_details review
+    cluster_meetings clusters complaints conduct whole_cluster confirmations criteria
+    erasures errors evidence_bundles findings grades guidance inquiries issued_documents log
+    matters names next_season registers party persons reading_passes regulations
+    reorganisations report_sharing reprimands spellings year year_work
+"""
+"""The order in which pages and references list acts; those of any other module follow."""
+
+_SUBJECTS = {file.stem: file.parent.name for file in Path(__file__).parent.glob("*/[a-z]*.py")}
+for _module in (*_LISTED.split(), *sorted(_SUBJECTS)):
+    import_module(f"{__name__}.{_SUBJECTS[_module]}.{_module}")

@@ -19,7 +19,6 @@ from typing import Annotated, Any, NamedTuple, TypeVar, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
-from ledger.actors import Actor, Role
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead, day_fields, in_order
 from ledger.acts.faults import lacking, placed
@@ -39,15 +38,16 @@ from ledger.acts.policy import (
 from ledger.acts.scope import resolve, scope_of
 from ledger.acts.steps import holders, lacks, needs_first_points
 from ledger.aggregates.scorecard import Scorecard
-from ledger.events import State, viet_stream
-from ledger.fields import Called, CodeOf, fields_with
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.journal.statements import Write
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import State, viet_stream
+from ledger.kernel.fields import Called, CodeOf, fields_with
+from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale, Unknown
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import LAST_POSITION, Code, EffectiveDay, PastDay, Value
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale, Unknown
-from ledger.topics import clause_about
-from ledger.values import LAST_POSITION, Code, EffectiveDay, PastDay, Value
 
 S = TypeVar("S", bound=State)
 

@@ -20,10 +20,10 @@ from typing import Any
 
 from ledger.acts.act import Desk
 from ledger.acts.judging import would_record
-from ledger.events import AnyRecorded, Event, State
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
-from ledger.refusals import Conflict, Faults, Moved, Refused, Stale
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale
 
 Kept = list[Sequence[Decided]]
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
 
-from ledger.refusals import Path, Refused
+from ledger.kernel.refusals import Path, Refused
 from ledger.tables.damage import damage_typed
 
 

@@ -13,10 +13,10 @@ from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_ori
 
 from pydantic import BaseModel
 
-from ledger.events import AnyRecorded, Event, State
 from ledger.journal.journal import Decided
-from ledger.refusals import Path, Refused
-from ledger.values import DayMark, viet_day
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.refusals import Path, Refused
+from ledger.kernel.values import DayMark, viet_day
 
 S = TypeVar("S", bound=State)
 

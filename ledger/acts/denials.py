@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from datetime import date
 
-from ledger.actors import Actor, Role
 from ledger.acts.rights import LEADS, Right, granted_role
 from ledger.acts.scope import Scope, cluster_of
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.rulebook.leadership import VIET_LEADS, Leads
 

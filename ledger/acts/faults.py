@@ -7,9 +7,9 @@ from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
 from pydantic import BaseModel
 
 from ledger.acts.needed import Needed
-from ledger.events import State
 from ledger.journal.journal import Decided
-from ledger.refusals import Conflict, Fault, Path, Refused
+from ledger.kernel.events import State
+from ledger.kernel.refusals import Conflict, Fault, Path, Refused
 
 S = TypeVar("S", bound=State)
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import Any
 
-from ledger.events import AnyRecorded, Event, State
 from ledger.journal.canonical import canonical
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.refusals import Faults
 from ledger.ledger import Ledger
-from ledger.refusals import Faults
 
 
 class Sound(Exception):  # noqa: N818 — it is no error: nothing stands in the way

@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
+from ledger.kernel.refusals import Path, Refused
+from ledger.kernel.values import KEPT_FILE, DocumentRef
 from ledger.ledger import Ledger
-from ledger.refusals import Path, Refused
-from ledger.values import KEPT_FILE, DocumentRef
 
 
 class NamedFile(NamedTuple):

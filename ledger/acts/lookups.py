@@ -18,14 +18,14 @@ from ledger.aggregates.party_organisation import PartyOrganisationRegistered
 from ledger.aggregates.scorecard import Conflicted, Leaves
 from ledger.aggregates.season import SeasonOpened
 from ledger.aggregates.unit import Unit, UnitRegistered
-from ledger.events import AnyRecorded, Event, State, viet_stream
 from ledger.journal.journal import Receipt
-from ledger.questions.namesakes import namesakes_made
-from ledger.refusals import Conflict, Faults, Refused
+from ledger.kernel.events import AnyRecorded, Event, State, viet_stream
+from ledger.kernel.refusals import Conflict, Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import is_code, viet_day
+from ledger.questions.organising.namesakes import namesakes_made
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, has_meeting
-from ledger.topics import clause_about
-from ledger.values import is_code, viet_day
 
 S = TypeVar("S", bound=State)
 E = TypeVar("E", bound=Event)

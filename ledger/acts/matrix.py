@@ -6,8 +6,8 @@ docs/reference/policy.md is generated from it; tests check it for every role and
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ledger.actors import Role
 from ledger.acts.policy import TABLE, PolicyRow
+from ledger.kernel.actors import Role
 
 NOTHING_TO_PUT = (Role.FEED_CONSUMER,)
 """Roles that can read but submit nothing."""

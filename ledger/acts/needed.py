@@ -10,9 +10,9 @@ from typing import Annotated, Any
 from pydantic import BaseModel, GetJsonSchemaHandler
 from pydantic_core import CoreSchema
 
-from ledger.fields import Called
-from ledger.terms import Document, ReasonText
-from ledger.values import Points
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import Document, ReasonText
+from ledger.kernel.values import Points
 
 
 class FieldRemark:

@@ -12,14 +12,14 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, JUDGES_OTHERS, put
 from ledger.acts.days import day_fields
 from ledger.acts.judging import Sound, judging
 from ledger.acts.needed import Needed
-from ledger.json_input import SLIPS, way_in
+from ledger.kernel.actors import Actor
+from ledger.kernel.json_input import SLIPS, way_in
+from ledger.kernel.refusals import Conflict, Fault, LedgerError, Moved, Path, Refused, Stale
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, Fault, LedgerError, Moved, Path, Refused, Stale
 
 
 def refused_besides(

@@ -10,24 +10,24 @@ from collections.abc import Collection, Mapping
 from datetime import date
 from typing import NamedTuple
 
-from ledger.actors import Actor, Role
 from ledger.acts.denials import why_not
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
 from ledger.acts.scope import Scope, cluster_of, resolve, stands
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.directory import (
+from ledger.questions.organising.directory import (
     bodies_of_kinds,
     councils_served,
     roles_of,
     standing_bodies,
     units_as_offices,
 )
-from ledger.refusals import NotAllowed, Refused
-from ledger.topics import clause_about
-from ledger.values import viet_day
 
 __all__ = [
     "LEADS",

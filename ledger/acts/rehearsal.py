@@ -14,14 +14,14 @@ from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
-from ledger.actors import Actor
 from ledger.acts.act import put
 from ledger.acts.judging import NotRehearsed, Rehearsing, mark
-from ledger.events import AnyRecorded, State
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict
 
 __all__ = ["NotRehearsed", "Rehearsal", "record_as_seen", "rehearse"]
 

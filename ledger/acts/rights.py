@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import Any, Literal, NamedTuple
 
-from ledger.actors import Role
 from ledger.aggregates.body import BodyKind
+from ledger.kernel.actors import Role
 from ledger.rulebook.leadership import Leads
 
 Of = Literal["council", "cluster", "unit", "ledger", "registry", "recorder", "roles"]

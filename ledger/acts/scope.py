@@ -14,10 +14,10 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.events import STREAMS, AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
+from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
-from ledger.refusals import Unknown
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.regulation import regulation as shipped
 

@@ -6,7 +6,6 @@ says how they differ elsewhere; the policy and the pages both ask it.
 
 from collections.abc import Collection, Iterable
 
-from ledger.actors import Actor, Role
 from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
 from ledger.acts.policy import TABLE, councils_served
 from ledger.acts.rights import (
@@ -21,9 +20,10 @@ from ledger.acts.rights import (
 )
 from ledger.acts.scope import Scope, resolve
 from ledger.aggregates.body import BodyKind
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.questions.directory import standing_bodies
-from ledger.questions.present_roles import at_work, seasons_of
+from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.organising.present_roles import at_work, seasons_of
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import has_meeting
 

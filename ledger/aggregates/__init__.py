@@ -32,7 +32,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
-from ledger.events import State
+from ledger.kernel.events import State
 
 KINDS: dict[str, type[State]] = {
     state.stream_kind: state

@@ -14,9 +14,9 @@ from typing import Annotated, Self
 
 from pydantic import Field
 
-from ledger.events import AnyRecorded, Event, State
-from ledger.fields import Called
-from ledger.refusals import Refused
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
 
 Mark = Annotated[str, Called("Mã đối chiếu tài khoản"), Field(pattern="^[0-9a-f]{64}$")]
 """The salted SHA-256 of an account, in lower-case hexadecimal."""

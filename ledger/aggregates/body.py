@@ -23,13 +23,13 @@ from ledger.aggregates.organisation import (
     Organisation,
     Renamed,
 )
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, StatedText
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Faults, Refused
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, StatedText
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import CouncilCode, Document, FromDay, Name, ToDay
+from ledger.kernel.values import Code, DocumentRef, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
-from ledger.terms import CouncilCode, Document, FromDay, Name, ToDay
-from ledger.values import Code, DocumentRef, viet_day
 
 
 class BodyKind(StrEnum):

@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, State
-from ledger.fields import Called
-from ledger.refusals import Refused
-from ledger.values import Code, OneLine, Sha256
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import Code, OneLine, Sha256
 
 SECRET_LENGTH = 32
 """The fewest characters of a secret: 32 of base64url hold 192 bits."""

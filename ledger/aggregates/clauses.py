@@ -1,7 +1,7 @@
 """The clause of the regulation that each kind of event falls under."""
 
-from ledger.events import TOPICS, Event
-from ledger.topics import clause_about
+from ledger.kernel.events import TOPICS, Event
+from ledger.kernel.topics import clause_about
 
 CLAUSES: dict[str, str | None] = {
     topic: clause_about(kind.rule_topic) if kind.rule_topic else None

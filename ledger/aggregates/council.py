@@ -11,15 +11,15 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Literal, Self
 
-from ledger.actors import must_not_be_the_citys
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
-from ledger.fields import Called
-from ledger.refusals import Refused
+from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import BodyCode, Document, FromDay, Name, ToDay
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, PastDay, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
-from ledger.terms import BodyCode, Document, FromDay, Name, ToDay
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, PastDay, viet_day
 
 DIRECTION = clause_about("cluster.members")
 STANDING_BODY = clause_about("council.standing-body")

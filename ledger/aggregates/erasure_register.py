@@ -11,12 +11,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Annotated, Self
 
-from ledger.actors import Actor
-from ledger.events import AnyRecorded, Event, State
-from ledger.fields import Called, Topics
-from ledger.refusals import Faults
-from ledger.terms import Document, LegalBasis, UnitCode
-from ledger.values import DocumentRef, Position
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.fields import Called, Topics
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import Document, LegalBasis, UnitCode
+from ledger.kernel.values import DocumentRef, Position
 
 _WITH_PERSONS = (
     "conduct.", "complaint.", "dispute.", "scorecard.", "year.", "name-register.", "inquiry.",

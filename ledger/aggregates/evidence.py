@@ -11,12 +11,12 @@ criterion rely on them, and they are shown next to the criterion that they conce
 from dataclasses import dataclass, replace
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, State
-from ledger.fields import Called
-from ledger.refusals import Refused
-from ledger.terms import CriterionCode, Document, StatedContent, Subject
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import CriterionCode, Document, StatedContent, Subject
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef
 
 GATHERING = clause_about("evidence.provide")
 

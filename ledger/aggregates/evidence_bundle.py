@@ -13,11 +13,11 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field
 
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called
-from ledger.refusals import Refused
-from ledger.terms import DisputeCode, SeasonCode, UnitCode
-from ledger.values import Text, Value
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import DisputeCode, SeasonCode, UnitCode
+from ledger.kernel.values import Text, Value
 
 Base64Hash = Annotated[str, Field(pattern="^[A-Za-z0-9+/]{43}=$")]
 """A SHA-256 hash in base64."""

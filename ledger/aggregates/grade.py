@@ -10,13 +10,13 @@ Stream: `grade/<season>/<unit>`.
 from dataclasses import dataclass, replace
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called, CodeOf, Link
-from ledger.refusals import Faults
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called, CodeOf, Link
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import Document, Layer, MeetingNamed
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Value, viet
 from ledger.rulebook.regulation import Regulation
-from ledger.terms import Document, Layer, MeetingNamed
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, Points, Position, Text, Value, viet
 
 DECISION = clause_about("award.decide")
 

@@ -17,13 +17,13 @@ from typing import Annotated, Self
 from pydantic import Field
 
 from ledger.aggregates.award.wording import EventOnAwards, Wording
-from ledger.events import AnyRecorded, State, StatedText
-from ledger.fields import NEW_CODE, ORDERED, Called
-from ledger.refusals import Faults
+from ledger.kernel.events import AnyRecorded, State, StatedText
+from ledger.kernel.fields import NEW_CODE, ORDERED, Called
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import ClusterCode, Document, MeetingNamed, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, EffectiveDay, Position, Text, Value, viet_day
 from ledger.rulebook.regulation import AwardLevel, Regulation
-from ledger.terms import ClusterCode, Document, MeetingNamed, UnitCode
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, EffectiveDay, Position, Text, Value, viet_day
 
 STRUCTURE = clause_about("award.quota")
 DOSSIER = clause_about("award.file")

@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, NamedTuple, Self
 
-from ledger.events import ERASABLE, AnyRecorded, Event, State, StatedText
-from ledger.fields import FOR_PROGRAMS, STATED, Called, Link, Topics
-from ledger.refusals import Faults
-from ledger.terms import Document, UnitCode
-from ledger.values import Day, DocumentRef, EffectiveDay, Position, Text, viet_day
+from ledger.kernel.events import ERASABLE, AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import FOR_PROGRAMS, STATED, Called, Link, Topics
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import Document, UnitCode
+from ledger.kernel.values import Day, DocumentRef, EffectiveDay, Position, Text, viet_day
 
 QuestionText = Annotated[
     Text,

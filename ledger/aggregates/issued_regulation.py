@@ -12,12 +12,12 @@ from typing import Annotated, Self, get_args
 
 from pydantic import Field
 
-from ledger.events import AnyRecorded, Event, State
-from ledger.fields import FOR_PROGRAMS, Called
-from ledger.refusals import Faults
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.fields import FOR_PROGRAMS, Called
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import CouncilCode, Document
+from ledger.kernel.values import Code, DocumentRef, Text, Value
 from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
-from ledger.terms import CouncilCode, Document
-from ledger.values import Code, DocumentRef, Text, Value
 
 
 def regulation_stream(id: str) -> str:  # noqa: A002 — the word that fits

@@ -13,13 +13,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Annotated, NamedTuple, Self
 
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called, Link
-from ledger.merkle.keys import ED25519, VerifierKey
-from ledger.merkle.reading import MerkleError
-from ledger.refusals import Faults, Refused
-from ledger.terms import Document
-from ledger.values import Day, DocumentRef, Position, Text, Value, viet_day
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called, Link
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document
+from ledger.kernel.values import Day, DocumentRef, Position, Text, Value, viet_day
+from ledger.proofs.merkle.keys import ED25519, VerifierKey
+from ledger.proofs.merkle.reading import MerkleError
 
 Origin = Annotated[Text, Called("Tên nhật ký")]
 AppKey = Annotated[

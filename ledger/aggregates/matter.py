@@ -13,12 +13,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Annotated, NamedTuple, Self
 
-from ledger.events import AnyRecorded, Erasable, Event, State
-from ledger.fields import NEW_CODE, Called, CodeOf
-from ledger.refusals import Refused
-from ledger.terms import BodyInWords, Conclusion, Document, Name, OpenedOn, Subject
-from ledger.topics import clause_about
-from ledger.values import Code, Day, DocumentRef, viet_day
+from ledger.kernel.events import AnyRecorded, Erasable, Event, State
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import BodyInWords, Conclusion, Document, Name, OpenedOn, Subject
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, Day, DocumentRef, viet_day
 
 DEFERRAL = clause_about("award.defer")
 

@@ -10,11 +10,11 @@ Stream: `name-register/<council>`.
 from dataclasses import dataclass
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called
-from ledger.refusals import Faults, Refused
-from ledger.terms import Document, LegalBasis, Person
-from ledger.values import DocumentRef
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, LegalBasis, Person
+from ledger.kernel.values import DocumentRef
 
 ERASED = "đã xóa theo quy định"
 """What is shown in place of an erased name."""

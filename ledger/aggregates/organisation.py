@@ -13,10 +13,12 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, ClassVar, Self
 
-from ledger.actors import must_not_be_the_citys
-from ledger.events import AnyRecorded, Event, NameCorrected, State
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Faults, Refused
+from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, FromDay, Name, NameBefore, ToDay
+from ledger.kernel.values import Code, DocumentRef, viet_day
 from ledger.rulebook.binding import Names, in_order
 from ledger.rulebook.succession import (
     Share,
@@ -25,8 +27,6 @@ from ledger.rulebook.succession import (
     must_be_there,
     viet_shares,
 )
-from ledger.terms import Document, FromDay, Name, NameBefore, ToDay
-from ledger.values import Code, DocumentRef, viet_day
 
 Successors = Annotated[
     tuple[Code, ...],

@@ -13,12 +13,12 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from typing import Annotated, Literal, NamedTuple, Self
 
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called
-from ledger.refusals import Faults, Refused
-from ledger.terms import Document, UnitCode
-from ledger.values import DocumentRef
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, UnitCode
+from ledger.kernel.values import DocumentRef
 
 Fate = Literal["REPLACED", "CORRECTED", "RECALLED"]
 PaperForm = Literal[

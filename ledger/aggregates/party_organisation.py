@@ -11,13 +11,13 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Self
 
-from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Faults, Refused
+from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, FromDay, Name, ToDay, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
-from ledger.terms import Document, FromDay, Name, ToDay, UnitCode
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, viet_day
 
 PARTY_RATING = clause_about("party.condition")
 

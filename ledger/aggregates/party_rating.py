@@ -20,15 +20,15 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Conflict, Faults, Refused, resting_on
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Conflict, Faults, Refused, resting_on
+from ledger.kernel.terms import AsOfDay, Document
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, OneLine, viet_day
 from ledger.rulebook.raters import Evaluator, Rater
 from ledger.rulebook.regulation import PARTY_LEVELS, LevelOfParty, PartyLevel
-from ledger.terms import AsOfDay, Document
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, OneLine, viet_day
 
 PROVIDED = clause_about("party.rating")
 RATED = clause_about("party.condition")

@@ -13,10 +13,10 @@ from typing import Annotated, Self
 
 from pydantic import Field
 
-from ledger.events import ERASABLE, AnyRecorded, Event, Recorded, State
-from ledger.fields import STATED, Called
-from ledger.refusals import Faults, Refused
-from ledger.values import EffectiveDay, OneLine, Sha256, viet_day
+from ledger.kernel.events import ERASABLE, AnyRecorded, Event, Recorded, State
+from ledger.kernel.fields import STATED, Called
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.values import EffectiveDay, OneLine, Sha256, viet_day
 
 LONGEST = timedelta(days=731)
 """A pass lasts two years at most, so that one that was forgotten ends by itself."""

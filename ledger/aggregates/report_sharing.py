@@ -8,10 +8,10 @@ One stream: `report-sharing/1`. Its last event is the answer; before the first, 
 from dataclasses import dataclass, replace
 from typing import Self
 
-from ledger.events import AnyRecorded, Event, State
-from ledger.refusals import Refused
-from ledger.terms import Document
-from ledger.values import DocumentRef
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import Document
+from ledger.kernel.values import DocumentRef
 
 AGREED = "report-sharing.agreed.v1"
 

@@ -22,13 +22,13 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import NEW_CODE, Called
-from ledger.refusals import Faults, Refused
-from ledger.terms import Document, SentOn, UnitCode
-from ledger.topics import clause_about
-from ledger.values import Code, DayMark, DocumentRef, Value, viet_day
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import NEW_CODE, Called
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, SentOn, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DayMark, DocumentRef, Value, viet_day
 
 MONTHLY_BATCH = clause_about("reprimand.batch")
 

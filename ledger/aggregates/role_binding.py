@@ -11,14 +11,14 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, NamedTuple, Self
 
-from ledger.actors import Role
-from ledger.events import AnyRecorded, Event, State, StatedText
-from ledger.fields import Called, CodeOf, NeverChosen
-from ledger.refusals import Faults, Refused
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Event, State, StatedText
+from ledger.kernel.fields import Called, CodeOf, NeverChosen
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, FromDay, ToDay
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
-from ledger.terms import Document, FromDay, ToDay
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, viet_day
 
 LEADERSHIP = clause_about("cluster.leadership")
 LEADS = frozenset({Role.HEAD, Role.DEPUTY})

@@ -16,13 +16,11 @@ from typing import Annotated, Literal, NamedTuple, Self
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event, NameCorrected, State, StatedText
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Faults, Refused
-from ledger.rulebook.binding import in_order, viet_days, years_later
-from ledger.rulebook.validity import Ended, replacement
-from ledger.terms import (
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import (
     ClusterCode,
     CouncilCode,
     Document,
@@ -32,8 +30,10 @@ from ledger.terms import (
     StatedContent,
     UnitCode,
 )
-from ledger.topics import clause_about
-from ledger.values import Code, Day, DocumentRef, EffectiveDay, Text, viet_day
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, Day, DocumentRef, EffectiveDay, Text, viet_day
+from ledger.rulebook.binding import in_order, viet_days, years_later
+from ledger.rulebook.validity import Ended, replacement
 
 AGGREGATING = clause_about("council.results")
 LONGEST_YEARS = 2

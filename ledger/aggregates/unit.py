@@ -21,13 +21,13 @@ from ledger.aggregates.organisation import (
     Organisation,
     Renamed,
 )
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded, Event
-from ledger.fields import Called
-from ledger.refusals import Faults, Refused
-from ledger.terms import Document, FromDay, Name
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, Text, Value, viet_day
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Document, FromDay, Name
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, Text, Value, viet_day
 
 MEMBERS = clause_about("cluster.members")
 

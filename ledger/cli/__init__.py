@@ -14,7 +14,6 @@ from typing import Any
 import typer
 from pydantic import ValidationError
 
-from ledger.bootstrap import CannotRun, KeyUnusable
 from ledger.cli import (
     accounts,
     administration,
@@ -42,15 +41,16 @@ from ledger.cli import (
 )
 from ledger.cli.opening import UNKNOWN, complain, refusal_lines
 from ledger.cli.usage import speak_vietnamese, usage_error
-from ledger.journal.embedded import ServerUnavailable
 from ledger.journal.migrations import EditedMigration
-from ledger.json_input import field_name, in_vietnamese
+from ledger.journal.server.embedded import ServerUnavailable
+from ledger.kernel.json_input import field_name, in_vietnamese
+from ledger.kernel.refusals import LedgerError
+from ledger.kernel.system_errors import given_back, in_words
 from ledger.ledger import DATABASE_AWAY
-from ledger.merkle.reading import MerkleError
-from ledger.refusals import LedgerError
+from ledger.operations.bootstrap import CannotRun, KeyUnusable
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.promises import PromisesBroken
 from ledger.settings import Settings
-from ledger.signing.promises import PromisesBroken
-from ledger.system_errors import given_back, in_words
 
 _WRONG_USAGE: Any = typer.BadParameter.__base__
 """The library's exception for any wrong usage, which it does not export."""

@@ -10,10 +10,10 @@ from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
 from ledger.cli.opening import As, Json, actor, opened, recording, say
 from ledger.cli.writing import record_act
-from ledger.desk.local_accounts import invite, unreachable
-from ledger.questions.accounts import linked_accounts
+from ledger.kernel.values import viet_moment
+from ledger.office.desk.local_accounts import invite, unreachable
+from ledger.questions.organising.accounts import linked_accounts
 from ledger.settings import Settings
-from ledger.values import viet_moment
 
 person = typer.Typer(
     help="Tài khoản đăng nhập của người: ai đăng nhập bằng tài khoản nào.", no_args_is_help=True

@@ -13,7 +13,17 @@ import typer
 
 from ledger import demo
 from ledger.aggregates.council import Level
-from ledger.bootstrap import (
+from ledger.cli.ledgers import existing_register
+from ledger.cli.opening import day, recording, say
+from ledger.cli.writing import role
+from ledger.demo.seeding import share_loaded
+from ledger.journal.erasure import reapply
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+from ledger.office.desk.local_accounts import LOCAL
+from ledger.office.season_files import init
+from ledger.office.season_files.founding import appoint_administrator
+from ledger.operations.bootstrap import (
     Addresses,
     CannotRun,
     addresses,
@@ -25,23 +35,13 @@ from ledger.bootstrap import (
     upgrade,
     warn,
 )
-from ledger.bootstrap.opening import configured
-from ledger.cli.ledgers import existing_register
-from ledger.cli.opening import day, recording, say
-from ledger.cli.writing import role
-from ledger.database_checks import is_office, refuse_many
-from ledger.demo.seeding import share_loaded
-from ledger.desk.local_accounts import LOCAL
-from ledger.first_start.address import forget_used, new_address
-from ledger.journal.erasure import reapply
-from ledger.ledger import Ledger
+from ledger.operations.bootstrap.opening import configured
+from ledger.operations.database_checks import is_office, refuse_many
+from ledger.operations.first_start.address import forget_used, new_address
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
-from ledger.season_files import init
-from ledger.season_files.founding import appoint_administrator
+from ledger.proofs.signing.keys import origin_of
 from ledger.settings import FIRST_START, Settings, ledgers_in, office_data_directory
-from ledger.signing.keys import origin_of
-from ledger.values import DocumentRef
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
 _BAR = 30

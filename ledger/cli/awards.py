@@ -5,9 +5,14 @@ import typer
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
 from ledger.cli.reading import say_regulation
-from ledger.questions.award_register import AWARD_STATUSES, AwardProgress, QuotaView, award_register
-from ledger.questions.award_words import AWARDS
-from ledger.values import viet, viet_day
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.awarding.award_register import (
+    AWARD_STATUSES,
+    AwardProgress,
+    QuotaView,
+    award_register,
+)
+from ledger.questions.awarding.award_words import AWARDS
 
 
 def register(app: typer.Typer) -> None:

@@ -12,11 +12,18 @@ from typing import Annotated, BinaryIO
 import psycopg
 import typer
 
-from ledger.backup.archive import PublicKey, Summary, Written
-from ledger.backup.last_backup import note_backup
-from ledger.backup.restoring import RestoreResult, checked, migrations_of, restore
-from ledger.backup.taking import LedgerPlace, new_file, take
-from ledger.bootstrap import (
+from ledger.cli.opening import expect_writable, say
+from ledger.journal.server.closing import close, reopen
+from ledger.kernel.system_errors import why
+from ledger.kernel.values import viet_moment
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import policy_file
+from ledger.log.restored import restored
+from ledger.operations.backup.archive import PublicKey, Summary, Written
+from ledger.operations.backup.last_backup import note_backup
+from ledger.operations.backup.restoring import RestoreResult, checked, migrations_of, restore
+from ledger.operations.backup.taking import LedgerPlace, new_file, take
+from ledger.operations.bootstrap import (
     first_log,
     keyring,
     log_directory,
@@ -25,16 +32,17 @@ from ledger.bootstrap import (
     signing_app,
     warn,
 )
-from ledger.cli.opening import expect_writable, say
-from ledger.hosting.outcomes import note_outcome
-from ledger.journal.closing import close, reopen
-from ledger.log.alarm import CannotRun
-from ledger.log.beginning import policy_file
-from ledger.log.restored import restored
+from ledger.operations.hosting.outcomes import note_outcome
+from ledger.proofs.signing.keys import (
+    APP,
+    LOG,
+    WITNESS,
+    KeyMissing,
+    Keyring,
+    KeyUnusable,
+    origin_of,
+)
 from ledger.settings import Settings
-from ledger.signing.keys import APP, LOG, WITNESS, KeyMissing, Keyring, KeyUnusable, origin_of
-from ledger.system_errors import why
-from ledger.values import viet_moment
 
 PIPE = Path("-")
 File = Annotated[

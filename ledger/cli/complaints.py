@@ -6,9 +6,9 @@ import typer
 
 from ledger.cli.explaining import say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
-from ledger.questions.clauses import event_clauses
-from ledger.questions.complaint import complaint
-from ledger.values import viet_day
+from ledger.kernel.values import viet_day
+from ledger.questions.disagreements.complaint import complaint
+from ledger.questions.organising.clauses import event_clauses
 
 
 def register(app: typer.Typer) -> None:

@@ -7,10 +7,10 @@ import typer
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
 from ledger.cli.explaining import say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
-from ledger.questions.clauses import event_clauses, rules_at_hand
-from ledger.questions.dispute import dispute, hearing_file
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.disagreements.dispute import dispute, hearing_file
+from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.rulebook.regulation import Regulation
-from ledger.values import viet, viet_day
 
 Dispute = Annotated[str, typer.Argument(metavar="Ý_KIẾN", help="Mã ý kiến khác nhau.")]
 

@@ -16,9 +16,9 @@ from ledger.cli.opening import (
     opened,
     say,
 )
-from ledger.documents.kinds import PaperKind
-from ledger.durable import replace
-from ledger.refusals import Refused
+from ledger.exports.documents.kinds import PaperKind
+from ledger.kernel.durable import replace
+from ledger.kernel.refusals import Refused
 
 Out = Annotated[Path | None, typer.Option("--out", help="Ghi vào tệp nào.")]
 
@@ -41,11 +41,11 @@ def paper_command(
     valid_on: ValidOn = None,
 ) -> None:
     """Ghi dự thảo một văn bản, biểu mẫu ra tệp PDF hoặc Word."""
-    from ledger.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
-    from ledger.documents.drawing import WantedPaper  # noqa: PLC0415
-    from ledger.documents.folder import plain_name  # noqa: PLC0415
-    from ledger.documents.printing import printed  # noqa: PLC0415
-    from ledger.documents.word import written  # noqa: PLC0415
+    from ledger.exports.documents.drawing import WantedPaper  # noqa: PLC0415
+    from ledger.exports.documents.folder import plain_name  # noqa: PLC0415
+    from ledger.exports.documents.printing import printed  # noqa: PLC0415
+    from ledger.exports.documents.word import written  # noqa: PLC0415
+    from ledger.office.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
@@ -61,8 +61,8 @@ def meeting_papers_command(
     season: Season, cluster: Cluster, out: Out = None, as_of: AsOf = None, valid_on: ValidOn = None
 ) -> None:
     """Ghi cả bộ hồ sơ họp của một cụm, khối ra một tệp zip."""
-    from ledger.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
-    from ledger.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
+    from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
+    from ledger.office.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
 
     with opened() as ledger:
         drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))

@@ -6,19 +6,19 @@ from typing import Annotated, NoReturn
 
 import typer
 
-from ledger import durable
 from ledger.acts.act import ACTIONS, put
-from ledger.bootstrap import log_view
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.manifest import MANIFEST, Manifest
+from ledger.audit.evidence.verifier import Outside, verified
+from ledger.audit.evidence.zip import unpacked
 from ledger.cli.opening import Season, actor, complain, opened, recording, say
-from ledger.evidence.bundle import bundle
-from ledger.evidence.manifest import MANIFEST, Manifest
-from ledger.evidence.verifier import Outside, verified
-from ledger.evidence.zip import unpacked
+from ledger.kernel import durable
+from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger
-from ledger.merkle.reading import MalformedText
-from ledger.questions.proof import awaited
+from ledger.operations.bootstrap import log_view
+from ledger.proofs.merkle.reading import MalformedText
+from ledger.questions.inspecting.proof import awaited
 from ledger.settings import Settings
-from ledger.system_errors import in_words
 
 WAIT_SECONDS = 30
 

@@ -24,13 +24,13 @@ from ledger.cli.opening import (
     say,
     say_json,
 )
-from ledger.code_names import names_of
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.questions.answer import EventView
-from ledger.questions.clauses import event_clauses, rules_at_hand
-from ledger.questions.explanation import Explanation, explanation
+from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names
-from ledger.values import VIETNAM, viet, viet_day
 
 LAYERS = names_of(Layer)
 _UNREGISTERED = names_of(Authority)

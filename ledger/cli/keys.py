@@ -7,12 +7,12 @@ from typing import Annotated
 import typer
 
 from ledger.acts.act import ACTIONS, put
-from ledger.acts.log import recover
-from ledger.bootstrap import keyring, log_key, refuse_missing_owner, refuse_stranger
+from ledger.acts.administering.log import recover
 from ledger.cli.opening import As, actor, complain, recording, say
+from ledger.kernel.values import DocumentRef
+from ledger.operations.bootstrap import keyring, log_key, refuse_missing_owner, refuse_stranger
+from ledger.proofs.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissing
 from ledger.settings import Settings
-from ledger.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissing
-from ledger.values import DocumentRef
 
 _keys = typer.Typer(
     name="keys",

@@ -7,29 +7,29 @@ from typing import Annotated
 
 import typer
 
-from ledger.bootstrap import addresses, ensure_read_models, keyring, owned, upgrade
-from ledger.bootstrap.verification_request import verification_request
+from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS
+from ledger.audit.verification import verify_ledger
 from ledger.cli.backups import Complete, File, WithoutKeys, back_up, restore_from
 from ledger.cli.opening import complain, content_of, expect_writable, say
 from ledger.cli.verifying import note_verdict
-from ledger.evidence.findings import ERASED, SOUND, VERDICTS
-from ledger.first_start.address import new_address
-from ledger.hosting.adding import add_ledger, name_faults
-from ledger.hosting.inheriting import shared_secrets
-from ledger.hosting.listing import LISTING
-from ledger.hosting.moving import bring_keys, database_again, remove_ledger
-from ledger.hosting.outcomes import LastRun, Work, note_outcome, trouble_of
-from ledger.hosting.oversight import admit, appoint, have_witnessed
-from ledger.hosting.register import EMBEDDED, Register, directory_of, open_register
-from ledger.hosting.state import STAGES, LedgerState, state_of, states_of
-from ledger.journal.embedded import ServerUnavailable
+from ledger.exports.reporting.access import NO_OWNER
+from ledger.journal.server.embedded import ServerUnavailable
+from ledger.kernel.values import viet_moment
 from ledger.ledger import DATABASE_AWAY
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
-from ledger.reporting.access import NO_OWNER
+from ledger.operations.bootstrap import addresses, ensure_read_models, keyring, owned, upgrade
+from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.operations.first_start.address import new_address
+from ledger.operations.hosting.adding import add_ledger, name_faults
+from ledger.operations.hosting.inheriting import shared_secrets
+from ledger.operations.hosting.listing import LISTING
+from ledger.operations.hosting.moving import bring_keys, database_again, remove_ledger
+from ledger.operations.hosting.outcomes import LastRun, Work, note_outcome, trouble_of
+from ledger.operations.hosting.oversight import admit, appoint, have_witnessed
+from ledger.operations.hosting.register import EMBEDDED, Register, directory_of, open_register
+from ledger.operations.hosting.state import STAGES, LedgerState, state_of, states_of
 from ledger.settings import Settings
-from ledger.values import viet_moment
-from ledger.verification import verify_ledger
 
 ledgers = typer.Typer(help="Nhiều sổ trên một dịch vụ (THIDUA_LEDGERS).", no_args_is_help=True)
 Name = Annotated[str, typer.Argument(metavar="TÊN", help="Tên sổ, như phuong-ha-dong.")]

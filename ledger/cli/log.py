@@ -13,19 +13,8 @@ from typing import Annotated
 import typer
 
 from ledger.acts.act import ACTIONS, put
-from ledger.bootstrap import (
-    addresses,
-    keyring,
-    log_directory,
-    log_view,
-    open_log,
-    own_signer,
-    promise_file,
-    settle_log,
-)
-from ledger.bootstrap import remote_signer as elsewhere
 from ledger.cli.opening import As, actor, complain, recording, say
-from ledger.health import LATE_SECONDS, ROOM_BYTES, full_disk
+from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES
 from ledger.log.alarm import Alarm
 from ledger.log.entry_checks import opened
@@ -35,11 +24,22 @@ from ledger.log.rebuilding import rebuild
 from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost
 from ledger.log.succession import name_of
 from ledger.log.view import LogView
-from ledger.merkle.reading import MerkleError
+from ledger.operations.bootstrap import (
+    addresses,
+    keyring,
+    log_directory,
+    log_view,
+    open_log,
+    own_signer,
+    promise_file,
+    settle_log,
+)
+from ledger.operations.bootstrap import remote_signer as elsewhere
+from ledger.operations.health import LATE_SECONDS, ROOM_BYTES, full_disk
+from ledger.operations.successor_log import adopt, succeed
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.promises import last_promised
 from ledger.settings import Settings
-from ledger.signing.promises import last_promised
-from ledger.successor_log import adopt, succeed
-from ledger.values import DocumentRef, viet_moment
 
 AsAdmin = Annotated[str | None, typer.Option("--as", help="Người làm: NGƯỜI:CƠ_QUAN:ADMIN.")]
 Reason = Annotated[str | None, typer.Option("--reason", help="Vì sao.")]

@@ -11,17 +11,17 @@ from typing import Annotated, TypeVar
 import typer
 from pydantic import BaseModel, ValidationError
 
-from ledger.actors import Actor, Role
-from ledger.bootstrap.opening import configured
-from ledger.json_input import WHOLE, FaultyInput, InputFault, judged, shown
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged, shown
+from ledger.kernel.refusals import Invalid, LedgerError
+from ledger.kernel.system_errors import account_name, why
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.alarm import CannotRun
+from ledger.operations.bootstrap.opening import configured
 from ledger.questions import cuts
-from ledger.questions.clauses import cite_refusal
-from ledger.refusals import Invalid, LedgerError
+from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.settings import Settings
-from ledger.system_errors import account_name, why
 
 M = TypeVar("M", bound=BaseModel)
 Json = Annotated[bool, typer.Option("--json", help="In đúng nội dung mà đường dẫn API trả về.")]

@@ -5,12 +5,17 @@ from typing import Annotated
 import typer
 
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened, say, say_json
-from ledger.questions.clauses import rules_at_hand
-from ledger.questions.leadership import ClusterLeadership, DelegationPeriod, Term, leadership
-from ledger.questions.lineage import Lineage, LineageStep, lineage
+from ledger.kernel.values import viet_day
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.leadership import (
+    ClusterLeadership,
+    DelegationPeriod,
+    Term,
+    leadership,
+)
+from ledger.questions.organising.lineage import Lineage, LineageStep, lineage
 from ledger.rulebook.binding import viet_days
 from ledger.rulebook.leadership import VIET_LEADS
-from ledger.values import viet_day
 
 
 def register(app: typer.Typer) -> None:

@@ -6,11 +6,11 @@ from typing import Annotated
 import typer
 
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened, say, say_json
-from ledger.questions.double_effect import double_effect
-from ledger.questions.reprimand_deductions import DEDUCTED_BY
-from ledger.questions.reprimand_states import STATES, TURNS, ReprimandView
-from ledger.questions.reprimands import reprimands
-from ledger.values import viet, viet_day
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.scoring.double_effect import double_effect
+from ledger.questions.scoring.reprimand_deductions import DEDUCTED_BY
+from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandView
+from ledger.questions.scoring.reprimands import reprimands
 
 
 class ShortcomingChoice(StrEnum):

@@ -5,8 +5,8 @@ from typing import Annotated
 import typer
 
 from ledger.cli.opening import opened, say
-from ledger.merkle.reading import base64_of
-from ledger.questions.proof import consistency, proof
+from ledger.proofs.merkle.reading import base64_of
+from ledger.questions.inspecting.proof import consistency, proof
 
 
 def register(app: typer.Typer) -> None:

@@ -7,8 +7,6 @@ from typing import Annotated, Literal
 
 import typer
 
-from ledger import durable
-from ledger.assessments import assess_input
 from ledger.cli.explaining import explain_command, layer_said, say_event, say_source, void_mark
 from ledger.cli.opening import (
     AsOf,
@@ -26,38 +24,40 @@ from ledger.cli.opening import (
     say,
     say_json,
 )
-from ledger.questions.award_words import RATINGS
-from ledger.questions.clauses import clause as clause_of
-from ledger.questions.clauses import event_clauses, rules_at_hand
-from ledger.questions.comparison import comparison
-from ledger.questions.eligibility import (
+from ledger.kernel import durable
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.awarding.award_words import RATINGS
+from ledger.questions.awarding.eligibility import (
     EligibilityFindingView,
     Lowered,
     VerdictView,
     eligibility,
     verdict_words,
 )
-from ledger.questions.feed_files import FeedFormat, text_of
-from ledger.questions.feed_requests import (
+from ledger.questions.awarding.place_views import PlacesOfAward
+from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
+from ledger.questions.organising.clauses import clause as clause_of
+from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.questions.reporting.feed_requests import (
     FeedRequest,
     decimals_of,
     read_page,
     read_whole,
     resume_after,
 )
-from ledger.questions.feeds import LIMIT_MAX, FeedRow
-from ledger.questions.history import PAGE_MAX, event, events, history
-from ledger.questions.left_out import Affected
-from ledger.questions.place_views import PlacesOfAward
-from ledger.questions.scenario import Scenario
-from ledger.questions.scorecard import LAYER_FIELDS, LayerPoints, ScorecardView, scorecard
-from ledger.questions.standings import Standing, standings
-from ledger.questions.what_if import Supposition, what_if
-from ledger.questions.year import LISTS, MeetingView, year
+from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
+from ledger.questions.scoring.comparison import comparison
+from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints, ScorecardView, scorecard
+from ledger.questions.scoring.standings import Standing, standings
+from ledger.questions.supposing.left_out import Affected
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import Supposition, what_if
+from ledger.questions.working_year.year import LISTS, MeetingView, year
+from ledger.rulebook.assessments import assess_input
 from ledger.rulebook.eligibility import effects_under
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
 from ledger.rulebook.steps import layers_under, stages_under
-from ledger.values import viet, viet_day
 
 
 def register(app: typer.Typer) -> None:

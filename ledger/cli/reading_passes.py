@@ -7,9 +7,9 @@ import typer
 
 from ledger.cli.opening import As, actor, day, opened, recording, say
 from ledger.cli.writing import record_act
-from ledger.reading_passes.overview import ListedPass, listed
-from ledger.reading_passes.secret import issue
-from ledger.values import viet_day, viet_moment
+from ledger.kernel.values import viet_day, viet_moment
+from ledger.office.reading_passes.overview import ListedPass, listed
+from ledger.office.reading_passes.secret import issue
 
 passes = typer.Typer(
     help="Khóa đọc số liệu: cho Excel, Power BI và chương trình khác đọc bảng số liệu, báo cáo.",

@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from ledger.acts.regulations import other_digest
+from ledger.acts.organising.regulations import other_digest
 from ledger.cli.opening import (
     As,
     Json,
@@ -25,8 +25,10 @@ from ledger.cli.opening import (
     say_json,
 )
 from ledger.cli.writing import record_act
-from ledger.hosting.publishing import published_for, to_publish
-from ledger.questions.regulations import (
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import DocumentRef, code, viet_day
+from ledger.operations.hosting.publishing import published_for, to_publish
+from ledger.questions.organising.regulations import (
     CaseInWords,
     RegulationListed,
     SubjectInWords,
@@ -34,15 +36,13 @@ from ledger.questions.regulations import (
     regulation_list,
     regulation_view,
 )
-from ledger.questions.taking_over import offered_regulations, publication_of
-from ledger.refusals import Refused, Unknown
+from ledger.questions.organising.taking_over import offered_regulations, publication_of
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.flaws import RegulationFault
 from ledger.regulation_files.published import publish, withdraw
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
 from ledger.settings import Settings
-from ledger.values import DocumentRef, code, viet_day
 
 commands = typer.Typer(help="Quy định của cơ quan: chép, kiểm tra, ban hành.", no_args_is_help=True)
 _Id = Annotated[str, typer.Argument(metavar="MÃ", help="Mã quy định.")]

@@ -7,14 +7,14 @@ from typing import Annotated
 
 import typer
 
-from ledger.bootstrap import CannotRun, addresses, keyring, open_ledger
-from ledger.bootstrap.reports import report_keeper
 from ledger.cli.log import stopped_by_signals
 from ledger.cli.opening import As, actor, complain, recording, say
 from ledger.cli.writing import record_act
-from ledger.reporting import access
-from ledger.reporting.keeping import ReportKeeper
-from ledger.reporting.layout import extend
+from ledger.exports.reporting import access
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.layout import extend
+from ledger.operations.bootstrap import CannotRun, addresses, keyring, open_ledger
+from ledger.operations.bootstrap.reports import report_keeper
 from ledger.settings import Settings
 
 reports = typer.Typer(

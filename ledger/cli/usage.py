@@ -10,7 +10,7 @@ import typer
 from pydantic import ValidationError
 from typer.core import TyperCommand
 
-from ledger.json_input import in_vietnamese
+from ledger.kernel.json_input import in_vietnamese
 
 _CONTEXT: Any = typer.Context.__base__
 """The library's context of every command, which it does not export."""

@@ -8,17 +8,17 @@ from typing import Annotated
 import psycopg
 import typer
 
-from ledger.bootstrap import addresses, keyring
-from ledger.bootstrap.verification_request import verification_request
+from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS
+from ledger.audit.verification import Request, VerificationResult, verify_ledger
 from ledger.cli.evidence import Bundle, Consistency, MaxAge, Pin, Policy, Tsa, verify_bundle
 from ledger.cli.opening import Json, complain, expect_writable, say
-from ledger.durable import replace
-from ledger.evidence.findings import ERASED, SOUND, VERDICTS
-from ledger.hosting.outcomes import note_outcome
-from ledger.journal.embedded import ServerUnavailable
+from ledger.journal.server.embedded import ServerUnavailable
+from ledger.kernel.durable import replace
+from ledger.kernel.system_errors import in_words
+from ledger.operations.bootstrap import addresses, keyring
+from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.operations.hosting.outcomes import note_outcome
 from ledger.settings import Settings
-from ledger.system_errors import in_words
-from ledger.verification import Request, VerificationResult, verify_ledger
 
 Since = Annotated[
     Path | None,

@@ -7,21 +7,21 @@ from typing import Annotated
 import typer
 from starlette.applications import Starlette
 
-from ledger import durable
-from ledger.bootstrap import CannotRun, keyring, log_directory, own_signer, posix_seconds
 from ledger.cli.opening import complain, content_of, say
+from ledger.kernel import durable
 from ledger.log.appointment import Appointment, secret_file
 from ledger.log.beginning import witness_file
 from ledger.log.serving import signer_app, witness_app
 from ledger.log.signer import SignerRefuses
 from ledger.log.witness import Witness
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import ED25519, VerifierKey, other_key
-from ledger.merkle.note import Note
-from ledger.merkle.reading import MalformedText, at_line
+from ledger.operations.bootstrap import CannotRun, keyring, log_directory, own_signer, posix_seconds
+from ledger.operations.successor_log import follow
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import ED25519, VerifierKey, other_key
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.reading import MalformedText, at_line
+from ledger.proofs.signing.keys import WITNESS, KeyMissing, Keyring, SigningKey
 from ledger.settings import Settings
-from ledger.signing.keys import WITNESS, KeyMissing, Keyring, SigningKey
-from ledger.successor_log import follow
 
 
 def register(app: typer.Typer) -> None:

@@ -8,7 +8,6 @@ from typing import Annotated
 
 import typer
 
-from ledger import durable
 from ledger.cli.opening import (
     AsOf,
     Season,
@@ -20,10 +19,11 @@ from ledger.cli.opening import (
     opened,
     say,
 )
-from ledger.questions.standings import standings
-from ledger.workbooks.results import cluster_results, season_results
-from ledger.workbooks.self_score_form import self_score_form
-from ledger.workbooks.sheet import workbook
+from ledger.exports.workbooks.results import cluster_results, season_results
+from ledger.exports.workbooks.self_score_form import self_score_form
+from ledger.exports.workbooks.sheet import workbook
+from ledger.kernel import durable
+from ledger.questions.scoring.standings import standings
 
 Out = Annotated[
     Path | None, typer.Option("--out", help="Ghi vào tệp nào; tệp đã có thì không bị ghi đè.")

@@ -11,7 +11,6 @@ from typing import Annotated, Any, Literal
 
 import typer
 
-from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.partly_read import refused_besides
 from ledger.cli.opening import (
@@ -29,15 +28,16 @@ from ledger.cli.opening import (
     text_of,
 )
 from ledger.demo import write, write_workbooks
-from ledger.desk.papers import with_outdated
 from ledger.journal.journal import Receipt
-from ledger.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
+from ledger.kernel.actors import Actor
+from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
+from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
+from ledger.office.desk.papers import with_outdated
+from ledger.office.season_files import season_load
+from ledger.office.season_files.comparing import compare_summary
 from ledger.questions.answer import event_view
-from ledger.questions.clauses import cite_refusal
-from ledger.refusals import LedgerError
-from ledger.season_files import season_load
-from ledger.season_files.comparing import compare_summary
+from ledger.questions.organising.clauses import cite_refusal
 from ledger.tables import Answers
 
 Decimal = Annotated[

@@ -7,6 +7,8 @@ from typing import Annotated
 import typer
 
 from ledger.acts.act import ACTIONS, put
+from ledger.audit.signals.query import signals
+from ledger.audit.signals.view import STRENGTHS
 from ledger.cli.opening import (
     As,
     AsOf,
@@ -23,14 +25,12 @@ from ledger.cli.opening import (
     say_json,
 )
 from ledger.cli.reading import say_regulation
-from ledger.questions import calendar as calendars
-from ledger.questions.calendar import DutyView, FindingView
-from ledger.questions.ics_feed import ics, ledger_mark
+from ledger.kernel.values import viet_day
+from ledger.questions.working_year import calendar as calendars
+from ledger.questions.working_year.calendar import DutyView, FindingView
+from ledger.questions.working_year.ics_feed import ics, ledger_mark
 from ledger.rulebook.regulation import Regulation
 from ledger.settings import Settings
-from ledger.signals.query import signals
-from ledger.signals.view import STRENGTHS
-from ledger.values import viet_day
 
 SECRET_BYTES = 32
 

@@ -6,7 +6,7 @@ its ballot. The award register shows each of these, but none prevents an award.
 
 from collections.abc import Iterator
 
-from ledger.acts.award_procedure import CountedVotes
+from ledger.acts.awarding.award_procedure import CountedVotes
 from ledger.aggregates.award import StandardFound
 from ledger.aggregates.guidance import DossierItem, Quota
 from ledger.demo.awards import VERIFIED, nominated, proposed

@@ -6,7 +6,7 @@ figures.
 
 from decimal import Decimal
 
-from ledger.acts.agreement import Agreed, Determined
+from ledger.acts.scoring.agreement import Agreed, Determined
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import Scorecard
 from ledger.demo.cards import LATE, card_of, hold
@@ -15,7 +15,7 @@ from ledger.demo.persons import CITY, CLERK, SECRETARY, lead
 from ledger.demo.places import CLUSTERS, SEASON, DemoCluster
 from ledger.demo.steps import Decision, DemoSeeder, on, paper
 from ledger.demo.year import PAPERS
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 
 VERIFIED = CLUSTERS[:3]
 """The clusters whose figures the council has verified when the year ends."""

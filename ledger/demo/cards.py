@@ -3,12 +3,12 @@
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from ledger.actors import Actor
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import Addressee, Scorecard
 from ledger.demo.persons import lead
 from ledger.demo.places import COUNCIL, SEASON, DemoCluster, Member
 from ledger.demo.steps import Decision, DemoSeeder, paper
+from ledger.kernel.actors import Actor
 
 LATE = ("PM01", "PM02", "PM03")
 """Three wards that the council lowers late: before an award, after one, and for a reprimand."""

@@ -8,9 +8,9 @@ from tempfile import TemporaryDirectory
 
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, COUNCIL, DECISION, SEASON
-from ledger.season_files.files import SEASON as SEASON_TOML
-from ledger.season_files.files import read_files
-from ledger.season_files.sheets_to_fill import to_fill
+from ledger.office.season_files.files import SEASON as SEASON_TOML
+from ledger.office.season_files.files import read_files
+from ledger.office.season_files.sheets_to_fill import to_fill
 
 STARTS_ON, ENDS_ON = "2024-01-01", "2024-12-31"
 _SEASON_TOML = f"""\

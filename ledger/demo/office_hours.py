@@ -3,7 +3,7 @@
 from datetime import date, datetime, time, timedelta
 
 from ledger.demo.figures import drawn
-from ledger.values import VIETNAM
+from ledger.kernel.values import VIETNAM
 
 RECORDED_LATE = {
     date(2024, 4, 10): date(2024, 4, 19),

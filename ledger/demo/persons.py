@@ -6,9 +6,9 @@ output of `make run`, and are in no event.
 
 from typing import NamedTuple
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.body import BodyKind
 from ledger.demo.places import ALL, COUNCIL, STORY
+from ledger.kernel.actors import Actor, Role
 
 STANDING = "PNV"
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from decimal import Decimal
 from typing import Any
 
-from ledger.acts.adjustments import Adjusted
+from ledger.acts.scoring.adjustments import Adjusted
 from ledger.aggregates.scorecard import Conflicted, Scorecard
 from ledger.demo.cards import LATE, addressees, on_cards
 from ledger.demo.figures import drawn, self_scored

@@ -10,7 +10,7 @@ from datetime import timedelta
 from decimal import Decimal
 from hashlib import sha256
 
-from ledger.acts.whole_cluster import SentLine
+from ledger.acts.scoring.whole_cluster import SentLine
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import MeetingKind
 from ledger.demo.cards import hold, on_cards
@@ -22,7 +22,7 @@ from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, regulation_text
 from ledger.demo.steps import DemoSeeder, ago, paper
 from ledger.demo.story import F, G
 from ledger.demo.year import organisation
-from ledger.values import DocumentRef, viet_day
+from ledger.kernel.values import DocumentRef, viet_day
 
 SELF_SCORES_IN = 4
 """In how many days the self-scores are due."""

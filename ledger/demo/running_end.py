@@ -3,7 +3,7 @@
 from datetime import timedelta
 from decimal import Decimal
 
-from ledger.acts.agreement import Agreed
+from ledger.acts.scoring.agreement import Agreed
 from ledger.aggregates.award import StandardFound
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Scorecard

@@ -12,7 +12,7 @@ from ledger.demo.persons import OFFICER, lead
 from ledger.demo.places import RUNNING
 from ledger.demo.running import OFFICES, RAISED_LATE, of_today, only
 from ledger.demo.steps import DemoSeeder, ago, paper
-from ledger.values import DocumentRef, viet_day
+from ledger.kernel.values import DocumentRef, viet_day
 
 HEAD = lead(OFFICES.head)
 CHARGED, CHARGED_TWICE, SPARED = ("PB-02", "PB-05", "PB-07"), "PB-07", OFFICES.deputy

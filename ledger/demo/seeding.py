@@ -28,9 +28,9 @@ from ledger.demo.persons import ADMIN, STANDING
 from ledger.demo.places import COUNCIL, RUNNING, SEASON
 from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, span
 from ledger.demo.steps import PREFIX, RUNNING_STEPS, STEPS, DemoSeeder, Step
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.season_files import init
-from ledger.values import viet_day
+from ledger.office.season_files import init
 
 FOUNDED = date(2024, 1, 1)
 COUNCIL_NAME = "Hội đồng Thi đua - Khen thưởng quận Mẫu"

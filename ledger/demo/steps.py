@@ -9,17 +9,17 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Any, TypeVar
 
-from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.policy import require, resolve
 from ledger.demo.office_hours import office_time
 from ledger.demo.places import SEASON
-from ledger.events import Event, State
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import Event, State
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.season_files.plan import Plan
-from ledger.values import DocumentRef
+from ledger.office.season_files.plan import Plan
 
 S = TypeVar("S", bound=State)
 

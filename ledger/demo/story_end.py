@@ -2,8 +2,8 @@
 
 from decimal import Decimal
 
-from ledger.acts.agreement import Agreed
-from ledger.acts.disputes import Decided
+from ledger.acts.disagreements.disputes import Decided
+from ledger.acts.scoring.agreement import Agreed
 from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Ballot
 from ledger.aggregates.meeting import MeetingKind

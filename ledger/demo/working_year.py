@@ -6,7 +6,7 @@ reminders. The five others adopt their rules and send their two reports.
 
 from collections.abc import Iterable
 
-from ledger.acts.meeting_details import UnitCame
+from ledger.acts.working_year.meeting_details import UnitCame
 from ledger.aggregates.year import ClusterYear
 from ledger.demo.persons import CLERK, FINANCE, INSPECTORATE, OFFICER, SECRETARY, member
 from ledger.demo.persons import lead as led_by

@@ -5,14 +5,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from ledger.actors import Actor
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.demo.directory import write
 from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS, OFFICER, OFFICES, PARTY
 from ledger.demo.places import ALL, CLUSTERS, SEASON, UNIT_NAMES, Member
 from ledger.demo.steps import Decision, DemoSeeder, on, paper
-from ledger.season_files import season_load
+from ledger.kernel.actors import Actor
+from ledger.office.season_files import season_load
 
 # January: offices, files, persons, party organisations
 

@@ -1,7 +1,8 @@
 """Login accounts of persons: a table next to the journal, whose rows can be erased completely.
 
 A row is inserted or deleted in the transaction of the event that links or unlinks the account. The
-row is valid only while the journal holds a link with its hash: see `ledger.questions.accounts`.
+row is valid only while the journal holds a link with its hash: see
+`ledger.questions.organising.accounts`.
 """
 
 import secrets

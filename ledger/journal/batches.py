@@ -19,7 +19,6 @@ from psycopg import Connection, Cursor
 from psycopg.rows import DictRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.events import AnyRecorded
 from ledger.journal.application import LedgerApplication
 from ledger.journal.notifications import (
     PAGE,
@@ -30,6 +29,7 @@ from ledger.journal.notifications import (
     stored_topics,
 )
 from ledger.journal.recorder import LedgerDatastore
+from ledger.kernel.events import AnyRecorded
 
 RETRY_SECONDS_MOST = 8.0
 """After failures in a row, the wait doubles up to this."""

@@ -12,13 +12,13 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 
 from ledger.aggregates.log import Older
-from ledger.events import AnyRecorded
 from ledger.journal.inserting import Command, PositionSpan, insert
 from ledger.journal.mapper import Stored
 from ledger.journal.recorder import LedgerRecorder
 from ledger.journal.statements import write_together
-from ledger.merkle.reading import base64_of
-from ledger.merkle.tree import Frontier
+from ledger.kernel.events import AnyRecorded
+from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.tree import Frontier
 
 BATCH = 1_000
 

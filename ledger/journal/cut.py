@@ -3,7 +3,7 @@
 from datetime import date
 from typing import NamedTuple
 
-from ledger.events import AnyRecorded, EnteredInError, NameCorrected
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
 
 _FROM_THE_START = frozenset({EnteredInError.topic, NameCorrected.topic})
 

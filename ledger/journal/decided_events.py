@@ -5,8 +5,8 @@ from dataclasses import replace
 from datetime import datetime
 from typing import NamedTuple
 
-from ledger.events import AnyRecorded, Event
 from ledger.journal.mapper import Mandate, Sealer, Stored
+from ledger.kernel.events import AnyRecorded, Event
 
 Decided = Event | Callable[[int], Event]
 """An event, or a function that makes it from the first position of its act."""

@@ -8,9 +8,9 @@ from psycopg import Connection
 from psycopg.errors import ObjectNotInPrerequisiteState, UniqueViolation
 from psycopg.rows import tuple_row
 
-from ledger.journal.closing import refusal
 from ledger.journal.inserting import Command
 from ledger.journal.recorder import CommandTaken
+from ledger.journal.server.closing import refusal
 
 
 class StoredFile(NamedTuple):

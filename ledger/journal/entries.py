@@ -12,15 +12,21 @@ from typing import Any, NamedTuple
 from psycopg import Connection, Cursor
 
 from ledger.aggregates.log import STREAM, AppKeyRecovered
-from ledger.events import AnyRecorded
 from ledger.journal.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
 from ledger.journal.mapper import Stored
 from ledger.journal.statements import Write, columns, inserted
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tree import leaf_hash
-from ledger.signing.entry import committed, message_over, oid_of, unsigned_entry, with_signature
-from ledger.signing.keys import AppKey, Keyring, KeyUnusable
-from ledger.signing.promises import Promises
+from ledger.kernel.events import AnyRecorded
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import (
+    committed,
+    message_over,
+    oid_of,
+    unsigned_entry,
+    with_signature,
+)
+from ledger.proofs.signing.keys import AppKey, Keyring, KeyUnusable
+from ledger.proofs.signing.promises import Promises
 
 Row = tuple[Any, ...]
 

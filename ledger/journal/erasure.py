@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.journal.accounts import IssuerAccount, all_accounts, erased
-from ledger.journal.connecting import connect
+from ledger.journal.server.connecting import connect
 
 _PARTS = """
     select coalesce(sum(ledger.erase(ordered)), 0)

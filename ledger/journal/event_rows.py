@@ -11,8 +11,8 @@ from typing import Any
 from psycopg import Connection
 from psycopg.rows import tuple_row
 
-from ledger.events import AnyRecorded
 from ledger.journal.mapper import decode, with_erasable
+from ledger.kernel.events import AnyRecorded
 
 Row = tuple[Any, ...]
 

@@ -16,9 +16,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 from eventsourcing.persistence import InterfaceError, OperationalError
 
-from ledger.actors import Actor
 from ledger.aggregates.log import Older, key_id
-from ledger.events import AnyRecorded, EnteredInError, Event, State, viet_stream
 from ledger.journal.beginning import NothingOlder, begin_entries, wanting
 from ledger.journal.cut import Cut
 from ledger.journal.decided_events import Decided, DecidedEvent, in_parts, sealing_of
@@ -34,7 +32,9 @@ from ledger.journal.recorder import (
     VersionTaken,
 )
 from ledger.journal.statements import Write
-from ledger.refusals import Conflict, LedgerError, Moved, Refused, Unknown
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, viet_stream
+from ledger.kernel.refusals import Conflict, LedgerError, Moved, Refused, Unknown
 
 S = TypeVar("S", bound=State)
 

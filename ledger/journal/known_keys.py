@@ -13,8 +13,8 @@ from psycopg.rows import tuple_row
 
 from ledger.aggregates.log import key_id
 from ledger.journal.log_history import log_state
-from ledger.signing.entry import KEY_AT, KEY_DIGITS
-from ledger.signing.keys import AppKey, KeyUnusable
+from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
+from ledger.proofs.signing.keys import AppKey, KeyUnusable
 
 _SIGNER = f"encode(substring(entry from {KEY_AT + 1} for {KEY_DIGITS}), 'escape')"
 _BEGUN = (

@@ -6,8 +6,8 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 
 from ledger.aggregates.log import STREAM, Log, SuccessorBegun
-from ledger.events import AnyRecorded
 from ledger.journal.mapper import decode
+from ledger.kernel.events import AnyRecorded
 
 _EVENTS = (
     "select topic, state from ledger.events where originator_id = %s order by originator_version"

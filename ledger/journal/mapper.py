@@ -13,12 +13,12 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from ledger.actors import Actor
-from ledger.events import TOPICS, AnyRecorded, Event, Recorded
 from ledger.journal.canonical import canonical, canonical_event
-from ledger.merkle.reading import base64_of
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import TOPICS, AnyRecorded, Event, Recorded
+from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.signing.entry import committed, instant
 from ledger.rulebook.regulation import Regulation, regulation
-from ledger.signing.entry import committed, instant
 
 
 def commitment(salt: bytes, body: bytes) -> str:

@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.journal.connecting import connect
-from ledger.journal.roles import APP_ROLE, grant, make_role, serving, without_rights
+from ledger.journal.server.connecting import connect
+from ledger.journal.server.roles import APP_ROLE, grant, make_role, serving, without_rights
 
 __all__ = ["APP_ROLE", "EditedMigration", "Migration", "migrate", "shipped"]
 

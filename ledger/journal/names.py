@@ -1,7 +1,8 @@
 """Names of persons (tên người), stored outside the journal so that they can be erased.
 
 Events hold only opaque references. A name is written in the transaction of the event that records
-it. `ledger.questions.persons` and `ledger.questions.officials` decide who may see a name.
+it. `ledger.questions.organising.persons` and `ledger.questions.organising.officials` decide who may
+see a name.
 """
 
 from collections.abc import Mapping, Sequence
@@ -10,7 +11,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.journal.statements import Write
-from ledger.values import on_one_line
+from ledger.kernel.values import on_one_line
 
 _WRITE = (
     "insert into ledger.names (council, person, name) values (%s, %s, %s)"

@@ -13,9 +13,9 @@ from eventsourcing.persistence import InterfaceError, Notification, OperationalE
 from eventsourcing.postgres import PostgresApplicationRecorder, PostgresDatastore
 from psycopg.rows import tuple_row
 
-from ledger.events import TOPICS
 from ledger.journal.history_marks import mark_at, same_history
 from ledger.journal.mapper import UPCASTERS, decode
+from ledger.kernel.events import TOPICS
 
 POLL_SECONDS = 0.5
 """How long a reader that has read everything waits before it looks again."""

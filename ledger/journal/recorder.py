@@ -28,8 +28,6 @@ from psycopg import Connection, Cursor, Pipeline
 from psycopg.pq import TransactionStatus
 from psycopg.rows import tuple_row
 
-from ledger.events import AnyRecorded
-from ledger.journal.closing import refusal
 from ledger.journal.decided_events import Sealing
 from ledger.journal.entries import Made, SignedEntries
 from ledger.journal.event_rows import (
@@ -46,13 +44,15 @@ from ledger.journal.event_rows import (
 from ledger.journal.inserting import Command, PositionSpan, insert
 from ledger.journal.known_keys import due, has_signed
 from ledger.journal.notifications import PAGE, JournalSubscription, notifications_after
-from ledger.journal.pool import Pool
-from ledger.journal.replication import SYNCHRONOUS, NotReplicated, wait_replicated
+from ledger.journal.server.closing import refusal
+from ledger.journal.server.pool import Pool
+from ledger.journal.server.replication import SYNCHRONOUS, NotReplicated, wait_replicated
 from ledger.journal.statements import Write, write_together
 from ledger.journal.turns import Turns
-from ledger.refusals import Conflict
-from ledger.signing.keys import AppKey
-from ledger.signing.promises import PromisesBroken
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Conflict
+from ledger.proofs.signing.keys import AppKey
+from ledger.proofs.signing.promises import PromisesBroken
 
 POOL_WAIT_SECONDS = 5
 """How long a request waits for a connection before it is answered that the database is busy (503).

@@ -13,13 +13,13 @@ from ledger.aggregates.issued_regulation import (
     regulation_stream,
 )
 from ledger.aggregates.season import RegulationAdopted, Season
-from ledger.events import AnyRecorded
 from ledger.journal.history_marks import OfThisHistory
 from ledger.journal.journal import Cut, Journal
-from ledger.refusals import Unknown
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
 from ledger.rulebook.validity import Ended, ending, status_on
-from ledger.values import DocumentRef
 
 _OF_COMMUNES = "sau-2025-07"
 

@@ -7,7 +7,7 @@ which then checks the same place first. A file keeps the list of all alarms.
 import json
 from pathlib import Path
 
-from ledger import durable
+from ledger.kernel import durable
 
 
 class CannotRun(Exception):  # noqa: N818 — an answer to the operator

@@ -14,9 +14,9 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.log import STREAM, AppKeyRecovered, AppKeyReplaced
 from ledger.journal.mapper import decode
 from ledger.log.entry_checks import Reign, Trust, sound
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.reading import MerkleError
-from ledger.signing.entry import KEY_AT, KEY_DIGITS
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 
 _THERE = "select to_regclass('ledger.keys_announced') is not null"
 _FIRST = (

@@ -19,16 +19,16 @@ from pathlib import Path
 from typing import Self
 from urllib.parse import urlsplit
 
-from ledger import durable
+from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.guard import policy_of
 from ledger.log.view import ABOUT_LINE, INDEPENDENT, SAME_OPERATOR, LogView
 from ledger.log.web import OK, NoAnswer, below, sent
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.policy import NONE, Policy
-from ledger.merkle.reading import MerkleError
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.policy import NONE, Policy
+from ledger.proofs.merkle.reading import MerkleError
 
 APPOINTED = "nhan-chung-chung"
 """The name of the appointed witness in a policy."""

@@ -9,12 +9,12 @@ import fcntl
 from collections.abc import Iterable
 from pathlib import Path
 
-from ledger import durable
+from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
-from ledger.merkle.keys import VerifierKey
-from ledger.signing.keys import SigningKey
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.signing.keys import SigningKey
 
 APP_LINE = "# thidua-app "
 """Prefix of the comment lines in a policy that name an application key."""

@@ -17,9 +17,9 @@ from ledger.log.restored import restored
 from ledger.log.signer import SignerRefuses, SignerStateLost, last_signed
 from ledger.log.succession import directories, first_of, promise_file_of
 from ledger.log.view import LogView
-from ledger.merkle.reading import HASH_BYTES, MerkleError
-from ledger.merkle.tiles import WIDTH
-from ledger.signing.promises import LOST, PromisesLost, newest_promises
+from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
+from ledger.proofs.merkle.tiles import WIDTH
+from ledger.proofs.signing.promises import LOST, PromisesLost, newest_promises
 
 _COMPARED = 64
 """How many of the newest promises are compared by their leaves."""

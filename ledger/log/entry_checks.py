@@ -16,11 +16,11 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.journal.canonical import read_canonical
-from ledger.journal.connecting import connect
+from ledger.journal.server.connecting import connect
 from ledger.log.alarm import Alarm
-from ledger.merkle.reading import MalformedText
-from ledger.merkle.tree import leaf_hash
-from ledger.signing.entry import (
+from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import (
     Entry,
     committed,
     instant,
@@ -29,7 +29,7 @@ from ledger.signing.entry import (
     oid_of,
     signature_if_made,
 )
-from ledger.signing.signatures import verify
+from ledger.proofs.signing.signatures import verify
 
 _ROWS = (
     "select e.notification_id, e.originator_id, e.originator_version, e.topic, e.state,"

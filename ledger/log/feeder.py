@@ -28,15 +28,20 @@ from ledger.log.web import (
     sent,
 )
 from ledger.log.witness import Witness
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.note import Note, SignatureLine, signed_with
-from ledger.merkle.policy import NONE, Policy, printable
-from ledger.merkle.proofs import consistency_proof
-from ledger.merkle.reading import MerkleError
-from ledger.merkle.tiles import TileReader
-from ledger.merkle.witnessing import AddCheckpoint, checkpoint_path, read_signatures, read_size
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.note import Note, SignatureLine, signed_with
+from ledger.proofs.merkle.policy import NONE, Policy, printable
+from ledger.proofs.merkle.proofs import consistency_proof
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.tiles import TileReader
+from ledger.proofs.merkle.witnessing import (
+    AddCheckpoint,
+    checkpoint_path,
+    read_signatures,
+    read_size,
+)
+from ledger.proofs.signing.signatures import verify
 
 T = TypeVar("T")
 

@@ -26,11 +26,11 @@ from ledger.log.signer import Signed, SignerAway, SignerRefuses, SignerStateLost
 from ledger.log.succession import common_part, first_of, follows_another, promise_file_of
 from ledger.log.tree_state import Growing, growing_file
 from ledger.log.view import LogView
-from ledger.merkle.policy import Policy
-from ledger.merkle.proofs import root_from_tiles
-from ledger.merkle.reading import HASH_BYTES, MerkleError, ProofError
-from ledger.merkle.tiles import WIDTH, TileReader
-from ledger.signing.promises import last_promised
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, ProofError
+from ledger.proofs.merkle.tiles import WIDTH, TileReader
+from ledger.proofs.signing.promises import last_promised
 
 _SAMPLES = 64
 

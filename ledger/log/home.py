@@ -20,7 +20,7 @@ from psycopg import Connection
 from psycopg.errors import InsufficientPrivilege, ReadOnlySqlTransaction, UndefinedTable
 from psycopg.rows import tuple_row
 
-from ledger import durable
+from ledger.kernel import durable
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.integrator import Elsewhere, held, lock_log
 from ledger.log.succession import directories

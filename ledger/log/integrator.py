@@ -16,19 +16,19 @@ from psycopg import Connection
 from psycopg.errors import LockNotAvailable
 from psycopg.rows import TupleRow
 
-from ledger.durable import make_directory
-from ledger.journal.replication import wait_replicated
+from ledger.journal.server.replication import wait_replicated
+from ledger.kernel.durable import make_directory
 from ledger.log.alarm import Alarm
 from ledger.log.announced import with_announced
 from ledger.log.checker_processes import Checkers
 from ledger.log.entry_checks import Checked, Trust, opened, sound
 from ledger.log.publisher import Publisher
 from ledger.log.tree_state import Growing, growing_file
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.proofs import root_from_tiles
-from ledger.merkle.reading import HASH_BYTES, MalformedText
-from ledger.merkle.tiles import WIDTH, TileReader
-from ledger.signing.keys import app_key
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import HASH_BYTES, MalformedText
+from ledger.proofs.merkle.tiles import WIDTH, TileReader
+from ledger.proofs.signing.keys import app_key
 
 RUN = 2048
 """How many events are checked and integrated in one batch."""

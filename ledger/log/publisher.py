@@ -12,13 +12,13 @@ import shutil
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
-from ledger import durable
-from ledger.durable import Differs
+from ledger.kernel import durable
+from ledger.kernel.durable import Differs
 from ledger.log.alarm import Alarm
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note
-from ledger.merkle.reading import ProofError
-from ledger.merkle.tiles import HEIGHT, Bundle, Tile, entries_path, pack_entries, tile_path
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.reading import ProofError
+from ledger.proofs.merkle.tiles import HEIGHT, Bundle, Tile, entries_path, pack_entries, tile_path
 
 
 class Publisher:

@@ -19,10 +19,10 @@ from ledger.log.publisher import Publisher
 from ledger.log.signer import Signed
 from ledger.log.tree_state import Growing, growing_file
 from ledger.log.view import LogView
-from ledger.merkle.proofs import root_from_tiles
-from ledger.merkle.reading import ProofError
-from ledger.merkle.tree import leaf_hashes
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import ProofError
+from ledger.proofs.merkle.tree import leaf_hashes
+from ledger.proofs.signing.signatures import verify
 
 _ENTRIES = "select entry from ledger.entries where position between %s and %s order by position"
 

@@ -10,9 +10,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
-from ledger import durable
-from ledger.merkle.reading import HASH_BYTES, base64_of, bytes_of
-from ledger.values import viet_moment
+from ledger.kernel import durable
+from ledger.kernel.values import viet_moment
+from ledger.proofs.merkle.reading import HASH_BYTES, base64_of, bytes_of
 
 _FILE = "restored.json"
 

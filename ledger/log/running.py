@@ -15,7 +15,8 @@ from typing import Self
 
 import psycopg
 
-from ledger import durable
+from ledger.kernel import durable
+from ledger.kernel.system_errors import NO_ROOM, in_words
 from ledger.log.advice import ALARMS, TROUBLES
 from ledger.log.alarm import Alarm, clear_alarm, raise_alarm
 from ledger.log.beginning import APP_LINE, PolicyUnusable, policy_file
@@ -27,13 +28,12 @@ from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost, SignRe
 from ledger.log.timestamps import StampAway
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note
-from ledger.merkle.policy import Policy
-from ledger.merkle.proofs import consistency_proof
-from ledger.merkle.reading import MerkleError, ProofError
-from ledger.signing.signatures import verify
-from ledger.system_errors import NO_ROOM, in_words
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.proofs import consistency_proof
+from ledger.proofs.merkle.reading import MerkleError, ProofError
+from ledger.proofs.signing.signatures import verify
 
 EVERY_SECONDS = 1.0
 """How often the log looks for new events."""

@@ -20,8 +20,8 @@ from ledger.log.signer import (
 )
 from ledger.log.web import AWAY, BAD_REQUEST, CONFLICT, FORBIDDEN, OK, WebResponse
 from ledger.log.witness import Witness
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.reading import TEXT_BYTES
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.reading import TEXT_BYTES
 
 _NOT_VOUCHED = WebResponse.saying(FORBIDDEN, "địa chỉ này không do lời mời của nhân chứng lập ra")
 

@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple, Protocol, Self
 
-from ledger import durable
+from ledger.kernel import durable
+from ledger.kernel.system_errors import in_words
 from ledger.log.web import (
     CONFLICT,
     FORBIDDEN,
@@ -25,10 +26,10 @@ from ledger.log.web import (
     below,
     sent,
 )
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note, SignatureLine, open_note, sign
-from ledger.merkle.proofs import verify_consistency
-from ledger.merkle.reading import (
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note, SignatureLine, open_note, sign
+from ledger.proofs.merkle.proofs import verify_consistency
+from ledger.proofs.merkle.reading import (
     HASH_BYTES,
     MalformedText,
     MerkleError,
@@ -40,10 +41,9 @@ from ledger.merkle.reading import (
     hashes_of,
     lines_of,
 )
-from ledger.merkle.tree import EMPTY_ROOT
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
-from ledger.system_errors import in_words
+from ledger.proofs.merkle.tree import EMPTY_ROOT
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 
 _STATE = "signed.json"
 _PATIENCE_SECONDS = 10

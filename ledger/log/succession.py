@@ -21,21 +21,21 @@ from typing import NamedTuple
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger import durable
 from ledger.aggregates.log import Behind, Seen, SuccessorBegun
 from ledger.journal.event_rows import last_position
+from ledger.kernel import durable
+from ledger.kernel.values import VIETNAM
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file, witness_file
 from ledger.log.restored import forget
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
-from ledger.merkle.proofs import root_from_tiles
-from ledger.merkle.reading import ProofError, base64_of
-from ledger.merkle.tiles import TileReader
-from ledger.merkle.tree import Frontier
-from ledger.signing.entry import FOLLOWS
-from ledger.signing.keys import SigningKey
-from ledger.values import VIETNAM
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import ProofError, base64_of
+from ledger.proofs.merkle.tiles import TileReader
+from ledger.proofs.merkle.tree import Frontier
+from ledger.proofs.signing.entry import FOLLOWS
+from ledger.proofs.signing.keys import SigningKey
 
 _ROOT_DIGITS = 16
 _PLACE = rf"[1-9][0-9]*\.[0-9a-f]{{{_ROOT_DIGITS}}}"

@@ -12,12 +12,20 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import NamedTuple
 
-from ledger.durable import make_directory
+from ledger.kernel.durable import make_directory
 from ledger.log.alarm import Alarm
 from ledger.log.entry_checks import CheckedEntry
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tiles import HEIGHT, WIDTH, Bundle, Tile, TileReader, new_tiles, unpack_entries
-from ledger.merkle.tiles import pack_entries as packed
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tiles import (
+    HEIGHT,
+    WIDTH,
+    Bundle,
+    Tile,
+    TileReader,
+    new_tiles,
+    unpack_entries,
+)
+from ledger.proofs.merkle.tiles import pack_entries as packed
 
 _MADE = "select count(*) from sqlite_master"
 _SCHEMA = """

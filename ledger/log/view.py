@@ -23,13 +23,13 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import NamedTuple
 
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note, Verify
-from ledger.merkle.policy import Opened, Policy, printable
-from ledger.merkle.proof_text import TlogProof
-from ledger.merkle.proofs import consistency_proof, inclusion_proof
-from ledger.merkle.reading import HASH_BYTES, MerkleError, NoteError, ProofError
-from ledger.merkle.tiles import WIDTH, Bundle, Tile, entries_path, tile_path
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note, Verify
+from ledger.proofs.merkle.policy import Opened, Policy, printable
+from ledger.proofs.merkle.proof_text import TlogProof
+from ledger.proofs.merkle.proofs import consistency_proof, inclusion_proof
+from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, NoteError, ProofError
+from ledger.proofs.merkle.tiles import WIDTH, Bundle, Tile, entries_path, tile_path
 
 _READ_BYTES = 65_536
 _PROOFS_KEPT = 64

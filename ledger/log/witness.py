@@ -19,7 +19,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
-from ledger.durable import make_directory
+from ledger.kernel.durable import make_directory
 from ledger.log.alarm import CannotRun
 from ledger.log.web import (
     AWAY,
@@ -31,16 +31,16 @@ from ledger.log.web import (
     UNPROCESSABLE,
     WebResponse,
 )
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.keys import VerifierKey
-from ledger.merkle.note import Note, open_note, sign, signed_with
-from ledger.merkle.proofs import verify_consistency
-from ledger.merkle.reading import MalformedText, NoteError, ProofError
-from ledger.merkle.tree import EMPTY_ROOT
-from ledger.merkle.witnessing import SIZE_TYPE, AddCheckpoint, checkpoint_path
-from ledger.signing.entry import FOLLOWS
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.note import Note, open_note, sign, signed_with
+from ledger.proofs.merkle.proofs import verify_consistency
+from ledger.proofs.merkle.reading import MalformedText, NoteError, ProofError
+from ledger.proofs.merkle.tree import EMPTY_ROOT
+from ledger.proofs.merkle.witnessing import SIZE_TYPE, AddCheckpoint, checkpoint_path
+from ledger.proofs.signing.entry import FOLLOWS
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 
 EVIDENCE = 1000
 """How many refused checkpoints are stored; a single one proves a fork."""

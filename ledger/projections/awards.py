@@ -19,7 +19,7 @@ from ledger.aggregates.award import (
     ProposalReturned,
     StandardsFound,
 )
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import Contents, StateDraft, nothing_of
 from ledger.projections.projection import Projection, Table
 

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import SelfScoreSubmitted
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import Contents, StateDraft, nothing_of
 from ledger.projections.projection import Projection, RowBuilder, Table
 

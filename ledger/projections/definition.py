@@ -11,7 +11,10 @@ from hashlib import sha256
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent.parent
-MAKES_ROWS = ("values.py", "events.py", "actors.py", "aggregates", "projections", "rulebook")
+MAKES_ROWS = (
+    "kernel/values.py", "kernel/events.py", "kernel/actors.py", "aggregates", "projections",
+    "rulebook",
+)  # fmt: skip
 """The parts of the package that the rows depend on."""
 
 

@@ -11,10 +11,10 @@ from ledger.aggregates.cluster import Cluster, MemberAdmitted
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.events import AnyRecorded, State
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.values import fold_marks
 from ledger.projections.projection import Key, Projection, RowBuilder, Table
 from ledger.rulebook.binding import Names
-from ledger.values import fold_marks
 
 S = TypeVar("S", bound=State)
 Contents = Mapping[Key, tuple[Any, ...]]

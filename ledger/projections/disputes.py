@@ -13,7 +13,7 @@ from ledger.aggregates.dispute import (
     DisagreementSettled,
     Dispute,
 )
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import Contents, StateDraft, nothing_of
 from ledger.projections.projection import Projection, Table
 

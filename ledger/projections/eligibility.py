@@ -21,10 +21,11 @@ from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
-from ledger.events import AnyRecorded
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.mapper import canonical
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.terms import Layer
 from ledger.projections.directory import Contents, StateDraft
 from ledger.projections.past import NOW, Stood
 from ledger.projections.projection import Projection, RowBuilder, Table, in_memory, kind_of
@@ -46,7 +47,6 @@ from ledger.rulebook.regulation import (
     RequestedAward,
     regulation,
 )
-from ledger.terms import Layer
 
 FACT = Table(
     "eligibility_fact",

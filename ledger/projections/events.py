@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import ClassVar
 
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
-from ledger.events import STREAMS, AnyRecorded, EnteredInError
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError
 from ledger.projections.papers import cited
 from ledger.projections.projection import Projection, RowBuilder, Table
 

@@ -17,9 +17,9 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
-from ledger.events import AnyRecorded
-from ledger.journal.connecting import connect
 from ledger.journal.mapper import decode
+from ledger.journal.server.connecting import connect
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of
 from ledger.projections.row_text import CSV, as_csv, supported
 from ledger.projections.tables import SHADOW, TableSet

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from decimal import Decimal
 from typing import Any, ClassVar
 
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import Projection, RowBuilder, Table
 
 HISTORY = Table(

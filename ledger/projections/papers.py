@@ -6,9 +6,9 @@ from typing import Any, NamedTuple, get_args
 from pydantic import BaseModel
 
 from ledger.aggregates.paper import paper_code
-from ledger.events import Event
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef, fold_marks
 from ledger.projections.search import vector
-from ledger.values import DocumentRef, fold_marks
 
 
 class IndexedDocument(NamedTuple):

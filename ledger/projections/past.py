@@ -12,9 +12,9 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.events import AnyRecorded
 from ledger.journal.mapper import decode
 from ledger.journal.statements import columns
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import Projection, Table, in_memory, kind_of
 from ledger.projections.tables import SCHEMA
 

@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar, NamedTuple
 
-from ledger.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 
 Key = tuple[Any, ...]
 Rows = dict[Key, list[Any]]

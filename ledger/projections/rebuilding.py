@@ -20,10 +20,10 @@ from psycopg import Connection, Cursor
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.events import AnyRecorded
-from ledger.journal.connecting import connect
 from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
+from ledger.journal.server.connecting import connect
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import Spans, divided, estimated, fold_into_shadows
 from ledger.projections.projection import Projection, Table
 from ledger.projections.tables import (

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import Contents, StateDraft, nothing_of
 from ledger.projections.projection import Projection, Table
 

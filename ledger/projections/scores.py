@@ -32,7 +32,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.stages import after_determination
-from ledger.events import AnyRecorded, Event
+from ledger.kernel.events import AnyRecorded, Event
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table
 from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.rulebook.scale import NOTHING as _NO_POINTS

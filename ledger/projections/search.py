@@ -15,11 +15,11 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.dispute.terms import DisputeKind
 from ledger.aggregates.role_binding import RoleGranted
-from ledger.code_names import names_of
-from ledger.events import AnyRecorded, Event
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.values import fold_marks
 from ledger.projections.projection import Projection, RowBuilder, Table
 from ledger.rulebook.leadership import Leads
-from ledger.values import fold_marks
 
 FINDABLE = Table(
     "findable",

@@ -9,8 +9,8 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 from psycopg.sql import SQL, Composable, Composed, Identifier, Literal
 
-from ledger.journal.programs import MendFirst
-from ledger.journal.roles import APP_ROLE, serving
+from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.roles import APP_ROLE, serving
 from ledger.projections.definition import definition
 from ledger.projections.projection import Projection, Table
 

@@ -8,8 +8,8 @@ from typing import Any
 from psycopg import Cursor
 from psycopg.sql import SQL, Identifier
 
-from ledger.events import AnyRecorded
 from ledger.journal.statements import Write, columns, write_together
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import (
     Key,
     Projection,

@@ -6,14 +6,14 @@ from datetime import date, datetime
 from functools import cache, lru_cache
 from typing import Any, NamedTuple, get_args
 
-from ledger.actors import Role
 from ledger.aggregates.season import Season, SeasonOpened
-from ledger.events import AnyRecorded, EnteredInError, Event, standing, voided
-from ledger.fields import BASIS, STATED, fields_with
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, voided
+from ledger.kernel.fields import BASIS, STATED, fields_with
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code, DocumentRef, Value, viet_moment
 from ledger.ledger import AsOf, Ledger
-from ledger.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED, regulation
-from ledger.values import Code, DocumentRef, Value, viet_moment
 
 Moment = int | datetime | None
 """A value of `as_of`: a position, a time with its offset from UTC, or None for now."""

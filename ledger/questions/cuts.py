@@ -10,8 +10,8 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 from pydantic_core import PydanticCustomError
 
-from ledger.refusals import Invalid
-from ledger.values import LAST_POSITION, day, end_of_day, position_written
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import LAST_POSITION, day, end_of_day, position_written
 
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,6})?([Zz]|[+ -]\d\d:\d\d)")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d")

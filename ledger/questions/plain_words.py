@@ -14,10 +14,10 @@ from operator import attrgetter, itemgetter
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import batch_named
-from ledger.events import viet_stream
+from ledger.kernel.events import viet_stream
+from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.directory import NamesView, season_in_words
-from ledger.refusals import Unknown
+from ledger.questions.organising.directory import NamesView, season_in_words
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
 

@@ -5,6 +5,7 @@ from typing import Any, NamedTuple, get_origin
 
 from pydantic import ValidationError
 
+from ledger.kernel.values import viet
 from ledger.regulation_files.coherence import check_coherence
 from ledger.regulation_files.flaws import (
     FaultList,
@@ -21,7 +22,6 @@ from ledger.rulebook.working_days import years
 from ledger.tables.damage import damage_typed
 from ledger.tables.sheets import UnreadableFile
 from ledger.tables.text_files import decode
-from ledger.values import viet
 
 LARGEST = 1_000_000
 """The largest file, in bytes."""

@@ -9,14 +9,14 @@ from collections.abc import Collection, Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
-from ledger.refusals import Path
+from ledger.kernel.refusals import Path
+from ledger.kernel.topics import topics
+from ledger.kernel.values import MOST_POINTS, is_code, viet, viet_day
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
 from ledger.regulation_files.summary import PARTS
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.quota import share_of
 from ledger.rulebook.regulation import PARTY_LEVELS, SHIPPED, ShareLimit
-from ledger.topics import topics
-from ledger.values import MOST_POINTS, is_code, viet, viet_day
 
 Table = Mapping[str, Any]
 

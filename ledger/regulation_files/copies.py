@@ -7,10 +7,10 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
+from ledger.kernel.topics import topics
 from ledger.regulation_files.shapes import SHIPPED_ONLY
 from ledger.regulation_files.writing import to_toml, written
 from ledger.rulebook.regulation import Regulation
-from ledger.topics import topics
 
 
 @cache

@@ -5,7 +5,7 @@ from difflib import get_close_matches
 from itertools import islice
 from typing import NamedTuple
 
-from ledger.refusals import Path
+from ledger.kernel.refusals import Path
 
 MOST = 200
 """The check ends at this many faults, which bounds its time on a file that is no regulation."""

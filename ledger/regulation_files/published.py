@@ -7,10 +7,10 @@ as one JSON file named after its id.
 from hashlib import sha256
 from pathlib import Path
 
-from ledger import durable
-from ledger.refusals import Refused, Unknown
+from ledger.kernel import durable
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import Code, DocumentRef, Sha256, Text, Value
 from ledger.rulebook.regulation import Regulation, from_text
-from ledger.values import Code, DocumentRef, Sha256, Text, Value
 
 
 class Publication(Value):

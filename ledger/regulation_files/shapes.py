@@ -15,12 +15,12 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin
 from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
-from ledger.code_names import names_of
-from ledger.refusals import Invalid, Path
+from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Invalid, Path
+from ledger.kernel.values import TEXT_LENGTH, line, text, with_point
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
 from ledger.regulation_files.writing import written
 from ledger.tables.damage import damage_typed
-from ledger.values import TEXT_LENGTH, line, text, with_point
 
 SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
 """Keys that only the files of the program have."""

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ledger.refusals import Path
+from ledger.kernel.refusals import Path
 from ledger.regulation_files.flaws import FaultList, TooManyFaultsError, nearest, quoted
 
 _PART = r"""(?:[\w-]{1,64}|"[^"\\\n]{1,64}"|'[^'\n]{1,64}')"""

@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.kernel.topics import clause_about, topics
+from ledger.kernel.values import viet, viet_day
 from ledger.regulation_files.idle_rules import idle_rules
 from ledger.rulebook.construction import with_symbol
 from ledger.rulebook.eligibility import exclusion
@@ -27,8 +29,6 @@ from ledger.rulebook.regulation import (
     ShareLimit,
     ShortcomingName,
 )
-from ledger.topics import clause_about, topics
-from ledger.values import viet, viet_day
 
 _Lines = Iterator[tuple[str, str | None]]
 """Sentences, each with the id of its clause."""

@@ -12,11 +12,12 @@ from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import Field, ValidationError
 
-from ledger.assessments import AssessmentRequest
-from ledger.refusals import LedgerError, Path
+from ledger.kernel.refusals import LedgerError, Path
+from ledger.kernel.values import Points, Value, viet, viet_day
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
 from ledger.regulation_files.shapes import add_refused, sound_part
 from ledger.regulation_files.summary import level_name
+from ledger.rulebook.assessments import AssessmentRequest
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.case import Facts
 from ledger.rulebook.deadlines import (
@@ -35,7 +36,6 @@ from ledger.rulebook.quorum import quorum
 from ledger.rulebook.regulation import DisciplineForm, Duty, Lead, Regulation
 from ledger.rulebook.scale import NOTHING, Scale
 from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
-from ledger.values import Points, Value, viet, viet_day
 
 _Found = dict[str, Any]
 _Faults = Iterator[tuple[str, Path]]

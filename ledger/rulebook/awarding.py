@@ -7,8 +7,8 @@ Decisions made outside the ledger are recorded even if they break the rules (R-2
 from collections.abc import Iterable
 from typing import Literal, NamedTuple, get_args
 
+from ledger.kernel.topics import ClauseAbout, clause_about
 from ledger.rulebook.regulation import AwardRule, Regulation, Step, regulation
-from ledger.topics import ClauseAbout, clause_about
 
 STANDARD = clause_about("award.standards")
 CONDITION = clause_about("award.conditions")

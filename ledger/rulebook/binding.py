@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Generic, TypeVar
 
-from ledger.refusals import Faults, Refused
-from ledger.values import viet_day
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.values import viet_day
 
 What = TypeVar("What", bound=Hashable)
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
-from ledger.code_names import name_codes
+from ledger.kernel.code_names import name_codes
 from ledger.rulebook.working_days import after_working_days, certain, next_working_day
 
 Instance = Literal["FIRST", "SECOND"]

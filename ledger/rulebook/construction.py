@@ -9,7 +9,7 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.values import Day, Value, viet_day
+from ledger.kernel.values import Day, Value, viet_day
 
 Source = Annotated[str, Field(pattern=r"^[A-Z0-9-]+$")]
 """The name of a source in a construction's list."""

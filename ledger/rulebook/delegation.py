@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import NamedTuple
 
-from ledger.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import Bindings, in_order
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, viet_day
 
 DELEGATION = clause_about("cluster.delegation")
 

@@ -13,7 +13,9 @@ from decimal import ROUND_FLOOR, Decimal
 from functools import reduce
 from typing import Any, Literal, NamedTuple
 
-from ledger.code_names import name_codes
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet
 from ledger.rulebook.case import Beyond, Confirmation, Discipline, Facts, Positions
 from ledger.rulebook.raters import ANY_RATERS, PERMITTED, RATERS
 from ledger.rulebook.regulation import (
@@ -27,8 +29,6 @@ from ledger.rulebook.regulation import (
     GradeRule,
     Regulation,
 )
-from ledger.topics import clause_about
-from ledger.values import viet
 
 THRESHOLD = clause_about("award.threshold")
 PARTY_CONDITION = clause_about("party.condition")

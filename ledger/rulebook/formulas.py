@@ -15,12 +15,12 @@ from typing import Annotated, Literal, NamedTuple, get_args
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.fields import NUMBER, Called
-from ledger.refusals import Refused
-from ledger.terms import UnitCode
-from ledger.topics import clause_about
-from ledger.values import Code, Points, Value, viet
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import NUMBER, Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, Points, Value, viet
 
 SCALE = clause_about("criteria.scale")
 HALF = Fraction(1, 2)

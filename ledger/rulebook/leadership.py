@@ -12,12 +12,12 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Annotated, Literal, NamedTuple
 
-from ledger.code_names import name_codes
-from ledger.fields import Called
-from ledger.refusals import Refused
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet_day
 from ledger.rulebook.binding import Binding, Bindings
-from ledger.topics import clause_about
-from ledger.values import viet_day
 
 LEADERSHIP = clause_about("cluster.leadership")
 

@@ -4,7 +4,9 @@ from collections.abc import Iterable, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet
 from ledger.rulebook.formulas import (
     Achieved,
     Computed,
@@ -14,8 +16,6 @@ from ledger.rulebook.formulas import (
     computed,
     highest_points,
 )
-from ledger.topics import clause_about
-from ledger.values import viet
 
 SCALE = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")

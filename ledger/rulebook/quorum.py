@@ -6,9 +6,9 @@ count, not persons. Delegates of the council and invited guests (A.II.3.N-2) are
 
 from typing import NamedTuple
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
 from ledger.rulebook.regulation import Regulation, regulation
-from ledger.topics import clause_about
 
 COLLECTIVE = clause_about("cluster.quorum")
 

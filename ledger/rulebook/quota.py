@@ -11,9 +11,9 @@ from fractions import Fraction
 from math import floor
 from typing import Literal, NamedTuple
 
-from ledger.code_names import name_codes
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.values import Text, Value
 from ledger.rulebook.regulation import Regulation, ShareLimit, regulation
-from ledger.values import Text, Value
 
 TieState = Literal["NONE", "BY_RULE", "DECIDED", "OPEN"]
 """Whether units tie at the last place, and whether a rule or the council has decided the tie."""

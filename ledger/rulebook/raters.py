@@ -7,8 +7,8 @@ it must (B.III.1.2-5+1), but cannot carry a flag.
 
 from typing import Annotated, Literal
 
-from ledger.code_names import name_codes
-from ledger.fields import Called
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called
 
 Rater = Literal["DISTRICT_PARTY_COMMITTEE", "AGENCY_PARTY_COMMITTEE", "OTHER"]
 """Who rated: Quận ủy, the Đảng ủy cơ quan under it that manages the organisation, somebody else."""

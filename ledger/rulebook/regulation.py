@@ -18,12 +18,12 @@ from typing import Annotated, Any, Literal, Self, get_args
 
 from pydantic import ConfigDict, Field, TypeAdapter, WithJsonSchema, model_validator
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Unknown
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.topics import ClauseAbout
+from ledger.kernel.values import Code, Value, viet, viet_clause
 from ledger.rulebook.construction import Construction, Source, SourcePaper
-from ledger.topics import ClauseAbout
-from ledger.values import Code, Value, viet, viet_clause
 
 DEFAULT = "ha-dong-2024"
 """The default regulation."""

@@ -17,14 +17,14 @@ from fractions import Fraction
 from types import MappingProxyType
 from typing import Annotated, Literal, NamedTuple, Self
 
-from ledger.fields import Called
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import CriterionCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import MOST_POINTS, Points, Value, viet
+from ledger.kernel.values import SCALE as WHOLE
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
 from ledger.rulebook.regulation import Regulation, ScaleRule
-from ledger.terms import CriterionCode
-from ledger.topics import clause_about
-from ledger.values import MOST_POINTS, Points, Value, viet
-from ledger.values import SCALE as WHOLE
 
 SCALE = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")

@@ -11,9 +11,9 @@ functions answer for the guidance.
 from collections.abc import Iterable
 from typing import Literal
 
-from ledger.code_names import name_codes
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.topics import ClauseAbout, clause_about
 from ledger.rulebook.regulation import Regulation
-from ledger.topics import ClauseAbout, clause_about
 
 PARTICIPATION = clause_about("meeting.attendance")
 

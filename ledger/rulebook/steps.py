@@ -6,8 +6,8 @@ a step that a card may go through, and need not.
 
 from typing import Literal
 
+from ledger.kernel.terms import SCORECARD_STAGES
 from ledger.rulebook.regulation import Regulation, ScoringSteps
-from ledger.terms import SCORECARD_STAGES
 
 ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
 

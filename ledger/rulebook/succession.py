@@ -9,9 +9,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from typing import Annotated
 
-from ledger.fields import Called, CodeOf
-from ledger.refusals import Refused
-from ledger.values import Code, Text, Value, viet_day
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import Code, Text, Value, viet_day
 
 PartNamed = Annotated[
     Text, Called("Phần", "Tên phần được chuyển; bỏ trống nếu chuyển toàn bộ.", "Tổ dân phố 5 và 6")

@@ -12,8 +12,8 @@ from functools import cache
 from importlib.resources import files
 from typing import NamedTuple
 
+from ledger.kernel.values import Text, Value, fold_marks, viet_day
 from ledger.rulebook.regulation import SHIPPED, Regulation, regulation
-from ledger.values import Text, Value, fold_marks, viet_day
 
 
 class Ended(Value):

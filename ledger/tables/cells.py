@@ -11,11 +11,11 @@ from datetime import date, datetime
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import MOST_POINTS, code, text
 from ledger.tables.damage import damage, no_value
 from ledger.tables.questions import NOTHING_ANSWERED, Answers, Key
 from ledger.tables.sheets import Cell
-from ledger.values import MOST_POINTS, code, text
 
 Reader = Callable[[Cell, Answers], object]
 

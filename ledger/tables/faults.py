@@ -8,7 +8,7 @@ are sheets and cells.
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
 from ledger.tables.questions import QUESTIONS, FileQuestion
 
 _SHOWN = 60

@@ -7,9 +7,9 @@ sign. `98/100` is 98 points if 100 is the criterion's maximum.
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.kernel.values import viet
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import PointsOutOf
-from ledger.values import viet
 
 BLANK = "điểm thưởng, điểm trừ để trống được đọc là không có"
 POSITIVE = "điểm trừ ghi số dương được đọc là số âm"

@@ -3,11 +3,11 @@
 from decimal import Decimal
 from functools import lru_cache
 
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import viet
 from ledger.tables.cells import bare_maximum, measured
 from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell
-from ledger.values import viet
 
 DIFFERS = "các dòng cộng lại là"
 """Stands in the remark on each printed sum that is not that of its lines."""

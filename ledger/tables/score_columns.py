@@ -12,6 +12,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import NO, YES, at_header, choose, remark
 from ledger.tables.cells import words
@@ -20,7 +21,6 @@ from ledger.tables.headings import Header, plain
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters
 from ledger.tables.table import TableReading, cell_at
-from ledger.values import viet
 
 OUTSIDE = ("bonus", "penalty")
 """Types of criteria that may have a column of their own."""

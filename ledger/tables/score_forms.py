@@ -20,6 +20,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import at_header, choose, with_chosen_columns, with_named_column
 from ledger.tables.cells import words
@@ -63,7 +64,6 @@ from ledger.tables.table import (
     find_table,
     split_by_comma,
 )
-from ledger.values import viet
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""

@@ -10,7 +10,7 @@ from decimal import Decimal
 from functools import cache
 
 from ledger.aggregates.criteria import Criterion
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns
 from ledger.tables.cells import NearName, words

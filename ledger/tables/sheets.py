@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, time
 from typing import NamedTuple
 
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
 
 Cell = str | int | float | bool | date | datetime | time
 """The content of a cell; an empty one is an empty text. Text files have only text."""

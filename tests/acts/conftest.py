@@ -9,16 +9,16 @@ from typing import Any
 
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
 from ledger.aggregates.body import Body
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import LedgerError
 from ledger.projections.eligibility import case, known_now, verdicts
 from ledger.projections.scores import SCORE
-from ledger.refusals import LedgerError
 from tests.conftest import Stand, built
 
 FIRST = date(2024, 1, 1)

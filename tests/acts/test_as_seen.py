@@ -4,7 +4,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import record_as_seen, rehearse
-from ledger.refusals import Conflict, LedgerError, NotAllowed
+from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed
 from tests.acts.conftest import ADMIN, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
 
 ADJUST = {"criterion": "I.3", "points": "70", "seen": "75", "reason": "thiếu", "documents": [PAPER]}

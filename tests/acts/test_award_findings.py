@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.calendar import findings_of_cluster
+from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.acts.test_award_register import up
 

@@ -4,11 +4,11 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.award_register import award_register
-from ledger.questions.feeds import feed
-from ledger.questions.history import event
-from ledger.refusals import NotAllowed, Refused, Unknown
-from ledger.season_reports.query import season_report
+from ledger.exports.season_reports.query import season_report
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.inspecting.history import event
+from ledger.questions.reporting.feeds import feed
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS, A, Office
 from tests.acts.test_award_procedure import guided
 from tests.acts.test_awards import conference

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.refusals import LedgerError, NotAllowed, Refused
+from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

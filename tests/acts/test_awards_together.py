@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.aggregates.award import Award
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, PAPER, STANDING, UNITS, A
 from tests.acts.test_award_procedure import guided
 

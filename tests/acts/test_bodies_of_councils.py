@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
 from tests.acts.conftest import (
     ADMIN,
     CITY,

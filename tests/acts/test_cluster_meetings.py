@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.refusals import Conflict, NotAllowed, Refused
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused
 from tests.acts.conftest import DEPUTY, HEAD, HEAD_UNIT, PAPER, UNITS, A, member
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.complaint import complaint
-from ledger.questions.history import history
-from ledger.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.questions.disagreements.complaint import complaint
+from ledger.questions.inspecting.history import history
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -7,12 +7,12 @@ import pytest
 
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, SelfScoreSubmitted
-from ledger.events import standing
-from ledger.questions.entry import entry
-from ledger.questions.explanation import explanation
-from ledger.questions.history import history
-from ledger.questions.scorecard import scorecard
-from ledger.refusals import Conflict, NotAllowed, Refused
+from ledger.kernel.events import standing
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused
+from ledger.questions.inspecting.entry import entry
+from ledger.questions.inspecting.history import history
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -11,9 +11,9 @@ from random import Random
 import pytest
 
 from ledger.aggregates.scorecard import LineRecomputed
-from ledger.events import standing
-from ledger.questions.explanation import explanation
-from ledger.questions.scorecard import scorecard
+from ledger.kernel.events import standing
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import CITY, CRITERIA, HEAD, OWN, PAPER, UNITS, A, Office, member
 from tests.opening import check_ledger
 from tests.seeds import rotating

@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.calendar import findings_of_cluster
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import DEPUTY, HEAD, PAPER, UNITS, A, member
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}

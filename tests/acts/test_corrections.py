@@ -5,13 +5,13 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.falling import falling
-from ledger.events import EnteredInError
-from ledger.questions.calendar import findings_of_season
-from ledger.questions.feeds import feed
-from ledger.questions.standings import standings
-from ledger.refusals import NotAllowed, Refused
-from ledger.season_reports.query import season_report
+from ledger.acts.correcting.falling import falling
+from ledger.exports.season_reports.query import season_report
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import (
     ADMIN,
     CITY,

@@ -6,9 +6,9 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.criteria import CriteriaSet, Origin
-from ledger.questions.comparison import comparison
-from ledger.questions.criteria_source import criteria_source
-from ledger.refusals import Refused, Unknown
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.questions.scoring.comparison import comparison
+from ledger.questions.scoring.criteria_source import criteria_source
 from tests.acts.conftest import (
     COUNCIL,
     CRITERIA,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import HEAD, PAPER, lines, member
 
 CARD = {"season": "2024", "unit": "PX01"}

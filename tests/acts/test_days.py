@@ -6,7 +6,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.days import day_fields
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import (
     ADMIN,
     CITY,

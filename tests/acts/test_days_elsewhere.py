@@ -6,7 +6,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Mandate
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import HEAD, PAPER, A, lines, member
 
 C1 = {"season": "2024", "cluster": "C1"}

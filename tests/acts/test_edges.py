@@ -6,10 +6,10 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.cluster import Cluster
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import feed
-from ledger.questions.standings import standings
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -6,11 +6,11 @@ import psycopg
 import pytest
 
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
+from ledger.audit.verification import Discrepancy, what_is_erased
 from ledger.journal.erasure import Erased, reapply
-from ledger.questions.history import event, events, history
-from ledger.refusals import NotAllowed, Refused, Unknown
-from ledger.values import DocumentRef
-from ledger.verification import Discrepancy, what_is_erased
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.values import DocumentRef
+from ledger.questions.inspecting.history import event, events, history
 from tests.acts.conftest import (
     COUNCIL,
     FEED,

@@ -6,9 +6,9 @@ import pytest
 
 from ledger.acts.scope import _CODES
 from ledger.aggregates import KINDS
-from ledger.questions.explanation import explanation
-from ledger.questions.history import events
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.inspecting.history import events
+from ledger.questions.scoring.explanation import explanation
 from tests.acts.conftest import (
     ADMIN,
     CITY,

@@ -8,13 +8,13 @@ import psycopg
 import pytest
 
 from ledger.aggregates.scorecard import CriterionAdjusted
-from ledger.evidence.bundle import bundle
-from ledger.evidence.manifest import WHOLE
-from ledger.evidence.verifier import VerifierInput, check_bundle
-from ledger.evidence.zip import unpacked
-from ledger.merkle.reading import MerkleError
-from ledger.refusals import NotAllowed, Refused, Unknown
-from ledger.verification import check_bundles
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.manifest import WHOLE
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.evidence.zip import unpacked
+from ledger.audit.verification import check_bundles
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.proofs.merkle.reading import MerkleError
 from tests.acts.conftest import (
     COUNCIL,
     FEED,
@@ -28,7 +28,7 @@ from tests.acts.conftest import (
     lines,
     member,
 )
-from tests.evidence.published import Log
+from tests.audit.evidence.published import Log
 
 WHY = "thanh tra theo kế hoạch"
 MAKE = "evidence-bundle.make"

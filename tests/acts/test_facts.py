@@ -6,7 +6,7 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.conduct import Conduct, counting
-from ledger.refusals import Conflict, NotAllowed, Refused
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused
 from tests.acts.conftest import (
     COUNCIL,
     HEAD,

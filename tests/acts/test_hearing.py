@@ -10,9 +10,9 @@ import pytest
 from ledger.aggregates.dispute import DisagreementEscalated, Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
-from ledger.questions import dispute as questions
-from ledger.questions.hearing import digest
-from ledger.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.questions.disagreements import dispute as questions
+from ledger.questions.disagreements.hearing import digest
 from tests.acts.conftest import (
     COUNCIL,
     HEAD,

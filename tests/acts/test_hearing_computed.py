@@ -6,8 +6,8 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.scorecard import Layer
-from ledger.questions.dispute import hearing_file
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.disagreements.dispute import hearing_file
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, A, Office, member
 from tests.acts.test_computing import C, computing, submit
 from tests.acts.test_reprimands import apply, forward, paper, reverse, withdraw

@@ -6,10 +6,10 @@ import pytest
 
 from ledger.aggregates.dispute import Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
-from ledger.questions import dispute as questions
-from ledger.questions.calendar import findings_of_cluster
-from ledger.questions.findings import READING
-from ledger.questions.hearing import digest, prepared
+from ledger.questions.disagreements import dispute as questions
+from ledger.questions.disagreements.hearing import digest, prepared
+from ledger.questions.working_year.calendar import findings_of_cluster
+from ledger.questions.working_year.findings import READING
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, Office
 from tests.acts.test_disputes import OF
 from tests.acts.test_hearing import REPORT, STREAM, disputed, heard, tampered

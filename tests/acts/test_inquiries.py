@@ -2,8 +2,8 @@
 
 from datetime import date
 
-from ledger.questions.inquiries import inquiries, unanswered
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.inspecting.inquiries import inquiries, unanswered
 from tests.acts.conftest import (
     HEAD,
     HEAD_UNIT,

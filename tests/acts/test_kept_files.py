@@ -11,9 +11,9 @@ from pydantic import BaseModel
 from ledger.acts.act import ACTIONS
 from ledger.acts.kept_files import unkept_files
 from ledger.aggregates.evidence import Evidence
-from ledger.refusals import NotAllowed, Refused
-from ledger.values import DocumentRef
-from ledger.verification import REMARK, check_named_files
+from ledger.audit.verification import REMARK, check_named_files
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.values import DocumentRef
 from tests.acts.conftest import OFFICE, lines, member
 from tests.journal.putting import UNDER
 from tests.opening import check_ledger

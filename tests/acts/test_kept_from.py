@@ -2,10 +2,10 @@
 
 from datetime import date, timedelta
 
-from ledger.questions.calendar import calendar, calendars, findings_of_cluster
-from ledger.questions.ics_feed import ics
-from ledger.refusals import Refused
-from ledger.values import VIETNAM
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import VIETNAM
+from ledger.questions.working_year.calendar import calendar, calendars, findings_of_cluster
+from ledger.questions.working_year.ics_feed import ics
 from tests.acts.conftest import OFFICE, STANDING
 
 ACT = "council.keep-ledger-from"

@@ -8,11 +8,11 @@ import pytest
 from eventsourcing.persistence import ProgrammingError
 
 from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
-from ledger.desk import local_accounts
 from ledger.journal.journal import Mandate
-from ledger.questions.accounts import accounts_of
-from ledger.refusals import LedgerError, NotAllowed, Refused
-from ledger.season_files.founding import appoint_administrator
+from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
+from ledger.office.desk import local_accounts
+from ledger.office.season_files.founding import appoint_administrator
+from ledger.questions.organising.accounts import accounts_of
 from tests.acts.conftest import ADMIN, FIRST, PAPER, STANDING, actor, together
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.opening import open_ledger

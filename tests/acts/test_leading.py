@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.leadership import leadership
-from ledger.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.questions.organising.leadership import leadership
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

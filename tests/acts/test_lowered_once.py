@@ -6,14 +6,14 @@ import pytest
 
 from ledger.cli import awards
 from ledger.cli.explaining import void_mark
+from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
 from ledger.projections.projection import in_memory
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import findings_of_cluster
-from ledger.questions.eligibility import eligibility, verdict_words
-from ledger.questions.feeds import feed
-from ledger.questions.history import history
-from ledger.values import viet
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility, verdict_words
+from ledger.questions.inspecting.history import history
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

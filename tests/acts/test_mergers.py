@@ -8,9 +8,9 @@ import pytest
 from ledger.acts.scope import cluster_of
 from ledger.aggregates.cluster import Cluster, ClusterDissolved, LeadershipEnded, MemberAdmitted
 from ledger.aggregates.season import Season
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.standings import standings
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

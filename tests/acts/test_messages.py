@@ -4,8 +4,8 @@ import pytest
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS
-from ledger.json_input import PATTERNS, in_vietnamese
-from ledger.refusals import Refused
+from ledger.kernel.json_input import PATTERNS, in_vietnamese
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import (
     DEPUTY_UNIT,
     FIRST,

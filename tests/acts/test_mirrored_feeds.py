@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from ledger.journal.journal import Receipt
+from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import FEEDS, LIMIT_MAX, feed
-from ledger.questions.standings import standings
-from ledger.refusals import Refused, Unknown
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.reporting.feeds import FEEDS, LIMIT_MAX, feed
+from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

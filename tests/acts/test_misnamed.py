@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from ledger.actors import Role
-from ledger.questions.directory import names_over_time
-from ledger.questions.reprimands import reprimands
-from ledger.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.questions.organising.directory import names_over_time
+from ledger.questions.scoring.reprimands import reprimands
 from tests.acts.conftest import (
     ADMIN,
     CITY,

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import (
     COUNCIL,
     DISTRICT,

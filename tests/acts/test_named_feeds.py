@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-from ledger.events import spellings
 from ledger.journal.journal import Receipt
-from ledger.questions.feeds import FEEDS, feed, whole_feed
-from ledger.refusals import Unknown
+from ledger.kernel.events import spellings
+from ledger.kernel.refusals import Unknown
+from ledger.questions.reporting.feeds import FEEDS, feed, whole_feed
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

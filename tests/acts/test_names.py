@@ -5,15 +5,15 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.name_register import ERASED, NameErased, NameRegister, PersonNamed
-from ledger.desk import forms
 from ledger.journal.names import StoredName
-from ledger.questions.feed_requests import FeedRequest, read_page
-from ledger.questions.feeds import FEEDS, feed
-from ledger.questions.history import event, events, history
-from ledger.questions.officials import official_called
-from ledger.questions.persons import NOBODY, names_of, seer
-from ledger.refusals import NotAllowed, Refused, Unknown
-from ledger.values import DocumentRef
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.values import DocumentRef
+from ledger.office.desk import forms
+from ledger.questions.inspecting.history import event, events, history
+from ledger.questions.organising.officials import official_called
+from ledger.questions.organising.persons import NOBODY, names_of, seer
+from ledger.questions.reporting.feed_requests import FeedRequest, read_page
+from ledger.questions.reporting.feeds import FEEDS, feed
 from tests.acts.conftest import (
     ADMIN,
     CITY,

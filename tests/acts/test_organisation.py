@@ -8,9 +8,9 @@ import pytest
 from ledger.acts.scope import cluster_of
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
-from ledger.questions.calendar import clusters_of
-from ledger.questions.standings import standings
-from ledger.refusals import Conflict, LedgerError, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed, Refused, Unknown
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import clusters_of
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import (
     ADMIN,

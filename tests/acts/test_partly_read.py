@@ -7,7 +7,7 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.acts.needed import Needed
 from ledger.acts.partly_read import refused_besides
-from ledger.json_input import faults_of_form
+from ledger.kernel.json_input import faults_of_form
 from tests.acts.conftest import HEAD, PAPER, UNITS, A, lines, member
 from tests.acts.test_refusing import SEVERAL, paths
 

@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.eligibility import Eligibility, eligibility
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.awarding.eligibility import Eligibility, eligibility
 from tests.acts.conftest import PAPER, PARTY, UNITS, A, Office
 
 B = UNITS[3]

@@ -6,7 +6,6 @@ from datetime import date
 import pytest
 
 import ledger.acts  # noqa: F401 — fills the table
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.matrix import NOTHING_TO_PUT, matrix, policy_page
 from ledger.acts.policy import TABLE, held, may_read
@@ -20,9 +19,10 @@ from ledger.aggregates.cluster import (
 )
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.season import Season, SeasonOpened
-from ledger.events import AnyRecorded
-from ledger.refusals import NotAllowed, Refused
-from ledger.values import DocumentRef
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.values import DocumentRef
 from tests.acts.conftest import (
     ADMIN,
     CITY,

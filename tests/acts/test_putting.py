@@ -7,12 +7,12 @@ from decimal import Decimal
 import pytest
 
 from ledger.acts.act import ACTIONS, Desk, put
-from ledger.acts.award_flags import on_card
+from ledger.acts.awarding.award_flags import on_card
 from ledger.acts.scope import Scope
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Mandate
-from ledger.refusals import Conflict, LedgerError, Moved, NotAllowed, Refused, Stale, Unknown
-from ledger.values import DocumentRef
+from ledger.kernel.refusals import Conflict, LedgerError, Moved, NotAllowed, Refused, Stale, Unknown
+from ledger.kernel.values import DocumentRef
 from tests.acts.conftest import (
     ADMIN,
     CITY,

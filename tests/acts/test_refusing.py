@@ -7,7 +7,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates import KINDS
-from ledger.refusals import Conflict, NotAllowed, Refused
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused
 from tests.acts.conftest import (
     ADMIN,
     CITY,

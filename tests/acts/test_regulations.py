@@ -5,12 +5,12 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.award_flags import case_of
+from ledger.acts.awarding.award_flags import case_of
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
-from ledger.questions.eligibility import eligibility
-from ledger.questions.scenario import Scenario
-from ledger.questions.what_if import what_if
-from ledger.refusals import NotAllowed, Refused, Unknown
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -6,9 +6,9 @@ import pytest
 
 from ledger.aggregates.body import Body
 from ledger.aggregates.unit import Unit
-from ledger.questions.history import history
-from ledger.questions.lineage import body_lineage, lineage, unit_lineage
-from ledger.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.questions.inspecting.history import history
+from ledger.questions.organising.lineage import body_lineage, lineage, unit_lineage
 from tests.acts.conftest import (
     ADMIN,
     CITY,

@@ -5,11 +5,11 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.questions.double_effect import double_effect
-from ledger.questions.eligibility import eligibility
-from ledger.questions.explanation import explanation
-from ledger.questions.reprimands import reprimands
-from ledger.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.scoring.double_effect import double_effect
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.reprimands import reprimands
 from tests.acts.conftest import (
     COUNCIL,
     FIRST,

@@ -5,9 +5,9 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.questions.calendar import findings_of_unit
-from ledger.questions.scenario import Scenario, WithdrawReprimand
-from ledger.questions.what_if import what_if
+from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
+from ledger.questions.supposing.what_if import what_if
+from ledger.questions.working_year.calendar import findings_of_unit
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, A, lines, member
 from tests.acts.test_reprimands import agree, apply, forward, paper, ref, reverse, told, withdraw
 

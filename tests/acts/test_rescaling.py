@@ -5,10 +5,10 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.questions.explanation import explanation
-from ledger.questions.scorecard import scorecard
-from ledger.questions.standings import standings
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import (
     COUNCIL,
     CRITERIA,

@@ -4,12 +4,12 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.directory import directory
-from ledger.questions.eligibility import eligibility
-from ledger.questions.standings import standings
-from ledger.questions.year import year
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.organising.directory import directory
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
+from ledger.questions.working_year.year import year
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, A, Office, actor
 
 OLD, NEW = "ha-dong-2024", "sau-2025-07"

@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.aggregates.conduct import Conduct
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import COUNCIL, PAPER, STANDING, UNITS, A, Office
 
 B, E = UNITS[3], UNITS[4]

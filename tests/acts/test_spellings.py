@@ -6,25 +6,25 @@ from datetime import date
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.spellings import name_given
+from ledger.acts.correcting.spellings import name_given
 from ledger.aggregates import KINDS
-from ledger.desk import papers
-from ledger.desk.choices import Choices
-from ledger.documents.drawing import WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.printing import printed
-from ledger.evidence.bundle import bundle
-from ledger.questions.body import body
-from ledger.questions.directory import names_over_time
-from ledger.questions.search import search
-from ledger.refusals import NotAllowed, Refused
-from ledger.reporting.keeping import ReportKeeper
+from ledger.audit.evidence.bundle import bundle
+from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.printing import printed
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.office.desk import papers
+from ledger.office.desk.choices import Choices
+from ledger.questions.inspecting.search import search
+from ledger.questions.organising.body import body
+from ledger.questions.organising.directory import names_over_time
 from tests.acts.conftest import CITY, FIRST, HEAD, INSPECTOR, PAPER, STANDING, A
 from tests.acts.test_evidence_bundles import ACT, MAKE, check, log, streams  # noqa: F401 — a fixture
 from tests.acts.test_misnamed import BEGUN
-from tests.documents.test_papers import texts
+from tests.exports.documents.test_papers import texts
+from tests.exports.reporting.reading import copied, fed
 from tests.regulations.test_taking_over import WARD
-from tests.reporting.reading import copied, fed
 
 JUNE = date(2024, 6, 1)
 CORRECT = "event.correct-name"

@@ -5,7 +5,7 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.refusals import LedgerError
+from ledger.kernel.refusals import LedgerError
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, A, lines, member
 
 WHY = {"criterion": "I.3", "reason": "thiếu"}

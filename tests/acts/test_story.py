@@ -6,7 +6,7 @@ from decimal import Decimal
 import pytest
 
 from ledger.aggregates.dispute import Dispute
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -1,8 +1,8 @@
 """A unit such as the Văn phòng holds an office's role without being registered as a body too."""
 
 from ledger.aggregates.body import BodyKind
-from ledger.questions.directory import bodies_of_kinds
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.organising.directory import bodies_of_kinds
 from tests.acts.conftest import ADMIN, COUNCIL, FIRST, STANDING, A, actor
 
 

@@ -15,13 +15,13 @@ from ledger.aggregates.scorecard import (
     ReviewOpened,
     ScoreVerified,
 )
-from ledger.events import AnyRecorded
-from ledger.questions.consequences import consequences
-from ledger.questions.eligibility import eligibility
-from ledger.questions.scenario import Scenario
-from ledger.questions.standings import standings
-from ledger.questions.what_if import Supposition, what_if
-from ledger.refusals import Refused, Unknown
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.scoring.standings import standings
+from ledger.questions.supposing.consequences import consequences
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import Supposition, what_if
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

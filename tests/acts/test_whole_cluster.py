@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import (
     COUNCIL,
     HEAD,

@@ -5,13 +5,13 @@ from datetime import date, timedelta
 import pytest
 
 from ledger.aggregates.year import VIET_DUTY
-from ledger.questions.calendar import (
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.questions.working_year.calendar import (
     calendar,
     findings_of_cluster,
     findings_of_season,
     findings_of_unit,
 )
-from ledger.refusals import Refused, Unknown
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

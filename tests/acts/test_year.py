@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.explanation import explanation
-from ledger.questions.history import history
-from ledger.questions.year import year
-from ledger.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.questions.inspecting.history import history
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.working_year.year import year
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

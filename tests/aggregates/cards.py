@@ -17,9 +17,9 @@ from ledger.aggregates.scorecard import (
     SelfScored,
     SelfScoreSubmitted,
 )
-from ledger.events import Event
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import Leaf
-from ledger.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "scorecard/2024/WA"

@@ -11,7 +11,6 @@ from typing import Any, get_args
 import pytest
 
 import ledger.acts  # noqa: F401 — makes every kind of stream known
-from ledger.actors import Role
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import MemberMove
 from ledger.aggregates.dispute import Ballot, Matter, Vote
@@ -27,8 +26,9 @@ from ledger.aggregates.reading_pass import PassIssued, ReadingPasses
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Adjustment, Scoring, Withdrawal
 from ledger.aggregates.unit import UnitRegistered
-from ledger.events import Chronicle, EnteredInError, Event
-from ledger.refusals import Conflict, Refused
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Chronicle, EnteredInError, Event
+from ledger.kernel.refusals import Conflict, Refused
 from ledger.rulebook.regulation import regulation
 from tests.aggregates import cards
 from tests.aggregates import test_award as award

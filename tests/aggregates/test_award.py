@@ -12,8 +12,8 @@ from ledger.aggregates.award import (
     Verdict,
     contradicts,
 )
-from ledger.events import EnteredInError
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "award/2024/WA"

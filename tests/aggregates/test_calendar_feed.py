@@ -6,7 +6,7 @@ from ledger.aggregates.calendar_feed import (
     CalendarAddressRevoked,
     CalendarFeed,
 )
-from ledger.events import Event
+from ledger.kernel.events import Event
 from tests.given import Given, given
 
 SECRET, OTHER = "s" * 43, "t" * 43

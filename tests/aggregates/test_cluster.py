@@ -15,8 +15,8 @@ from ledger.aggregates.cluster import (
     MemberAdmitted,
     MemberLeft,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 DECISION = DocumentRef(printed="1664/QĐ-UBND")

@@ -18,10 +18,10 @@ from ledger.aggregates.complaint import (
     Matter,
     SecondComplaintReceived,
 )
-from ledger.events import EnteredInError
-from ledger.refusals import Refused
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.complaints import Course
-from ledger.values import DocumentRef
 from tests.given import at, given, recorded
 
 STREAM = "complaint/2024/KN1"

@@ -24,8 +24,8 @@ from ledger.aggregates.conduct import (
     ShortcomingWithdrawn,
     counting,
 )
-from ledger.events import EnteredInError
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "conduct/2024/WA"

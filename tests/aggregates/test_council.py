@@ -6,7 +6,7 @@ from ledger.aggregates.council import (
     StandingBodyEnded,
     StandingBodyNamed,
 )
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 PAPER = DocumentRef(printed="QĐ 12/QĐ-UBND")

@@ -10,12 +10,12 @@ from ledger.aggregates.criteria import (
     Criterion,
     CriterionMarkedNotApplicable,
 )
-from ledger.events import Event
-from ledger.refusals import Refused
+from ledger.kernel.events import Event
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import regulation
 from ledger.rulebook.scale import Rescaling
-from ledger.values import DocumentRef
 from tests.given import Given, given
 
 REGULATION = regulation()

@@ -20,8 +20,8 @@ from ledger.aggregates.dispute import (
     OpinionReserved,
     PositionStated,
 )
-from ledger.events import EnteredInError
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "dispute/2024/D1"

@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.given import given
 
 PAPER = DocumentRef(printed="Báo cáo 7/BC-TCKH")

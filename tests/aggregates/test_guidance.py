@@ -11,7 +11,7 @@ from ledger.aggregates.guidance import (
     Quota,
     QuotaTieDecided,
 )
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "guidance/2024"

@@ -3,9 +3,9 @@
 import pytest
 
 from ledger.aggregates.log import STREAM, AppKeyReplaced, Behind, Log, Seen
-from ledger.events import EnteredInError
-from ledger.signing.keys import AppKey, SigningKey
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
+from ledger.proofs.signing.keys import AppKey, SigningKey
 from tests.given import given
 
 PAPER = DocumentRef(printed="Quyết định 05/QĐ-VP")

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.aggregates.matter import MatterConcluded, MatterOpened, Matters
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.given import given
 
 STREAM = "matter/2025/WA"

@@ -10,8 +10,8 @@ from ledger.aggregates.meeting import (
     MeetingKind,
     MeetingProposed,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 MINUTES = DocumentRef(printed="05/BB-CTĐ")

@@ -18,8 +18,8 @@ from ledger.aggregates.meeting import (
     MeetingProposed,
     UnitDelegates,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 UNITS = ("PX01", "PX02", "PX03", "PX04")

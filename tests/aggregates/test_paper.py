@@ -11,7 +11,7 @@ from ledger.aggregates.paper import (
     PaperRegister,
     same_paper,
 )
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.given import given
 
 STREAM = "paper/2024"

@@ -8,8 +8,8 @@ from ledger.aggregates.party_organisation import (
     UnitCoverageEnded,
     UnitCovered,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 CERTIFICATE = DocumentRef(printed="05-CV/QU")

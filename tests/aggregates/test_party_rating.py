@@ -12,8 +12,8 @@ from ledger.aggregates.party_rating import (
     PartyRatingRecorded,
     PartyRatingRevised,
 )
-from ledger.events import EnteredInError
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "party-rating/2024/DBP-WA"

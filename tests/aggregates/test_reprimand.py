@@ -12,8 +12,8 @@ from ledger.aggregates.reprimand import (
     ReprimandDocumentWithdrawn,
     duplicates,
 )
-from ledger.events import EnteredInError
-from ledger.values import DocumentRef
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import DocumentRef
 from tests.given import given, recorded
 
 STREAM = "reprimand/2024/2024-11"

@@ -11,7 +11,7 @@ from ledger.aggregates.scorecard import (
     ReprimandReversed,
     Withdrawal,
 )
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
 from tests.aggregates.cards import (
     AGREED,
     APPLIED,

@@ -2,9 +2,9 @@ from datetime import date
 
 import pytest
 
-from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding, RoleEnded, RoleGranted
-from ledger.events import Event
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
 from tests.given import Given, given
 
 GRANTED = RoleGranted(body="VP", role=Role.OFFICE, from_day=date(2024, 1, 1))

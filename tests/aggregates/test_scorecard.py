@@ -21,7 +21,7 @@ from ledger.aggregates.scorecard import (
     SelfScored,
     SelfScoreMissing,
 )
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from ledger.rulebook.leaf import Leaf
 from tests.aggregates.cards import (
     AGREED,

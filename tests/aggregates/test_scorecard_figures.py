@@ -22,7 +22,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreMissing,
 )
-from ledger.events import EnteredInError, Event
+from ledger.kernel.events import EnteredInError, Event
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import Rescaling
 from tests.aggregates.cards import (

@@ -9,8 +9,8 @@ from ledger.aggregates.season import (
     SeasonClosed,
     SeasonOpened,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 DIGEST = "a" * 64

@@ -20,8 +20,8 @@ from ledger.aggregates.unit import (
     UnitRegistered,
     UnitRenamed,
 )
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
-from ledger.values import DocumentRef
 from tests.given import given
 
 PAPER = DocumentRef(printed="NQ 1656/NQ-UBTVQH15")

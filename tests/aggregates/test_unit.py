@@ -10,8 +10,8 @@ from ledger.aggregates.unit import (
     UnitRegistered,
     UnitRenamed,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 PAPER = DocumentRef(printed="NQ 1656/NQ-UBTVQH15")

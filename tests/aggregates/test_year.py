@@ -19,8 +19,8 @@ from ledger.aggregates.year import (
     Reminded,
     ReportSubmitted,
 )
-from ledger.events import Event
-from ledger.values import DocumentRef
+from ledger.kernel.events import Event
+from ledger.kernel.values import DocumentRef
 from tests.given import Given, given
 
 UNITS = ("PX01", "PX02", "PX03")

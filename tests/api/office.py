@@ -14,7 +14,6 @@ from api.sign_in.demo_issuer import DemoIssuer
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer
-from ledger.actors import Actor, Role
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
@@ -23,9 +22,10 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.rulebook.regulation import regulation
-from ledger.values import DocumentRef
 from tests.conftest import Stand
 
 AUDIENCE = "thidua-ledger"

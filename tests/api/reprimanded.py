@@ -2,10 +2,10 @@
 
 from datetime import date
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocument
 from ledger.journal.mapper import Mandate
-from ledger.values import DocumentRef
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import DocumentRef
 from tests.api.office import CARD, HEAD, Web
 
 DOUBLE = "/v1/seasons/2024/units/PX03/double-effect?batch=2024-11&document=VB1"

@@ -6,15 +6,15 @@ import psycopg
 import pytest
 
 from api.sign_in.tokens import Issuer
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, PRIVATE
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.fields import fields_with
+from ledger.audit.verification import check_ledger
 from ledger.journal.accounts import all_accounts
 from ledger.journal.erasure import reapply
 from ledger.journal.mapper import Mandate
-from ledger.questions.accounts import person_behind
-from ledger.verification import check_ledger
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.fields import fields_with
+from ledger.questions.organising.accounts import person_behind
 from tests.api.office import AUDIENCE, FIRST
 from tests.api.test_identity import ISSUER, KEY, NOW, Fixed, token
 from tests.opening import KEY as KEY_OF_APP

@@ -2,9 +2,9 @@
 
 from datetime import timedelta
 
-from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Role
 from tests.api.office import FIRST, TODAY, UNIT
 from tests.api.test_calendars import FEED, issue
 from tests.sign_in.conftest import ADMIN

@@ -7,13 +7,13 @@ from hashlib import sha256
 import icalendar
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.cluster import Cluster
-from ledger.bootstrap import rebuild
 from ledger.journal.mapper import Mandate
-from ledger.questions.calendar import calendar
-from ledger.questions.ics_feed import ics, ledger_mark
-from ledger.values import VIETNAM
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import VIETNAM
+from ledger.operations.bootstrap import rebuild
+from ledger.questions.working_year.calendar import calendar
+from ledger.questions.working_year.ics_feed import ics, ledger_mark
 from tests.api.office import HEAD, PAPER, TODAY, UNIT
 
 CLUSTER = "/v1/seasons/2024/clusters/C1"

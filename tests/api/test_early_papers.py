@@ -2,7 +2,7 @@
 
 from starlette.testclient import TestClient
 
-from ledger.documents.kinds import PaperKind
+from ledger.exports.documents.kinds import PaperKind
 
 
 def test_no_paper_exists_before_its_office_did(review):

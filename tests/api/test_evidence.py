@@ -4,11 +4,11 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.app import create_app
-from api.pages.proving import SENT_BYTES
-from ledger.evidence.single import single_file
-from ledger.evidence.verifier import VerifierInput, check_bundle
+from api.pages.inspecting.proving import SENT_BYTES
+from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from tests.api.test_acts import problem
-from tests.evidence.published import Log
+from tests.audit.evidence.published import Log
 
 BUNDLES = "/v1/evidence-bundles"
 INSPECTOR = "p-thanhtra:TT:INSPECTOR"

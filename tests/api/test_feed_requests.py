@@ -8,9 +8,9 @@ import json
 import pytest
 from jsonschema import Draft202012Validator
 
-from api.feeds import IGNORED, LENIENT, RESUME
-from ledger.questions.feed_files import FeedFormat, text_of
-from ledger.questions.feed_requests import SERVED
+from api.routes.feeds import IGNORED, LENIENT, RESUME
+from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.questions.reporting.feed_requests import SERVED
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
 

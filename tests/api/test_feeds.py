@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from ledger.questions.feeds import FEEDS
+from ledger.questions.reporting.feeds import FEEDS
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
 

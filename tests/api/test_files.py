@@ -5,7 +5,7 @@ from hashlib import sha256
 
 import pytest
 
-from api.files import FILE_BYTES, KINDS
+from api.routes.files import FILE_BYTES, KINDS
 from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
 from tests.api.test_acts import problem
 

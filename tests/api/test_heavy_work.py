@@ -12,16 +12,21 @@ from api.problems import NotServed
 from tests.pages.conftest import application
 
 HEAVY = {
-    "workbooks": {"of_season", "of_cluster", "form_of_unit"},
-    "papers": {"draft", "issue", "folder"},
-    "evidence": {"fetched"},
-    "pages.results": {"results_as_workbook", "cluster_as_workbook"},
-    "pages.event_list": {"events_as_workbook", "events_as_csv"},
-    "pages.proving": {"check"},
-    "desk.case_reports": {"report_pdf", "report_docx", "record_bundles", "report_archive"},
-    "desk.papers": {"folder", "draft", "go_on"},
-    "desk.season_files": {"take", "show", "marked", "record"},
-    "desk.unit_list": {"take", "template", "show", "record"},
+    "routes.workbooks": {"of_season", "of_cluster", "form_of_unit"},
+    "routes.papers": {"draft", "issue", "folder"},
+    "routes.evidence": {"fetched"},
+    "pages.scoring.results": {"results_as_workbook", "cluster_as_workbook"},
+    "pages.inspecting.event_list": {"events_as_workbook", "events_as_csv"},
+    "pages.inspecting.proving": {"check"},
+    "desk.inspecting.case_reports": {
+        "report_pdf",
+        "report_docx",
+        "record_bundles",
+        "report_archive",
+    },
+    "desk.working_year.papers": {"folder", "draft", "go_on"},
+    "desk.organising.season_files": {"take", "show", "marked", "record"},
+    "desk.organising.unit_list": {"take", "template", "show", "record"},
     "desk.office_files": {"take", "show", "go_on", "marked"},
 }
 
@@ -38,8 +43,8 @@ def test_routes_that_make_or_read_files_or_hash_passwords_wait_for_a_turn_and_ac
     assert [name for name in heavy if queues[name] is not FILES] == []
     assert queues["api.sign_in.passwords.sign_in"] is PASSWORDS
     assert queues["api.sign_in.unsent.hold"] is heavy_work.LARGE_BODIES
-    acts = [name for name, queue in queues.items() if name.startswith("api.acts.") and queue]
-    assert acts == ["api.acts.evidence-bundle.make"]
+    acts = [name for name, queue in queues.items() if name.startswith("api.routes.acts.") and queue]
+    assert acts == ["api.routes.acts.evidence-bundle.make"]
 
 
 def test_whoever_has_waited_too_long_for_a_turn_is_told_to_come_again(monkeypatch):

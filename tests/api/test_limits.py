@@ -5,8 +5,8 @@ import json
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.assessments import assess_input
-from ledger.json_input import FaultyInput, judged, long_lists
+from ledger.kernel.json_input import FaultyInput, judged, long_lists
+from ledger.rulebook.assessments import assess_input
 from tests.api.office import CARD, LINES, UNIT
 
 CASE = {"points": "900.00", "requested": "CITY_FLAG"}

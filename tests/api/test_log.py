@@ -3,14 +3,14 @@
 import pytest
 
 from ledger.log.view import LogView
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note
-from ledger.merkle.proof_text import TlogProof
-from ledger.merkle.proofs import verify_consistency
-from ledger.merkle.reading import bytes_of
-from ledger.merkle.tiles import unpack_entries
-from ledger.merkle.tree import leaf_hash, leaf_hashes, root_of
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.proof_text import TlogProof
+from ledger.proofs.merkle.proofs import verify_consistency
+from ledger.proofs.merkle.reading import bytes_of
+from ledger.proofs.merkle.tiles import unpack_entries
+from ledger.proofs.merkle.tree import leaf_hash, leaf_hashes, root_of
+from ledger.proofs.signing.signatures import verify
 from tests.api.office import CARD, DEPUTY, HEAD, LINES, UNIT
 from tests.log.made import ORIGIN, Made
 
@@ -148,7 +148,7 @@ def test_an_explanation_says_how_far_it_is_proven(web, made):
 
 
 def test_an_act_may_wait_for_its_witnesses(web, made, monkeypatch):
-    monkeypatch.setattr("api.acts.WAIT_SECONDS", 0.2)
+    monkeypatch.setattr("api.routes.acts.WAIT_SECONDS", 0.2)
     late = web.post(f"{CARD}/submissions?wait=witnessed", {"lines": LINES}, UNIT)
     assert late.status_code == 201
     assert late.json()["proof"]["state"] == "RECORDED"

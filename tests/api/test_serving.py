@@ -21,9 +21,9 @@ from api.connections import AT_ONCE, Accepting
 from api.main import CannotServe, address_of, believed, demo_token, listening, serve
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonOpened
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import KeyUnusable, keyring, make_keys, refuse_lost
-from ledger.events import Chronicle
 from ledger.journal.mapper import Mandate
+from ledger.kernel.events import Chronicle
+from ledger.operations.bootstrap import KeyUnusable, keyring, make_keys, refuse_lost
 from ledger.settings import Settings
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.given import SOMEBODY

@@ -8,9 +8,9 @@ import tracemalloc
 import psycopg
 import pytest
 
-from ledger import bootstrap
-from ledger.questions import feed_files
-from ledger.questions.feeds import whole_feed
+from ledger.operations import bootstrap
+from ledger.questions.reporting import feed_files
+from ledger.questions.reporting.feeds import whole_feed
 from ledger.settings import Settings
 from tests.api.office import Web
 from tests.api.test_acts import problem
@@ -124,7 +124,7 @@ def test_a_fault_on_the_way_is_an_error_and_never_half_a_file(season, monkeypatc
         yield "season,unit\r\n"
         raise psycopg.OperationalError("the connection is gone")
 
-    monkeypatch.setattr("api.feeds.text_of", broken)
+    monkeypatch.setattr("api.routes.feeds.text_of", broken)
     problem(asked(season, "?format=csv"), 503, "unavailable")
 
 

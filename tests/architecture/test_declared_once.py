@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from ledger import desk
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import TABLE
 from ledger.aggregates import KINDS
-from ledger.events import TOPICS
-from ledger.evidence.single import single_file
+from ledger.audit.evidence.single import single_file
+from ledger.kernel.events import TOPICS
+from ledger.office import desk
 
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted(path for top in ("ledger", "api") for path in (ROOT / top).rglob("*.py"))

@@ -3,11 +3,11 @@
 import pytest
 from pydantic import BaseModel
 
-from api.desk.fields import plain, variants
-from api.desk.subjects import subject_of
+from api.desk.forms.fields import plain, variants
+from api.desk.forms.subjects import subject_of
 from ledger.acts.act import ACTIONS
-from ledger.fields import NEW_CODE, marks_of, names_something, words_of
-from ledger.values import Code
+from ledger.kernel.fields import NEW_CODE, marks_of, names_something, words_of
+from ledger.kernel.values import Code
 
 TYPED = {
     "criteria.code", "criteria.parent",  # the table's own numbering, as on paper
@@ -39,4 +39,4 @@ def test_every_field_of_an_act_has_words_and_no_code_is_typed_that_could_be_chos
 
 @pytest.mark.parametrize("act", ACTIONS)
 def test_every_act_is_under_a_subject_where_officials_look_for_it(act):
-    assert subject_of(act), "add it in api/desk/subjects.py"
+    assert subject_of(act), "add it in api/desk/forms/subjects.py"

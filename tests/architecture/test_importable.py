@@ -10,8 +10,8 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year.events import Reminded
+from ledger.compat.old_names import NAMES
 from ledger.journal.journal import Act
-from ledger.old_names import NAMES
 from tests.journal.putting import UNDER, rename
 
 LISTED = [

@@ -1,7 +1,7 @@
 """Programs written against the release of format 2 (f846f1f) find everything that it offered.
 
 `promised_f846f1f.txt.xz` is what `promised.py` printed for that release; it is never made anew. A
-name that moves gets a line in `ledger/old_names.txt`. New parameters and fields are optional.
+name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
 """
 
 # ruff: noqa: ARG005 — only the signatures of the sample functions count
@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from ledger.old_names import NAMES
+from ledger.compat.old_names import NAMES, new_place
 from tests.architecture import promised
 
 KEPT = Path(__file__).with_name("promised_f846f1f.txt.xz")
@@ -50,7 +50,7 @@ def imported(place: str, then: set[str]) -> set[str] | None:
     except (ImportError, AttributeError):
         return None
     now = promised.words_of(found)
-    for old, new in NAMES.get(module, {}).items():
+    for old, new in NAMES.get(new_place(module), {}).items():
         if old.startswith(f"{path}("):
             was, is_now = (name.removesuffix(")").partition("(")[2] for name in (old, new))
             if was in map(_bare, then):

@@ -12,8 +12,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.policy import TABLE
 from ledger.aggregates import KINDS
 from ledger.aggregates.award import Procedure
-from ledger.events import TOPICS, Chronicle
 from ledger.journal.mapper import UPCASTERS
+from ledger.kernel.events import TOPICS, Chronicle
 from tests.aggregates.test_all_faults import ALL, ALONE, events_in
 from tests.golden import samples
 from tests.season.not_played import NOT_PLAYED

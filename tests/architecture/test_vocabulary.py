@@ -7,15 +7,15 @@ from typing import get_args
 
 import pytest
 
-from ledger.actors import Role
 from ledger.aggregates import KINDS, complaint, dispute
 from ledger.aggregates.criteria import LeafType, RewardedFact, Treatment
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.party_rating import Status
 from ledger.aggregates.scorecard import figures as scorecard_figures
 from ledger.aggregates.year import Adoptable, ModelKind, OpinionOn, Period, Recipient
+from ledger.kernel.actors import Role
+from ledger.kernel.terms import Conflict
 from ledger.rulebook import complaints, eligibility, regulation, sessions
-from ledger.terms import Conflict
 
 ROOT = Path(__file__).parents[2]
 WORDS = (ROOT / "docs" / "programmer" / "vocabulary.md").read_text("utf-8")

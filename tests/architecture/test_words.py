@@ -9,11 +9,11 @@ from pydantic import BaseModel
 
 import ledger.acts  # noqa: F401 — makes every act and every topic known
 from ledger.acts.act import ACTIONS
-from ledger.assessments import AssessmentRequest
-from ledger.code_names import names_of
-from ledger.events import TOPICS
-from ledger.fields import example_of, words_of
-from ledger.questions.scenario import Scenario
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import TOPICS
+from ledger.kernel.fields import example_of, words_of
+from ledger.questions.supposing.scenario import Scenario
+from ledger.rulebook.assessments import AssessmentRequest
 
 
 def models_in(hint):

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import psycopg
 
-from ledger.bootstrap import rebuild
+from ledger.audit.verification import VerificationResult
 from ledger.journal.entries import ChainEnd
 from ledger.journal.mapper import Stored, canonical
 from ledger.log.alarm import Alarm
@@ -23,20 +23,20 @@ from ledger.log.serving import witness_app
 from ledger.log.signer import Signer
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.policy import Policy
-from ledger.merkle.reading import base64_of
-from ledger.signing.entry import committed
-from ledger.signing.keys import SigningKey
-from ledger.signing.promises import PromiseReader, Promises
-from ledger.signing.signatures import verify
-from ledger.verification import VerificationResult
+from ledger.operations.bootstrap import rebuild
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.promises import PromiseReader, Promises
+from ledger.proofs.signing.signatures import verify
+from tests.audit.verification.lived import verified
 from tests.conftest import Stand
 from tests.log.logged import LOG, TRUST, Logged, as_superuser
 from tests.log.test_integrator import resigned
 from tests.log.trees import served
 from tests.opening import ENTRIES, KEY, open_ledger
-from tests.verification.lived import verified
 
 EVENTS = 120
 NAMES = ("thanh-tra", "to-chuc", "van-phong")

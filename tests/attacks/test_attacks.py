@@ -11,20 +11,20 @@ from datetime import timedelta
 import psycopg
 import pytest
 
-from ledger.durable import replace
+from ledger.kernel.durable import replace
 from ledger.log.publisher import Publisher
 from ledger.log.signer import SignerRefuses, SignRequest
 from ledger.log.witness import Witness
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note, sign
-from ledger.merkle.policy import Policy
-from ledger.merkle.reading import NoteError
-from ledger.merkle.tree import leaf_hash
-from ledger.merkle.witnessing import AddCheckpoint
-from ledger.signing.entry import instant
-from ledger.signing.keys import AppKey
-from ledger.signing.promises import PromisesLost
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note, sign
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.reading import NoteError
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.merkle.witnessing import AddCheckpoint
+from ledger.proofs.signing.entry import instant
+from ledger.proofs.signing.keys import AppKey
+from ledger.proofs.signing.promises import PromisesLost
+from ledger.proofs.signing.signatures import verify
 from tests.attacks.scene import EVENTS, WITNESSES, now, roll_back, told
 from tests.log.logged import LOG
 from tests.log.test_integrator import resigned

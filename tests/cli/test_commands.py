@@ -7,8 +7,8 @@ from types import SimpleNamespace
 import pytest
 
 from ledger.aggregates.season import RegulationAdopted, Season
-from ledger.events import Chronicle
 from ledger.journal.mapper import Mandate
+from ledger.kernel.events import Chronicle
 from tests.api.office import ADJUSTED, CARD, DEPUTY, HEAD, LINES, UNIT
 from tests.given import A_DAY, SOMEBODY
 from tests.plain import codes_in

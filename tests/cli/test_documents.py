@@ -1,6 +1,6 @@
 """Papers written to files by commands, as the pages offer them."""
 
-from ledger.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpacked
 
 
 def test_a_draft_is_written_to_a_file(thidua, review, tmp_path):

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.evidence.published import Log
+from tests.audit.evidence.published import Log
 
 WHO = ("--as", "p-thanhtra:TT:INSPECTOR")
 WHY = ("--reason", "thanh tra theo kế hoạch")

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from ledger import durable
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.cli import evidence
-from ledger.evidence.verifier import VerifierInput, check_bundle
 from ledger.journal.recorder import LedgerRecorder
+from ledger.kernel import durable
 from ledger.log.view import LogView
-from ledger.questions.proof import awaited
-from ledger.signing.promises import Promises, every_promise
+from ledger.proofs.signing.promises import Promises, every_promise
+from ledger.questions.inspecting.proof import awaited
 from tests.faults import fails, faulty, killed
 from tests.journal.wire import wire
 from tests.log.logged import Logged

@@ -16,8 +16,8 @@ from ledger.aggregates.unit import Unit
 from ledger.cli.opening import opened
 from ledger.log.running import Running
 from ledger.log.serving import witness_app
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.signing.keys import SigningKey
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.signing.keys import SigningKey
 from tests import server
 from tests.api.office import TODAY, Web
 from tests.conftest import Stand

@@ -5,8 +5,8 @@ import sys
 import pytest
 
 from ledger import cli
-from ledger.merkle.keys import VerifierKey
-from ledger.signing.keys import Keyring
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.signing.keys import Keyring
 
 
 @pytest.fixture

@@ -6,8 +6,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from ledger import cli, health
-from ledger.signing.promises import Promises
+from ledger import cli
+from ledger.operations import health
+from ledger.proofs.signing.promises import Promises
 
 FULL = SimpleNamespace(f_bavail=0, f_blocks=1000, f_frsize=4096, f_files=10, f_favail=10)
 

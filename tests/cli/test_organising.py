@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
+from ledger.kernel.actors import Actor, Role
 
 PAPER = {"printed": "NQ 1656/NQ-UBTVQH15"}
 STANDING = Actor(person="p-thuongtruc", body="TT", role=Role.STANDING_BODY)

@@ -3,7 +3,7 @@
 import json
 from hashlib import sha256
 
-from api.pages.facts import rows
+from api.pages.inspecting.facts import rows
 from ledger.rulebook.regulation import regulation
 from tests.regulations.ward import WARD
 

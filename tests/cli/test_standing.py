@@ -17,15 +17,15 @@ from ledger.log.beginning import first_policy, witness_file
 from ledger.log.signer import RemoteSigner
 from ledger.log.view import LogView
 from ledger.log.web import below, sent
-from ledger.merkle.note import Note, open_note, signed_with
-from ledger.merkle.policy import Policy
-from ledger.merkle.witnessing import checkpoint_path, read_signatures
-from ledger.signing.keys import Keyring, SigningKey
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.note import Note, open_note, signed_with
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.witnessing import checkpoint_path, read_signatures
+from ledger.proofs.signing.keys import Keyring, SigningKey
+from ledger.proofs.signing.signatures import verify
 from tests.log.logged import Logged, roll_back
 from tests.log.trees import LOG, ORIGIN, Tree
-from tests.merkle.test_notes import ML_DSA
 from tests.opening import KEY
+from tests.proofs.merkle.test_notes import ML_DSA
 
 TREE = Tree(300)
 

@@ -5,16 +5,23 @@ import shutil
 
 import pytest
 
-from ledger import successor_log
-from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.bootstrap import keyring, log_directory, log_view, open_log, own_signer, rebuild
+from ledger.kernel.actors import Role
 from ledger.log.alarm import Alarm
 from ledger.log.restored import Restored, mark
 from ledger.log.serving import signer_app, witness_app
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
-from ledger.questions.proof import log_state_view
+from ledger.operations import successor_log
+from ledger.operations.bootstrap import (
+    keyring,
+    log_directory,
+    log_view,
+    open_log,
+    own_signer,
+    rebuild,
+)
+from ledger.questions.inspecting.proof import log_state_view
 from ledger.settings import Settings
 from tests.api.office import FIRST
 from tests.cli.test_guard import put, restored, witnessed_at, written  # noqa: F401 — fixtures

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from ledger.verification import streams
+from ledger.audit.verification import streams
 from tests.log.logged import as_superuser
 
 

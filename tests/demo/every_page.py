@@ -12,9 +12,9 @@ from starlette.testclient import TestClient
 from ledger.acts.act import ACTIONS
 from ledger.demo.persons import ADMIN, OF_OFFICES, OF_UNITS, Person
 from ledger.demo.places import ALL, STORY
-from ledger.fields import example_of
-from ledger.questions.directory import directory
-from tests.desk.test_fields import typed
+from ledger.kernel.fields import example_of
+from ledger.questions.organising.directory import directory
+from tests.office.desk.test_fields import typed
 from tests.pages.conftest import HTML
 from tests.pages.reading import Node, Read
 

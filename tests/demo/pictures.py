@@ -7,7 +7,7 @@ from datetime import date
 
 import pytest
 
-from api.pages.guide import CHAPTERS
+from api.pages.starting.guide import CHAPTERS
 from tests.demo.stopping import season_until
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.test_browser import CHROMIUM

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.award import Award
-from ledger.questions.turns import turns
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.working_year.turns import turns
 from tests.pages.axe import violations
 from tests.pages.clicks import BOARD, follow
 

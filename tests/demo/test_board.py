@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from ledger.actors import Actor, Role
-from ledger.questions.awaited_scores import cards_in, stages_in
-from ledger.questions.board import ACTS, board
-from ledger.questions.calendar import calendar, calendars, clusters_of
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.scoring.awaited_scores import cards_in, stages_in
+from ledger.questions.working_year.board import ACTS, board
+from ledger.questions.working_year.calendar import calendar, calendars, clusters_of
 from tests.demo.test_seeding import demo  # noqa: F401 — the fixture
 
 pytestmark = pytest.mark.slow

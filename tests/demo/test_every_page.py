@@ -5,9 +5,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from ledger.case_files import cases, pinning, questioning, remarks
 from ledger.demo.persons import INSPECTOR
 from ledger.demo.places import RUNNING, STORY
+from ledger.office.case_files import cases, pinning, questioning, remarks
 from tests.demo.every_page import Seen, every_page
 from tests.demo.whole import demo_application, whole_demo
 from tests.demo.wording import Proofreader, passages

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.guide import CHAPTERS
+from api.pages.starting.guide import CHAPTERS
 from tests.demo.stopping import season_until
 from tests.pages.conftest import HTML, Visit, application
 from tests.pages.reading import Node, Read

@@ -7,9 +7,9 @@ import openpyxl
 import pytest
 
 from ledger.aggregates.scorecard import ResultNotified
-from ledger.events import standing
+from ledger.kernel.events import standing
+from ledger.kernel.values import viet
 from ledger.questions.answer import documents_of
-from ledger.values import viet
 from tests.demo.test_pages import inspector  # noqa: F401 — the fixture
 from tests.demo.test_seeding import demo  # noqa: F401 — likewise
 from tests.pages.test_event_list import listed, moves, pages_from, rows_from

@@ -15,17 +15,17 @@ from ledger.demo.office_hours import RECORDED_LATE, office_time
 from ledger.demo.persons import CLERK, FEED, INSPECTOR, OF_OFFICES, lead, member
 from ledger.demo.places import COUNCIL, RUNNING
 from ledger.demo.steps import RUNNING_STEPS, STEPS, DemoSeeder
+from ledger.kernel.values import VIETNAM, viet_moment
 from ledger.log.view import LogView
-from ledger.questions.board import board
-from ledger.questions.eligibility import eligibility
-from ledger.questions.like_cases import like_cases
-from ledger.questions.present_roles import at_work
-from ledger.questions.proof import proof_view
-from ledger.questions.turns import turns
+from ledger.proofs.signing.signatures import verify
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.disagreements.like_cases import like_cases
+from ledger.questions.inspecting.proof import proof_view
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.working_year.board import board
+from ledger.questions.working_year.turns import turns
 from ledger.rulebook.deadlines import due_in_season
 from ledger.rulebook.regulation import from_text
-from ledger.signing.signatures import verify
-from ledger.values import VIETNAM, viet_moment
 from tests import server
 from tests.demo.whole import whole_demo
 from tests.log.made import Made

@@ -15,19 +15,19 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.demo import DemoSummary, seed, seed_state, summary
 from ledger.ledger import Ledger
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import (
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import (
     calendar,
     calendars,
     clusters_of,
     findings_of_cluster,
 )
-from ledger.questions.eligibility import eligibility
-from ledger.questions.explanation import explanation
-from ledger.questions.findings import READING
-from ledger.questions.reprimands import reprimands
-from ledger.questions.standings import standings
-from ledger.questions.year import year
+from ledger.questions.working_year.findings import READING
+from ledger.questions.working_year.year import year
 from tests import server
 from tests.opening import check_ledger, open_ledger
 
@@ -90,7 +90,9 @@ def test_it_is_told_to_its_end_and_sound(demo):
 
 
 def test_its_read_models_have_the_checksums_of_their_events(demo, monkeypatch):
-    monkeypatch.delattr("ledger.verification.streams.fold_spans")  # needed only if one differs
+    monkeypatch.delattr(
+        "ledger.audit.verification.streams.fold_spans"
+    )  # needed only if one differs
     assert check_ledger(demo.owner) == []
 
 

@@ -9,10 +9,10 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.rendering import ENVIRONMENT
-from ledger.questions.event_list import Wanted, whole_list
-from ledger.signals.catalogue import FINDERS
-from ledger.signals.query import signals
-from ledger.signals.view import SignalKind
+from ledger.audit.signals.catalogue import FINDERS
+from ledger.audit.signals.query import signals
+from ledger.audit.signals.view import SignalKind
+from ledger.questions.inspecting.event_list import Wanted, whole_list
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import Visit
 from tests.pages.test_event_list import listed, pages_from

@@ -6,8 +6,8 @@ import docx
 import pytest
 
 from ledger.demo.places import RUNNING
-from ledger.questions.explanation import explanation
-from ledger.values import viet
+from ledger.kernel.values import viet
+from ledger.questions.scoring.explanation import explanation
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.axe import violations
 from tests.pages.clicks import follow

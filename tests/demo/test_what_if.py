@@ -4,10 +4,10 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.questions.eligibility import eligibility
-from ledger.questions.scenario import Scenario
-from ledger.questions.what_if import what_if
-from ledger.refusals import Refused, Unknown
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from tests.demo.test_seeding import demo  # noqa: F401 — the fixture
 
 pytestmark = pytest.mark.slow

@@ -5,10 +5,10 @@ import unicodedata
 from collections.abc import Iterator
 
 from ledger.acts.act import ACTIONS
-from ledger.code_names import every_name
-from ledger.events import TOPICS
+from ledger.kernel.code_names import every_name
+from ledger.kernel.events import TOPICS
 from ledger.ledger import Ledger
-from ledger.questions.directory import names_now, people
+from ledger.questions.organising.directory import names_now, people
 from tests.pages.reading import Node
 
 _INLINE = {"a", "abbr", "b", "cite", "code", "em", "i", "kbd", "q", "s", "strong", "time"}

@@ -15,7 +15,7 @@ import httpx2
 import psycopg
 import yaml
 
-from ledger.journal.programs import Programs, account_for
+from ledger.journal.server.programs import Programs, account_for
 from tests.failover.machine import Machine
 from tests.server import CLONE
 

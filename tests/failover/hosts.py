@@ -15,8 +15,8 @@ from typing import NamedTuple
 import httpx2
 
 from api.sign_in.demo_issuer import demo_issuer
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.note import Note
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note
 from tests.failover.cluster import ENVIRONMENT, PATIENCE_SECONDS, until
 from tests.failover.machine import Machine
 from tests.server import CLONE

@@ -14,12 +14,12 @@ import psycopg
 import pytest
 
 from api.main import MEND_FIRST
-from ledger.merkle.policy import Policy
-from ledger.merkle.proof_text import TlogProof
-from ledger.merkle.proofs import verify_consistency
-from ledger.merkle.reading import bytes_of
-from ledger.merkle.tree import leaf_hash
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.proof_text import TlogProof
+from ledger.proofs.merkle.proofs import verify_consistency
+from ledger.proofs.merkle.reading import bytes_of
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.signatures import verify
 from tests.failover.cluster import INSTALLED, Cluster, cluster, free_ports, until
 from tests.failover.hosts import END, GRANT, Clients, Host, two_hosts, watching
 from tests.server import place

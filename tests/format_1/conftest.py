@@ -17,8 +17,8 @@ import psycopg
 import pytest
 
 from ledger import cli
-from ledger.backup.files import unpack
-from ledger.bootstrap import prepare
+from ledger.operations.backup.files import unpack
+from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server
 

@@ -3,7 +3,7 @@
 import lzma
 import tarfile
 
-from ledger.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from tests.format_1.conftest import HERE
 
 

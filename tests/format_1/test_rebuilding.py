@@ -8,9 +8,9 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.app import create_app
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.bootstrap import keyring, log_view, open_ledger, prepare, rebuild
+from ledger.kernel.actors import Actor, Role
+from ledger.operations.bootstrap import keyring, log_view, open_ledger, prepare, rebuild
 from ledger.settings import Settings
 from tests.api.office import People
 from tests.format_1.test_opening import HEAD

@@ -11,10 +11,10 @@ from fastapi.testclient import TestClient
 from api.app import create_app
 from ledger import cli
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import keyring, open_ledger
+from ledger.operations.bootstrap import keyring, open_ledger
+from ledger.proofs.signing.entry import Entry
+from ledger.proofs.signing.keys import AppKey, Keyring
 from ledger.settings import Settings
-from ledger.signing.entry import Entry
-from ledger.signing.keys import AppKey, Keyring
 from tests.api.office import People
 from tests.journal.putting import UNDER, rename
 

@@ -20,14 +20,15 @@ import psycopg
 import pytest
 from starlette.testclient import TestClient
 
-from ledger import bootstrap, cli
+from ledger import cli
 from ledger.backup.files import unpack
-from ledger.desk import sessions
+from ledger.office.desk import sessions
+from ledger.operations import bootstrap
 from ledger.settings import Settings
 from tests import server
-from tests.backup.conftest import elsewhere, log_round, thidua  # noqa: F401 — fixtures
-from tests.desk.test_recording import Browser
 from tests.format_1.conftest import Stored
+from tests.office.desk.test_recording import Browser
+from tests.operations.backup.conftest import elsewhere, log_round, thidua  # noqa: F401 — fixtures
 from tests.pages.conftest import application
 
 HERE = Path(__file__).parent

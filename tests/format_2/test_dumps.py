@@ -6,10 +6,10 @@ import psycopg
 import pytest
 from psycopg.sql import SQL, Identifier
 
-from ledger.backup.tables import SCHEMAS
-from tests.backup.conftest import answer
-from tests.backup.test_dump import dumped
+from ledger.operations.backup.tables import SCHEMAS
 from tests.format_2.conftest import kept
+from tests.operations.backup.conftest import answer
+from tests.operations.backup.test_dump import dumped
 
 # Any schema, also one that a later release adds; only read models and reports are made again from events.
 EVERY_TABLE = """

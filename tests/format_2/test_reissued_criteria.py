@@ -2,9 +2,9 @@
 
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.questions.criteria_source import criteria_source
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.scoring.criteria_source import criteria_source
 from tests.format_2.conftest import opened, seated
 from tests.format_2.test_stored_work import SELF_SCORE, TYPED, by_line
 from tests.pages.conftest import application

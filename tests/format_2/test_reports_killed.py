@@ -17,16 +17,16 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
-from ledger.backup.files import unpack
-from ledger.refusals import Refused
-from ledger.reporting import access
-from ledger.reporting.keeping import ReportKeeper
+from ledger.exports.reporting import access
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.kernel.refusals import Refused
+from ledger.operations.backup.files import unpack
 from tests import server
 from tests.acts.conftest import CITY, FIRST, HEAD, PAPER, STANDING, UNITS, Office, lines, member
 from tests.conftest import Stand
+from tests.exports.reporting.reading import ask, copied, fed, role
 from tests.format_1.conftest import Stored
 from tests.format_2.conftest import kept, load, opened
-from tests.reporting.reading import ask, copied, fed, role
 
 pytestmark = pytest.mark.slow
 

@@ -4,12 +4,12 @@ from hashlib import sha256
 
 import pytest
 
-from ledger import bootstrap
-from ledger.desk import letters, local_accounts, papers
-from ledger.desk.letterheads import letterhead
-from tests.backup.conftest import answer
-from tests.desk.test_recording import confirm
+from ledger.office.desk import letters, local_accounts, papers
+from ledger.office.desk.letterheads import letterhead
+from ledger.operations import bootstrap
 from tests.format_2.conftest import HEAD, opened, seated
+from tests.office.desk.test_recording import confirm
+from tests.operations.backup.conftest import answer
 from tests.pages.conftest import application
 
 SELF_SCORE = "/desk/PX04:MEMBER/seasons/2024/units/PX04/self-score"

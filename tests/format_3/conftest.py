@@ -19,8 +19,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.backup.conftest import log_round, thidua  # noqa: F401 — fixtures
 from tests.format_2.conftest import opened, own, stored, upgraded  # noqa: F401 — fixtures
+from tests.operations.backup.conftest import log_round, thidua  # noqa: F401 — fixtures
 
 HEAD = 118
 TODAY = date(2026, 12, 22)

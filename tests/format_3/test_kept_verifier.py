@@ -5,11 +5,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-from ledger.evidence.bundle import bundle
+from ledger.audit.evidence.bundle import bundle
 from tests.acts.conftest import COUNCIL, INSPECTOR, STANDING, A
 from tests.acts.test_corrections import as_administrator_too, first_of, take_back
 from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
-from tests.desk.conftest import office, stand  # noqa: F401 — fixtures
+from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
 
 
 def test_it_accepts_a_bundle_after_wide_corrections_and_a_corrected_name(office, log, tmp_path):  # noqa: F811

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from ledger.events import EnteredInError
+from ledger.kernel.events import EnteredInError
 from tests.format_3.conftest import TODAY, opened
 from tests.pages.reading import Read
 from tests.season.readers import Addresses, Readers

@@ -15,9 +15,9 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ledger.actors import Actor, Role
-from ledger.events import TOPICS, AnyRecorded, Event
 from ledger.journal.mapper import Mandate, Stored, commitment, seal
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import TOPICS, AnyRecorded, Event
 from tests.facts import sample, stream_of
 
 FOLDER = Path(__file__).parent

@@ -5,9 +5,9 @@ from itertools import count
 import pytest
 from pydantic import BaseModel
 
-from ledger.events import TOPICS
+from ledger.kernel.events import TOPICS
+from ledger.kernel.values import DocumentRef
 from ledger.questions.answer import event_view
-from ledger.values import DocumentRef
 from tests.facts import sample
 from tests.golden.samples import sealed
 

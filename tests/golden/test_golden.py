@@ -7,8 +7,8 @@ from base64 import b64decode
 import pytest
 
 from ledger.aggregates.clauses import CLAUSES, clause_of
-from ledger.events import TOPICS
 from ledger.journal.mapper import canonical, decode, decode_whole
+from ledger.kernel.events import TOPICS
 from ledger.rulebook.regulation import DEFAULT, regulation
 from tests.facts import kind_of, sample
 from tests.golden import samples

@@ -4,13 +4,20 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 
-from ledger.evidence.zip import unpacked
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.note import Note, sign
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tiles import WIDTH, bundles_of, entries_path, new_tiles, pack_entries, tile_path
-from ledger.merkle.tree import leaf_hash
-from tests.evidence.synthetic import CARD, ORIGIN, SEASON, Key, World, repacked, told
+from ledger.audit.evidence.zip import unpacked
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.note import Note, sign
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tiles import (
+    WIDTH,
+    bundles_of,
+    entries_path,
+    new_tiles,
+    pack_entries,
+    tile_path,
+)
+from ledger.proofs.merkle.tree import leaf_hash
+from tests.audit.evidence.synthetic import CARD, ORIGIN, SEASON, Key, World, repacked, told
 from tests.log import authority
 
 FILLING = 600

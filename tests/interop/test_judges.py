@@ -12,7 +12,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from tests.evidence.test_verifier import erased_world
+from tests.audit.evidence.test_verifier import erased_world
 from tests.interop import guide
 from tests.interop import material as m
 

@@ -4,13 +4,13 @@ from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.scorecard import Layer, LineNote, Scorecard, SelfScored
 from ledger.aggregates.unit import Unit
 from ledger.journal.mapper import Mandate
-from ledger.refusals import Refused
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import Leaf
-from ledger.values import DocumentRef
 
 HEAD = Actor(person="p-02", body="PX01", role=Role.HEAD)
 UNDER = Mandate(by=HEAD, on=date(2024, 12, 10), regulation="ha-dong-2024")

@@ -7,28 +7,28 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.acts.log import begin_by_itself
+from ledger.acts.administering.log import begin_by_itself
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import ensure_read_models
+from ledger.audit.verification import SIGNED
 from ledger.journal.journal import NOT_BEGUN, Act
 from ledger.journal.migrations import migrate, shipped
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.values import viet_moment
 from ledger.ledger import Ledger
 from ledger.log.view import LogView
-from ledger.merkle.reading import base64_of
-from ledger.merkle.tree import root_of
+from ledger.office.season_files import init
+from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep
-from ledger.questions.feed_requests import FeedRequest, read_page
-from ledger.questions.proof import proof_view
-from ledger.refusals import NotAllowed, Refused
-from ledger.season_files import init
-from ledger.signing.entry import Entry
-from ledger.signing.signatures import verify
-from ledger.values import viet_moment
-from ledger.verification import SIGNED
+from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.tree import root_of
+from ledger.proofs.signing.entry import Entry
+from ledger.proofs.signing.signatures import verify
+from ledger.questions.inspecting.proof import proof_view
+from ledger.questions.reporting.feed_requests import FeedRequest, read_page
 from tests import server
 from tests.journal.putting import UNDER, rename, under
 from tests.log.made import Made

@@ -10,7 +10,7 @@ import pytest
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act
 from ledger.journal.recorder import DATABASE_AWAY, POOL_WAIT_SECONDS
-from ledger.refusals import Conflict, Refused
+from ledger.kernel.refusals import Conflict, Refused
 from tests.journal.putting import UNDER, refuse, rename, under
 from tests.opening import open_ledger
 

@@ -10,7 +10,7 @@ from psycopg.conninfo import conninfo_to_dict
 from psycopg.sql import SQL, Identifier, Literal
 
 from ledger.aggregates.unit import Unit
-from ledger.journal.connecting import connect
+from ledger.journal.server.connecting import connect
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS
 from tests.journal.putting import UNDER, rename

@@ -19,10 +19,10 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from ledger.journal import embedded as module
-from ledger.journal.embedded import Server, ServerUnavailable, embedded
-from ledger.journal.postmaster import Postmaster
-from ledger.journal.programs import Programs, ServerAccount, account_for
+from ledger.journal.server import embedded as module
+from ledger.journal.server.embedded import Server, ServerUnavailable, embedded
+from ledger.journal.server.postmaster import Postmaster
+from ledger.journal.server.programs import Programs, ServerAccount, account_for
 from tests.server import CLONE, place
 
 pytestmark = pytest.mark.slow

@@ -10,10 +10,10 @@ from psycopg import Cursor
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
-from ledger.events import Chronicle
 from ledger.journal.decided_events import FIRST_PART, PART
 from ledger.journal.journal import TRIES, Act, Cut
-from ledger.refusals import Conflict, Refused, Unknown
+from ledger.kernel.events import Chronicle
+from ledger.kernel.refusals import Conflict, Refused, Unknown
 from tests.journal.putting import (
     CARD,
     HEAD,

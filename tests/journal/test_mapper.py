@@ -14,9 +14,9 @@ from pydantic import ValidationError
 
 import ledger.aggregates  # noqa: F401 — makes every topic known
 from ledger.aggregates.scorecard import CriterionAdjusted, ScorecardReturned
-from ledger.events import TOPICS
 from ledger.journal import mapper
 from ledger.journal.mapper import canonical, decode, decode_whole, instant, seal
+from ledger.kernel.events import TOPICS
 from tests.facts import any_of, sample, stream_of
 from tests.golden.samples import MANDATE, RECORDED_AT
 

@@ -8,9 +8,9 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
-from ledger.bootstrap import ensure_read_models
 from ledger.journal import migrations
 from ledger.journal.migrations import EditedMigration, Migration, migrate, shipped
+from ledger.operations.bootstrap import ensure_read_models
 from tests import server
 
 

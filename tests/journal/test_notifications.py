@@ -15,9 +15,9 @@ from psycopg.conninfo import conninfo_to_dict
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
-from ledger.events import TOPICS
 from ledger.journal import mapper, notifications
 from ledger.journal.notifications import HistoryChanged
+from ledger.kernel.events import TOPICS
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
 from tests.journal.test_traps import hostile, owner  # noqa: F401 — a fixture
 from tests.journal.wire import wire

@@ -9,8 +9,8 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import prepare
 from ledger.journal.recorder import DATABASE_AWAY
+from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server as place
 from tests.journal.putting import UNDER, rename, under

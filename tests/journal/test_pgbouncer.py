@@ -14,8 +14,8 @@ import pytest
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import prepare
-from ledger.journal.postgres import ServerUnavailable, database
+from ledger.journal.server.postgres import ServerUnavailable, database
+from ledger.operations.bootstrap import prepare
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS
 from ledger.settings import Settings

@@ -11,8 +11,8 @@ from psycopg.conninfo import make_conninfo
 from psycopg.sql import SQL, Identifier
 from pydantic import ValidationError
 
-from ledger.bootstrap import prepare
-from ledger.journal.postgres import ServerUnavailable, database
+from ledger.journal.server.postgres import ServerUnavailable, database
+from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server
 

@@ -10,8 +10,8 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.entries import SignedEntries
 from ledger.journal.journal import Act
 from ledger.journal.recorder import DATABASE_AWAY
-from ledger.refusals import Refused
-from ledger.signing.promises import PromiseReader, Promises
+from ledger.kernel.refusals import Refused
+from ledger.proofs.signing.promises import PromiseReader, Promises
 from tests.journal.putting import UNDER, refuse, rename, under
 from tests.opening import open_ledger
 

@@ -20,28 +20,28 @@ from api.switchboard.application import Switchboard
 from ledger.aggregates.issued_regulation import IssuedRegulation, regulation_stream
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import prepare
-from ledger.case_files.cases import open_case
-from ledger.desk import letters, sessions
-from ledger.desk.delivery import Mail, MailFile, deliver
-from ledger.journal import replication
 from ledger.journal.recorder import DATABASE_AWAY
-from ledger.journal.replication import NotReplicated, is_not_replicated
-from ledger.questions.log_root import log_root
-from ledger.refusals import Unknown
+from ledger.journal.server import replication
+from ledger.journal.server.replication import NotReplicated, is_not_replicated
+from ledger.kernel.refusals import Unknown
+from ledger.office.case_files.cases import open_case
+from ledger.office.desk import letters, sessions
+from ledger.office.desk.delivery import Mail, MailFile, deliver
+from ledger.operations.bootstrap import prepare
+from ledger.proofs.signing.promises import Promises, last_promised
+from ledger.questions.inspecting.log_root import log_root
 from ledger.rulebook.regulation import from_text
 from ledger.settings import Settings
-from ledger.signing.promises import Promises, last_promised
 from tests import server as place
 from tests.api.office import CARD, HELD, LINES, TODAY, UNIT, People, Web, application, furnish
 from tests.conftest import Stand
-from tests.hosting.test_switchboard import found, status
-from tests.hosting.wards import registered
 from tests.journal.putting import HEAD, PAPER, UNDER, rename, under
 from tests.journal.test_restarts import Restarting
 from tests.log.logged import Logged
 from tests.log.test_running import until
 from tests.opening import open_ledger
+from tests.operations.hosting.test_switchboard import found, status
+from tests.operations.hosting.wards import registered
 from tests.regulations.ward import WARD
 
 pytestmark = pytest.mark.slow

@@ -12,12 +12,12 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import prepare
-from ledger.journal.embedded import Server
 from ledger.journal.journal import Act
-from ledger.journal.postmaster import Postmaster
 from ledger.journal.recorder import DATABASE_AWAY
-from ledger.refusals import Conflict
+from ledger.journal.server.embedded import Server
+from ledger.journal.server.postmaster import Postmaster
+from ledger.kernel.refusals import Conflict
+from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server as place
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit, under

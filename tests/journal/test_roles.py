@@ -13,10 +13,10 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import ensure_read_models, prepare, upgrade
-from ledger.journal.embedded import Server, ServerUnavailable
 from ledger.journal.migrations import migrate
-from ledger.journal.postgres import MendFirst, database
+from ledger.journal.server.embedded import Server, ServerUnavailable
+from ledger.journal.server.postgres import MendFirst, database
+from ledger.operations.bootstrap import ensure_read_models, prepare, upgrade
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS
 from ledger.settings import Settings

@@ -14,7 +14,7 @@ from ledger.journal import journal as journal_module
 from ledger.journal import mapper, recorder
 from ledger.journal.journal import Act, Journal
 from ledger.journal.recorder import DATABASE_AWAY, POOL_WAIT_SECONDS, LedgerRecorder
-from ledger.refusals import Conflict, Refused
+from ledger.kernel.refusals import Conflict, Refused
 from tests.journal.putting import CARD, UNDER, refuse, rename, submit, under
 from tests.journal.test_concurrency import at_once
 from tests.journal.wire import wire

@@ -7,14 +7,14 @@ from datetime import date, datetime, timedelta
 import psycopg
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.desk import letters, local_accounts
-from ledger.desk.delivery import Mail, MailUnusable, cause, deliver
-from ledger.desk.reminders import queue_due
-from ledger.questions.officials import official_called
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import VIETNAM
+from ledger.office.desk import letters, local_accounts
+from ledger.office.desk.delivery import Mail, MailUnusable, cause, deliver
+from ledger.office.desk.reminders import queue_due
+from ledger.questions.organising.officials import official_called
 from ledger.settings import Settings
-from ledger.values import VIETNAM
 from tests.api.office import ADJUSTED, CARD, HEAD, PAPER
 from tests.letters.mail_server import HANG_UP, certified, mail_server
 from tests.pages.reading import Read

@@ -10,9 +10,9 @@ import psycopg
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.desk import delivery, letters, local_accounts
-from ledger.desk.delivery import Delivering, Mail, MailFile, MailUnusable, deliver
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.office.desk import delivery, letters, local_accounts
+from ledger.office.desk.delivery import Delivering, Mail, MailFile, MailUnusable, deliver
 from ledger.settings import Settings
 from tests.letters.test_letters import (  # noqa: F401 — fixtures among them
     ADDRESS,

@@ -14,13 +14,13 @@ from ledger.log.running import RunningLog
 from ledger.log.signer import Signer
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import ED25519, SignerKey
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tiles import bundles_of, entries_path, unpack_entries
-from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import ED25519, SignerKey
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tiles import bundles_of, entries_path, unpack_entries
+from ledger.proofs.merkle.tree import leaf_hashes, root_of
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 from tests.journal.putting import UNDER, rename
 from tests.log.trees import Clock
 from tests.opening import KEY

@@ -5,13 +5,13 @@ from pathlib import Path
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from ledger.log.view import LogView
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import ED25519, SignerKey
-from ledger.merkle.note import Note, sign
-from ledger.merkle.tiles import bundles_of, entries_path, new_tiles, pack_entries, tile_path
-from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import ED25519, SignerKey
+from ledger.proofs.merkle.note import Note, sign
+from ledger.proofs.merkle.tiles import bundles_of, entries_path, new_tiles, pack_entries, tile_path
+from ledger.proofs.merkle.tree import leaf_hashes, root_of
+from ledger.proofs.signing.signatures import verify
 
 ORIGIN = "so-cai.vi-du/2024"
 

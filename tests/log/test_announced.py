@@ -6,18 +6,18 @@ from pathlib import Path
 import pytest
 from eventsourcing.persistence import OperationalError
 
-from ledger import bootstrap
 from ledger.aggregates.log import STREAM, Log
 from ledger.aggregates.unit import Unit
 from ledger.journal.entries import SignedEntries
+from ledger.kernel.values import DocumentRef
 from ledger.log.alarm import Alarm
 from ledger.log.entry_checks import Trust
-from ledger.signing.keys import APP, AppKey, Keyring
-from ledger.values import DocumentRef
+from ledger.operations import bootstrap
+from ledger.proofs.signing.keys import APP, AppKey, Keyring
+from tests.audit.verification.lived import told, verified
 from tests.journal.putting import UNDER, rename
 from tests.log.test_integrator import resigned
 from tests.opening import KEY
-from tests.verification.lived import told, verified
 
 PAPER = DocumentRef(printed="Quyết định 05/QĐ-VP")
 NEW = AppKey.new(KEY.name)

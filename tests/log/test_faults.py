@@ -9,7 +9,7 @@ import shutil
 import pytest
 from psycopg.conninfo import make_conninfo
 
-from ledger import durable
+from ledger.kernel import durable
 from ledger.log.integrator import Integrator
 from ledger.log.publisher import Publisher
 from ledger.log.signer import Signer

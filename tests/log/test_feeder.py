@@ -12,12 +12,12 @@ from ledger.log.alarm import Alarm
 from ledger.log.feeder import UNTOLD, Feeder
 from ledger.log.serving import witness_app
 from ledger.log.witness import Witness
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.keys import key_id
-from ledger.merkle.policy import Policy
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import key_id
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, WITNESS, Tree, served, submission_only
 
 TREE = Tree(700)

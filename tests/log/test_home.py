@@ -8,15 +8,15 @@ from contextlib import closing
 import psycopg
 import pytest
 
-from ledger import bootstrap
 from ledger.aggregates.unit import Unit
-from ledger.health import LATE_SECONDS, ServiceHealth, ServicePart, _stale
 from ledger.log.alarm import CannotRun
 from ledger.log.entry_checks import opened
 from ledger.log.home import SecondLog, move_home
 from ledger.log.tree_state import growing_file
+from ledger.operations import bootstrap
+from ledger.operations.health import LATE_SECONDS, ServiceHealth, ServicePart, _stale
+from ledger.proofs.signing.promises import PromisesLost
 from ledger.settings import Settings
-from ledger.signing.promises import PromisesLost
 from tests.journal.putting import UNDER, rename
 from tests.log.logged import LOG, WITNESS, as_superuser, roll_back
 from tests.opening import KEY

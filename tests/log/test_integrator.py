@@ -14,10 +14,10 @@ from ledger.log.checker_processes import Checkers
 from ledger.log.entry_checks import Trust
 from ledger.log.integrator import RUN, Elsewhere
 from ledger.log.tree_state import Growing, growing_file
-from ledger.merkle.reading import HASH_BYTES
-from ledger.merkle.tree import leaf_hash
-from ledger.signing.entry import committed
-from ledger.signing.promises import PromiseReader
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.promises import PromiseReader
 from tests.conftest import built
 from tests.log.conftest import spoilable
 from tests.log.logged import TRUST, Logged, as_superuser

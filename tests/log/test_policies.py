@@ -5,7 +5,7 @@ import threading
 import pytest
 
 from tests.log.logged import LOG, WITNESS
-from tests.merkle.test_notes import ML_DSA
+from tests.proofs.merkle.test_notes import ML_DSA
 
 
 class Once(threading.Event):

@@ -11,8 +11,8 @@ from contextlib import ExitStack, closing
 import psycopg
 import pytest
 
-from ledger import durable
 from ledger.aggregates.unit import Unit
+from ledger.kernel import durable
 from ledger.ledger import DATABASE_AWAY
 from ledger.log import guard
 from ledger.log.advice import ALARMS, TROUBLES
@@ -24,8 +24,8 @@ from ledger.log.signer import Signer, SignerAway
 from ledger.log.timestamps import StampAway
 from ledger.log.view import Proven
 from ledger.log.web import WebResponse
-from ledger.merkle.note import Note, sign
-from ledger.signing.promises import Promises
+from ledger.proofs.merkle.note import Note, sign
+from ledger.proofs.signing.promises import Promises
 from tests.journal.putting import UNDER, rename
 from tests.log.logged import LOG, as_superuser, roll_back
 from tests.log.trees import Tree

@@ -7,7 +7,7 @@ from starlette.applications import Starlette
 from starlette.responses import Response
 from starlette.routing import Route
 
-from ledger import durable
+from ledger.kernel import durable
 from ledger.log.serving import signer_app
 from ledger.log.signer import (
     RemoteSigner,
@@ -18,10 +18,10 @@ from ledger.log.signer import (
     SignerStateLost,
     SignRequest,
 )
-from ledger.merkle.note import signed_with
-from ledger.merkle.reading import MalformedText
-from ledger.merkle.tree import EMPTY_ROOT
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.note import signed_with
+from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.tree import EMPTY_ROOT
+from ledger.proofs.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, OTHER, Tree, served
 
 TREE = Tree(700)

@@ -9,7 +9,7 @@ from starlette.applications import Starlette
 from starlette.responses import Response
 from starlette.routing import Route
 
-from ledger.evidence.stamps import read_stamp
+from ledger.audit.evidence.stamps import read_stamp
 from ledger.log.timestamps import EVERY_SECONDS, Authority, StampAway
 from tests.log import authority
 from tests.log.authority import openssl, running

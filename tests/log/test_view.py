@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 
 from ledger.log.view import LogView, Proven
-from ledger.merkle.proofs import verify_consistency, verify_inclusion
-from ledger.merkle.reading import MerkleError, ProofError
-from ledger.merkle.tiles import tile_path
-from ledger.merkle.tree import leaf_hash, leaf_hashes, root_of
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.proofs import verify_consistency, verify_inclusion
+from ledger.proofs.merkle.reading import MerkleError, ProofError
+from ledger.proofs.merkle.tiles import tile_path
+from ledger.proofs.merkle.tree import leaf_hash, leaf_hashes, root_of
+from ledger.proofs.signing.signatures import verify
 from tests.log.made import Made
 
 

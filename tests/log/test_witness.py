@@ -8,11 +8,11 @@ import pytest
 from ledger.log.serving import witness_app
 from ledger.log.web import PLAIN, below, sent
 from ledger.log.witness import Witness, WitnessStateLost
-from ledger.merkle.note import Note, open_note, signed_with
-from ledger.merkle.reading import TEXT_BYTES
-from ledger.merkle.witnessing import SIZE_TYPE, checkpoint_path, read_signatures, read_size
-from ledger.signing.keys import SigningKey
-from ledger.signing.signatures import verify
+from ledger.proofs.merkle.note import Note, open_note, signed_with
+from ledger.proofs.merkle.reading import TEXT_BYTES
+from ledger.proofs.merkle.witnessing import SIZE_TYPE, checkpoint_path, read_signatures, read_size
+from ledger.proofs.signing.keys import SigningKey
+from ledger.proofs.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, OTHER, WITNESS, Tree, served
 
 TREE = Tree(700)

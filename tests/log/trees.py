@@ -10,14 +10,14 @@ from starlette.routing import Route
 
 from api.main import address_of, listening
 from ledger.log.signer import SignRequest
-from ledger.merkle.checkpoint import Checkpoint
-from ledger.merkle.cosignature import COSIGNATURE
-from ledger.merkle.note import Note, sign
-from ledger.merkle.proofs import consistency_proof
-from ledger.merkle.tiles import Tile, new_tiles, over
-from ledger.merkle.tree import leaf_hashes, root_of
-from ledger.merkle.witnessing import AddCheckpoint
-from ledger.signing.keys import SigningKey
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.note import Note, sign
+from ledger.proofs.merkle.proofs import consistency_proof
+from ledger.proofs.merkle.tiles import Tile, new_tiles, over
+from ledger.proofs.merkle.tree import leaf_hashes, root_of
+from ledger.proofs.merkle.witnessing import AddCheckpoint
+from ledger.proofs.signing.keys import SigningKey
 
 ORIGIN = "so-cai.vi-du/2024"
 LOG = SigningKey.new(ORIGIN)

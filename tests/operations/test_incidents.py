@@ -17,11 +17,11 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from api.main import THREADS
-from ledger.bootstrap import prepare
-from ledger.journal.embedded import Server
-from ledger.season_files import init
+from ledger.journal.server.embedded import Server
+from ledger.office.season_files import init
+from ledger.operations.bootstrap import prepare
+from ledger.proofs.signing.promises import RECORD_BYTES
 from ledger.settings import Settings
-from ledger.signing.promises import RECORD_BYTES
 from tests import server as place
 from tests.opening import open_ledger
 from tests.operations.running import running

@@ -14,7 +14,7 @@ import httpx2
 import psycopg
 import pytest
 
-from api.desk.sent import ROWS
+from api.desk.forms.sent import ROWS
 from api.heavy_work import FILES
 from api.main import GRACE_SECONDS
 from api.workers import STOP_SECONDS

@@ -10,7 +10,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from ledger.signing.keys import Keyring
+from ledger.proofs.signing.keys import Keyring
 from tests.opening import KEY
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, found, grant

@@ -5,8 +5,8 @@ import secrets
 import httpx2
 import pytest
 
-from ledger.season_files import init
-from ledger.signing.keys import APP, LOG, WITNESS, Keyring
+from ledger.office.season_files import init
+from ledger.proofs.signing.keys import APP, LOG, WITNESS, Keyring
 from tests.opening import KEY, open_ledger
 from tests.operations.running import running
 

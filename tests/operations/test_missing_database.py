@@ -10,13 +10,14 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from ledger import bootstrap, cli
-from ledger.bootstrap import addresses, keyring
-from ledger.journal.passwords import Login, keep
+from ledger import cli
+from ledger.journal.server.passwords import Login, keep
 from ledger.log.alarm import CannotRun
-from ledger.season_files import init
+from ledger.office.season_files import init
+from ledger.operations import bootstrap
+from ledger.operations.bootstrap import addresses, keyring
+from ledger.proofs.signing.keys import Keyring
 from ledger.settings import Settings
-from ledger.signing.keys import Keyring
 from tests import server
 from tests.opening import open_ledger
 

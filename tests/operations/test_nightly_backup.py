@@ -11,9 +11,9 @@ import psycopg
 import pytest
 
 from api.metrics import Metrics
-from ledger.backup.last_backup import last_backup
-from tests.backup.conftest import thidua  # noqa: F401 — a fixture
+from ledger.operations.backup.last_backup import last_backup
 from tests.format_2.conftest import HEAD, kept_in, opened, seated, upgraded  # noqa: F401 — fixtures
+from tests.operations.backup.conftest import thidua  # noqa: F401 — a fixture
 from tests.operations.test_metrics import values
 from tests.pages.conftest import application
 from tests.server import CLONE

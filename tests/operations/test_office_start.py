@@ -13,9 +13,9 @@ import httpx2
 import pytest
 
 from ledger.demo.seeding import COUNCIL_NAME
-from ledger.first_start.address import PATH
+from ledger.operations.first_start.address import PATH
 from tests import server
-from tests.desk.test_ward_journey import Clerk
+from tests.office.desk.test_ward_journey import Clerk
 from tests.opening import KEY
 from tests.operations.running import Running, running
 from tests.pages.conftest import HTML

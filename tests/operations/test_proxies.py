@@ -14,9 +14,9 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Route
 
 from api.app import create_app
-from api.desk import sent
-from api.files import FILE_BYTES
-from api.pages import proving
+from api.desk.forms import sent
+from api.pages.inspecting import proving
+from api.routes.files import FILE_BYTES
 from api.sign_in.identity import identity
 from api.sign_in.provider import HINT_LENGTH
 from api.sign_in.sessions import SECURE_COOKIE

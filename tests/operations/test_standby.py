@@ -9,7 +9,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger import cli
-from ledger.journal.embedded import Server
+from ledger.journal.server.embedded import Server
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, founded, grant, own  # noqa: F401 — a fixture
 

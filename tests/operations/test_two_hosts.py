@@ -11,11 +11,11 @@ import psycopg
 import pytest
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
-from ledger import bootstrap
 from ledger.aggregates.unit import Unit
-from ledger.journal.embedded import Server
-from ledger.journal.standbys import missing_standby
+from ledger.journal.server.embedded import Server
+from ledger.journal.server.standbys import missing_standby
 from ledger.log.entry_checks import opened
+from ledger.operations import bootstrap
 from ledger.settings import Settings
 from tests.journal.putting import UNDER, rename
 from tests.log.logged import LOG, WITNESS

@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from ledger.season_files import init
+from ledger.office.season_files import init
 from tests.opening import open_ledger
 from tests.operations.running import running
 

@@ -3,7 +3,6 @@
 from datetime import date
 from typing import Any
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
@@ -13,9 +12,10 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.rulebook.regulation import regulation
-from ledger.values import DocumentRef
 
 FIRST, LAST = date(2024, 1, 1), date(2024, 12, 31)
 COUNCIL = "HD"

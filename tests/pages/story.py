@@ -11,7 +11,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocument
 from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
-from ledger.events import Chronicle
+from ledger.kernel.events import Chronicle
 from tests.pages.stage import (
     COUNCIL,
     FIRST,

@@ -5,13 +5,13 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.pipeline import pipeline_of
-from ledger.actors import Actor, Role
+from api.pages.awarding.pipeline import pipeline_of
 from ledger.aggregates.award import Award, Received, Verdict, Votes
 from ledger.aggregates.guidance import DossierItem, Guidance, Quota
 from ledger.aggregates.paper import PaperRegister
 from ledger.journal.mapper import Mandate
-from ledger.questions.award_register import award_register
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.awarding.award_register import award_register
 from ledger.rulebook.regulation import regulation
 from tests.conftest import standing
 from tests.pages.conftest import Visit, application, with_story

@@ -5,9 +5,9 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.units import line_begun, shown
+from api.pages.scoring.units import line_begun, shown
 from ledger.aggregates.party_rating import PartyRating
-from ledger.questions.explanation import LineExplained
+from ledger.questions.scoring.explanation import LineExplained
 from tests.pages.conftest import Visit, application
 from tests.pages.stage import HOSTILE, OWN, Stage, paper
 from tests.pages.test_compare import LAST_YEAR, submit

@@ -8,7 +8,7 @@ from starlette.testclient import TestClient
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet
 from ledger.aggregates.scorecard import Scorecard, SelfScored
 from ledger.aggregates.season import Season
-from ledger.questions.side_by_side import side_by_side
+from ledger.questions.scoring.side_by_side import side_by_side
 from ledger.rulebook.regulation import regulation
 from tests.pages.conftest import Visit, application
 from tests.pages.stage import COUNCIL, HEAD, OWN, Stage, member, paper

@@ -8,12 +8,12 @@ from urllib.parse import urljoin
 import openpyxl
 import pytest
 
-from api.pages.event_list import asked_in
+from api.pages.inspecting.event_list import asked_in
 from ledger.aggregates.scorecard import ResultNotified
 from ledger.aggregates.scorecard.movements import lines_set
-from ledger.events import EnteredInError, standing
-from ledger.questions.calendar import findings_of_season
-from ledger.values import viet
+from ledger.kernel.events import EnteredInError, standing
+from ledger.kernel.values import viet
+from ledger.questions.working_year.calendar import findings_of_season
 
 EVENTS = "/seasons/2024/events"
 

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 import pytest
 
-from api.pages.facts import DrawnValue, described, rows
+from api.pages.inspecting.facts import DrawnValue, described, rows
 from ledger.aggregates.dispute.hearing import CardHeard, FindingHeard, SessionHeard, StepHeard
 from ledger.aggregates.issued_regulation import OwnNames
 from ledger.aggregates.year import Reminded
-from ledger.events import TOPICS
+from ledger.kernel.events import TOPICS
 from tests.facts import sample
 from tests.pages.reading import Node
 from tests.plain import codes_in

@@ -9,10 +9,10 @@ from starlette.testclient import TestClient
 
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.journal import Act, Mandate
-from ledger.questions.directory import names_now
-from ledger.questions.dossier import Upto
-from ledger.questions.hearing import prepared, procedure_heard
+from ledger.questions.disagreements.hearing import prepared, procedure_heard
+from ledger.questions.organising.directory import names_now
 from ledger.questions.plain_words import for_officials
+from ledger.questions.working_year.dossier import Upto
 from tests import server
 from tests.opening import open_ledger
 from tests.pages.conftest import Visit, application, with_story

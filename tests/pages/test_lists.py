@@ -7,11 +7,11 @@ from itertools import pairwise
 from pathlib import Path
 from typing import get_args
 
-from api.pages.harm import TITLES, by_harm, first_to_see, serious
-from api.pages.pipeline import marks_of, pipeline_of
-from ledger.questions import findings
-from ledger.questions.award_register import AwardProgress, AwardRegister, ContradictionView
-from ledger.questions.calendar import FindingView
+from api.pages.awarding.pipeline import marks_of, pipeline_of
+from api.pages.working_year.harm import TITLES, by_harm, first_to_see, serious
+from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, ContradictionView
+from ledger.questions.working_year import findings
+from ledger.questions.working_year.calendar import FindingView
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation
 

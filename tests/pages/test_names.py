@@ -7,7 +7,6 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.body import Body
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -15,8 +14,9 @@ from ledger.aggregates.meeting.meeting import Attendance
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act
 from ledger.journal.mapper import Mandate
-from ledger.questions.directory import names_in_season, names_over_time
-from ledger.values import DocumentRef
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import DocumentRef
+from ledger.questions.organising.directory import names_in_season, names_over_time
 from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger

@@ -4,10 +4,10 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from api.desk.fields import Filled, drawn, every
-from ledger.actors import Actor, Role
+from api.desk.forms.fields import Filled, drawn, every
 from ledger.acts.act import ACTIONS
-from ledger.desk.choices import Choices
+from ledger.kernel.actors import Actor, Role
+from ledger.office.desk.choices import Choices
 
 CARD = "/seasons/2024/units/PB/scorecard"
 DESK = "/desk/PNV:STANDING_BODY"

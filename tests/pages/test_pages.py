@@ -6,10 +6,10 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import pytest
 
-from api.pages.start import groups
-from ledger.actors import Role
-from ledger.journal.replication import NotReplicated
-from ledger.questions.directory import (
+from api.pages.starting.start import groups
+from ledger.journal.server.replication import NotReplicated
+from ledger.kernel.actors import Role
+from ledger.questions.organising.directory import (
     ClusterListed,
     Directory,
     PersonListed,

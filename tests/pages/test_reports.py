@@ -7,9 +7,9 @@ import pytest
 from api.pages.rendering import Page
 from api.pages.reporting.charts import MOST_ROWS, Measure, ReportCharts
 from api.pages.reporting.routes import heading
-from ledger.questions.season_overview import ClusterOverview
-from ledger.season_reports.losses import lost_on
-from ledger.season_reports.years import compared, means, ranked_units
+from ledger.exports.season_reports.losses import lost_on
+from ledger.exports.season_reports.years import compared, means, ranked_units
+from ledger.questions.scoring.season_overview import ClusterOverview
 from tests.pages.test_season_page import unit
 
 CHARTS = ReportCharts("2026", {}, Page("", as_of=7).link)

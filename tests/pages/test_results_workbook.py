@@ -6,7 +6,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from ledger.workbooks.book import Book
+from ledger.exports.workbooks.book import Book
 from tests.spreadsheet import Computed
 
 STANDINGS = "/seasons/2024/clusters/C1/standings"

@@ -7,10 +7,10 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.questions.body import body
-from ledger.values import viet_day
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import viet_day
+from ledger.questions.organising.body import body
 from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger

@@ -5,10 +5,10 @@ from itertools import combinations
 
 import pytest
 
-from api.pages.dots import dot_chart, thresholds
-from api.pages.season_summary import Urgent, heading, most_urgent, slowest_first, steps_of
-from ledger.questions.season_overview import ClusterOverview
-from ledger.questions.standings import Standing
+from api.pages.scoring.dots import dot_chart, thresholds
+from api.pages.scoring.season_summary import Urgent, heading, most_urgent, slowest_first, steps_of
+from ledger.questions.scoring.season_overview import ClusterOverview
+from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.regulation import from_text, regulation
 from tests.regulations.ward import WARD
 

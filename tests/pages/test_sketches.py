@@ -5,7 +5,7 @@ from decimal import Decimal
 import pytest
 
 from api.pages.scrutiny.sketches import sketch_of
-from ledger.signals.view import SignalFigure
+from ledger.audit.signals.view import SignalFigure
 
 
 def figures(**parts):

@@ -4,8 +4,8 @@ from datetime import date, timedelta
 from decimal import Decimal
 from types import SimpleNamespace
 
-from api.pages.step_chart import FLOOR, TOP, Claim, step_chart
-from api.pages.timeline import (
+from api.pages.scoring.step_chart import FLOOR, TOP, Claim, step_chart
+from api.pages.scoring.timeline import (
     MOST_CHANGES,
     MOST_DAYS,
     Milestone,

@@ -10,8 +10,8 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
-from ledger.questions.feeds import FEEDS
-from ledger.values import DocumentRef
+from ledger.kernel.values import DocumentRef
+from ledger.questions.reporting.feeds import FEEDS
 from tests import server
 from tests.opening import open_ledger
 from tests.pages import stage, story

@@ -5,8 +5,8 @@ from decimal import Decimal
 from hypothesis import given
 from hypothesis import strategies as st
 
-from api.pages.dots import scale_of
-from api.pages.waterfall import TICKS, WaterfallRow, waterfall
+from api.pages.scoring.dots import scale_of
+from api.pages.scoring.waterfall import TICKS, WaterfallRow, waterfall
 
 POINTS = st.decimals(0, 1000, places=2)
 

@@ -8,7 +8,7 @@ import pytest
 from psycopg.sql import SQL
 
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import ensure_read_models
+from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections import tables
 from ledger.projections.definition import PACKAGE, definition
 from ledger.projections.directory import UNIT
@@ -31,7 +31,7 @@ def test_whatever_rows_are_made_by_is_part_of_the_definition(copied):
         "projections/scores.py",
         "aggregates/unit.py",
         "rulebook/ha_dong_2024.toml",
-        "values.py",
+        "kernel/values.py",
     ):
         file = copied / name
         before = file.read_bytes()

@@ -20,15 +20,15 @@ from psycopg.sql import SQL, Identifier
 
 from ledger.aggregates import KINDS
 from ledger.aggregates.unit import Unit
-from ledger.events import EnteredInError
 from ledger.journal.journal import Act
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Conflict
 from ledger.projections import rebuilding
 from ledger.projections.projection import in_memory, kind_of
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.scores import CardDraft
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import LIVE, all_tables
-from ledger.refusals import Conflict
 from tests import server
 from tests.facts import STREAMS, any_event, kinds_in, sample
 from tests.journal.putting import UNDER, rename

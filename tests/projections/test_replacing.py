@@ -5,8 +5,8 @@ import pytest
 from psycopg.sql import SQL, Identifier
 
 from ledger.aggregates.unit import Unit
-from ledger.bootstrap import ensure_read_models
-from ledger.journal.embedded import ServerUnavailable
+from ledger.journal.server.embedded import ServerUnavailable
+from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections import tables
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS

@@ -4,9 +4,9 @@ from dataclasses import fields
 from datetime import UTC, date, datetime
 from decimal import Decimal
 
-from ledger.actors import Actor, Role
 from ledger.aggregates.scorecard import CriterionAdjusted
-from ledger.events import Recorded
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Recorded
 from ledger.questions.answer import EventView, event_view
 
 

@@ -16,20 +16,20 @@ from zipfile import ZipFile
 
 from starlette.testclient import TestClient
 
-from ledger.actors import Actor
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.judging import Sound, judging
 from ledger.cli.opening import refusal_lines
-from ledger.desk import letters, papers, sessions
-from ledger.desk.reminders import queue_due
-from ledger.documents.drawing import WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.word import written
-from ledger.questions.clauses import cite_refusal
-from ledger.refusals import LedgerError
+from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.word import written
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import LedgerError
+from ledger.kernel.values import VIETNAM, viet_day
+from ledger.office.desk import letters, papers, sessions
+from ledger.office.desk.reminders import queue_due
+from ledger.office.season_files import init
+from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import SHIPPED, Regulation
-from ledger.season_files import init
-from ledger.values import VIETNAM, viet_day
 from tests.acts.conftest import Office, actor
 from tests.conftest import Stand
 from tests.opening import open_ledger

@@ -4,12 +4,12 @@ from datetime import date
 
 import pytest
 
-from ledger.documents.drawing import Drawing, WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.office import OfficeSettings
-from ledger.questions.award_register import award_register
-from ledger.questions.turns import turns
-from ledger.refusals import NotAllowed, Refused
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.working_year.turns import turns
 from ledger.rulebook.awarding import AwardCase, contradictions
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.regulation import from_text
@@ -29,8 +29,8 @@ from tests.acts.conftest import (
     lines,
     member,
 )
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
-from tests.documents.test_papers import texts
+from tests.exports.documents.test_papers import texts
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.ward import SEASON, WARD, under
 
 B, C = UNITS[3:5]

@@ -6,7 +6,7 @@ from decimal import Decimal
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ledger.evidence.awards import ReplayedCase, not_proven, verdicts
+from ledger.audit.evidence.awards import ReplayedCase, not_proven, verdicts
 from ledger.rulebook import case as own
 from ledger.rulebook.eligibility import assess_each
 from ledger.rulebook.regulation import DISCIPLINES, PARTY_LEVELS, from_text

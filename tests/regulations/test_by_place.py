@@ -1,10 +1,10 @@
 """Awards by place at the desk: what is filled in, what is shown beforehand, and how a tie ends."""
 
-from ledger.questions.calendar import findings_of_cluster
-from ledger.questions.standings import standings
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, UNITS
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
-from tests.desk.test_recording import confirm
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.office.desk.test_recording import confirm
 from tests.regulations.test_awards import BY_PLACE, CONFERENCE, nominate, proposal, scored
 from tests.regulations.ward import SEASON, under
 

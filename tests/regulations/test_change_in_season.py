@@ -2,10 +2,10 @@
 
 from datetime import date
 
-from ledger.actors import Role
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.clauses import rules_at_hand
-from ledger.questions.eligibility import eligibility
+from ledger.kernel.actors import Role
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from ledger.rulebook.regulation import DEFAULT, from_text
 from tests.acts.conftest import ADMIN, COUNCIL, PAPER, STANDING, A, lines, member
 from tests.regulations.test_places import BY_PLACE, warn

@@ -3,18 +3,18 @@
 import json
 from datetime import date
 
-from api.desk.recording import acts_after
-from api.pages.start import duties
-from ledger.actors import Role
+from api.desk.forms.recording import acts_after
+from api.pages.starting.start import duties
 from ledger.acts.scope import Scope
-from ledger.evidence.verifier import VerifierInput, check_bundle
-from ledger.evidence.zip import packed
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import feed
-from ledger.questions.standings import standings
-from ledger.refusals import Refused
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.evidence.zip import packed
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Refused
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import (
     ADMIN,
@@ -28,9 +28,9 @@ from tests.acts.conftest import (
     lines,
     member,
 )
+from tests.audit.evidence.published import Log
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
-from tests.evidence.published import Log
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_places import BY_PLACE
 from tests.regulations.test_scales import proven
 from tests.regulations.test_small_seasons import CAN_THO, HUNDRED, points, send

@@ -5,11 +5,11 @@ from starlette.testclient import TestClient
 
 from api.problems import of_answer
 from ledger.cli.opening import refusal_lines
-from ledger.desk import sessions
-from ledger.questions.clauses import cite_refusal
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.office.desk import sessions
+from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import from_text, regulation
-from ledger.topics import clause_about
 from tests.acts.conftest import HEAD, A, lines, member
 from tests.pages.conftest import Visit, application
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under

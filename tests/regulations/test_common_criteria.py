@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from tests.acts.conftest import CRITERIA, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS
 from tests.regulations.ward import SEASON, WARD, under
 

@@ -2,10 +2,10 @@
 
 from decimal import Decimal
 
-from ledger.questions.calendar import findings_of_cluster
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import feed
-from ledger.season_reports.query import season_report
+from ledger.exports.season_reports.query import season_report
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import ADMIN, COUNCIL, PAPER, STANDING, UNITS, A
 from tests.regulations.test_small_seasons import C1, send, table
 from tests.regulations.ward import SCHOOLS, SEASON, WARD, under

@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.board import board
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.ics_feed import ics
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.working_year.board import board
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
+from ledger.questions.working_year.ics_feed import ics
 from ledger.rulebook.deadlines import due_before, due_in_season, in_batch_of, timeliness
 from ledger.rulebook.quorum import quorum
 from ledger.rulebook.regulation import from_text

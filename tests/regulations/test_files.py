@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
+from ledger.kernel.topics import clause_about, topics
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import PARTS, summary
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
-from ledger.topics import clause_about, topics
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 
 CAN_THO, HUNG_YEN = (

@@ -7,9 +7,9 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.aggregates.issued_regulation import IssuedRegulation, RegulationIssued
 from ledger.journal.journal import Mandate
-from ledger.questions.directory import directory
-from ledger.questions.regulations import regulation_list, regulation_view
-from ledger.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.organising.directory import directory
+from ledger.questions.organising.regulations import regulation_list, regulation_view
 from tests.acts.conftest import ADMIN, FIRST, PAPER, STANDING, actor, second_council
 from tests.log.conftest import spoiled  # noqa: F401 — a fixture
 from tests.opening import check_ledger

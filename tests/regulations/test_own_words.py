@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from ledger.kernel.values import viet
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
-from ledger.values import viet
 from tests.cli.conftest import thidua
 from tests.conftest import template
 from tests.regulations.federation import OWN_RULES, READERS, A, Federation

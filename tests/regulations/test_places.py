@@ -6,17 +6,17 @@ from datetime import date
 import pytest
 
 from api.sign_in.tokens import Issuer
-from ledger.questions.award_register import award_register
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import feed
-from ledger.questions.scenario import Scenario
-from ledger.questions.standings import standings
-from ledger.questions.what_if import what_if
-from ledger.refusals import Refused
+from ledger.exports.workbooks.results import cluster_results
+from ledger.kernel.refusals import Refused
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.standings import standings
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from ledger.rulebook.regulation import from_text
-from ledger.workbooks.results import cluster_results
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, UNITS, member
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import paper
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, under
 

@@ -1,14 +1,14 @@
 """A table of 100 points with limits, entered and filled in on the pages, and printed."""
 
-from ledger.documents.drawing import Drawing, WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.office import OfficeSettings
-from ledger.questions.scorecard import scorecard
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import HEAD, A, member
-from tests.desk.conftest import at_desk
-from tests.desk.test_office_files import into_form, load, workbook
-from tests.desk.test_recording import confirm
-from tests.documents.test_papers import texts
+from tests.exports.documents.test_papers import texts
+from tests.office.desk.conftest import at_desk
+from tests.office.desk.test_office_files import into_form, load, workbook
+from tests.office.desk.test_recording import confirm
 from tests.regulations.ward import PROVINCE, SEASON, under
 
 __all__ = ["at_desk"]

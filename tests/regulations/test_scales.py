@@ -13,28 +13,28 @@ from hypothesis import strategies as st
 from starlette.testclient import TestClient
 
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, Criterion
-from ledger.desk import sessions
-from ledger.evidence.bundle import bundle
-from ledger.evidence.card import ReplayedCard
-from ledger.evidence.verifier import VerifierInput, check_bundle
-from ledger.evidence.zip import packed, unpacked
-from ledger.questions.explanation import explanation
-from ledger.questions.scorecard import scorecard
-from ledger.questions.standings import standings
-from ledger.refusals import Refused
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.card import ReplayedCard
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.audit.evidence.zip import packed, unpacked
+from ledger.exports.workbooks.results import cluster_results
+from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
+from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
+from ledger.exports.workbooks.sheet import workbook
+from ledger.kernel.refusals import Refused
+from ledger.office.desk import sessions
+from ledger.office.season_files.rules import a_rule
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.rulebook.scale import Rescaling, Scale
-from ledger.season_files.rules import a_rule
 from ledger.tables.opening import open_sheets
 from ledger.tables.score_forms import Issued, find_self_scores
-from ledger.workbooks.results import cluster_results
-from ledger.workbooks.rule_formulas import points_formula, total_formula
-from ledger.workbooks.self_score_form import TypedLine, self_score_form
-from ledger.workbooks.sheet import workbook
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
-from tests.evidence.published import Log
+from tests.audit.evidence.published import Log
 from tests.pages.conftest import application
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 from tests.spreadsheet import Computed, worked_out

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.questions.grades import cluster_grades
+from ledger.questions.awarding.grades import cluster_grades
 from tests.acts.conftest import COUNCIL, HEAD, STANDING, A, member, with_office
 from tests.conftest import standing
 from tests.pages.axe import violations

@@ -1,7 +1,7 @@
 """Pages of an office with 100 points and prizes by place, which records everything on one day."""
 
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import C1, HUNDRED, send
 from tests.regulations.ward import SEASON, under
 

@@ -7,17 +7,17 @@ from pathlib import Path
 import pytest
 
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.documents.drawing import Drawing, WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.office import OfficeSettings
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import findings_of_cluster
-from ledger.questions.dispute_list import disputes
-from ledger.questions.grades import cluster_grades
-from ledger.questions.turns import turns
-from ledger.refusals import NotAllowed, Refused
-from ledger.season_files.recording import season_load
-from ledger.workbooks.results import cluster_results
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.exports.workbooks.results import cluster_results
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.office.season_files.recording import season_load
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.grades import cluster_grades
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.working_year.calendar import findings_of_cluster
+from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
     ADMIN,
     CITY,
@@ -35,7 +35,7 @@ from tests.acts.conftest import (
     lines,
     member,
 )
-from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, Ward, under
 
 B, C = UNITS[3:5]

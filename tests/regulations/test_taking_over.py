@@ -7,16 +7,16 @@ from types import SimpleNamespace
 import psycopg
 import pytest
 
-from ledger.evidence.awards import ISSUED, is_issued
-from ledger.evidence.findings import BundleFindings
-from ledger.questions.taking_over import offered_regulations
-from ledger.refusals import Refused
+from ledger.audit.evidence.awards import ISSUED, is_issued
+from ledger.audit.evidence.findings import BundleFindings
+from ledger.audit.verification.regulations import taken_over
+from ledger.kernel.refusals import Refused
+from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.published import Publication, publish
 from ledger.rulebook.regulation import from_text
-from ledger.verification.regulations import taken_over
 from tests.acts.conftest import ADMIN, PAPER, STANDING
-from tests.desk.conftest import at_desk
-from tests.desk.test_recording import confirm
+from tests.office.desk.conftest import at_desk
+from tests.office.desk.test_recording import confirm
 from tests.regulations.test_form_pages import START, press
 from tests.regulations.ward import WARD
 

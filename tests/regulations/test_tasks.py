@@ -3,8 +3,8 @@
 import re
 from datetime import date, timedelta
 
-from api.pages.tasks import Task, agenda
-from ledger.questions.turns import turns
+from api.pages.starting.tasks import Task, agenda
+from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import HEAD, A, lines, member
 from tests.regulations.ward import SEASON, WARD, under
 

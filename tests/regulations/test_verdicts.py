@@ -7,9 +7,9 @@ from fractions import Fraction
 
 import pytest
 
-from ledger.assessments import AssessmentRequest, assess_input, assess_request
-from ledger.json_input import FaultyInput
-from ledger.questions.place_views import places_of_awards, places_of_units
+from ledger.kernel.json_input import FaultyInput
+from ledger.questions.awarding.place_views import places_of_awards, places_of_units
+from ledger.rulebook.assessments import AssessmentRequest, assess_input, assess_request
 from ledger.rulebook.case import (
     Confirmation,
     Discipline,

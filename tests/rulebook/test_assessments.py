@@ -9,8 +9,13 @@ from hypothesis import strategies as st
 from jsonschema import Draft202012Validator
 from pydantic import ValidationError
 
-from ledger.assessments import AssessmentAnswer, AssessmentRequest, assess_input, assess_request
-from ledger.json_input import FaultyInput, InputFault, field_name, in_vietnamese
+from ledger.kernel.json_input import FaultyInput, InputFault, field_name, in_vietnamese
+from ledger.rulebook.assessments import (
+    AssessmentAnswer,
+    AssessmentRequest,
+    assess_input,
+    assess_request,
+)
 
 LEAST = {"points": "900.00", "requested": "CITY_FLAG"}
 WHOLE = {

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from ledger.citations import cited_in_code, cited_in_tests
-from ledger.docs import main, rulebook_page
+from ledger.cli.docs import main, rulebook_page
+from ledger.kernel.citations import cited_in_code, cited_in_tests
 from ledger.rulebook.regulation import SHIPPED, coverage, regulation
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from ledger.rulebook.formulas import (
     Achieved,
     Measured,

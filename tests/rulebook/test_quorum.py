@@ -4,7 +4,7 @@ from fractions import Fraction
 
 import pytest
 
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
 from ledger.rulebook.quorum import quorum
 from ledger.rulebook.regulation import regulation
 

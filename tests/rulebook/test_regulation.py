@@ -11,7 +11,7 @@ from typing import get_args
 import pytest
 from pydantic import ValidationError
 
-from ledger.refusals import Unknown
+from ledger.kernel.refusals import Unknown
 from ledger.rulebook import regulation as module
 from ledger.rulebook.regulation import regulation
 

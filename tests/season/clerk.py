@@ -12,21 +12,21 @@ from decimal import Decimal
 from hashlib import sha256
 from random import Random
 
-from api.desk.fields import GIVEN, Filled, FormField, drawn
-from api.desk.places import chosen
-from api.desk.proposals import proposed
-from api.desk.trying import place_for, tried
-from ledger.actors import Actor
+from api.desk.forms.fields import GIVEN, Filled, FormField, drawn
+from api.desk.forms.places import chosen
+from api.desk.forms.proposals import proposed
+from api.desk.forms.trying import place_for, tried
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.steps import present_scopes, rights_among
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Form
-from ledger.fields import example_of
+from ledger.kernel.actors import Actor
+from ledger.kernel.fields import example_of
+from ledger.kernel.refusals import LedgerError
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.directory import people
-from ledger.questions.present_roles import at_work
-from ledger.refusals import LedgerError
-from ledger.values import viet_day
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form
+from ledger.questions.organising.directory import people
+from ledger.questions.organising.present_roles import at_work
 from tests.season.not_played import NOT_REACHED
 from tests.season.oracle import Put
 from tests.season.starts import REGULATIONS

@@ -3,15 +3,15 @@
 from datetime import date
 from typing import Any
 
+from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.award_register import award_register
-from ledger.questions.calendar import calendar, findings_of_cluster
-from ledger.questions.complaint import complaint
-from ledger.questions.eligibility import eligibility
-from ledger.questions.lineage import lineage
-from ledger.questions.scorecard import scorecard
-from ledger.questions.standings import standings
-from ledger.refusals import Unknown
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.disagreements.complaint import complaint
+from ledger.questions.organising.lineage import lineage
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from tests.season import (
     oracle_answers,
     oracle_calendar,

@@ -10,7 +10,7 @@ import pytest
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from ledger.ledger import Ledger
-from ledger.season_files.founding import init
+from ledger.office.season_files.founding import init
 from tests import server
 from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger

@@ -18,36 +18,36 @@ from urllib.parse import parse_qsl
 
 from openpyxl import load_workbook
 
-from api.desk.refilling import act_that_records, refilled
-from api.desk.trying import tried
+from api.desk.correcting.refilling import act_that_records, refilled
+from api.desk.forms.trying import tried
 from api.pages.hat import Hat
 from ledger.acts.act import ACTIONS
-from ledger.acts.falling import DERIVED
+from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
-from ledger.desk.forms import Form
-from ledger.documents.drawing import Drawing, WantedPaper
-from ledger.documents.kinds import PaperKind
-from ledger.documents.office import OfficeSettings
-from ledger.events import AnyRecorded, standing
-from ledger.fields import EVENT, fields_with
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.exports.season_reports.query import REPORTS, season_report
+from ledger.exports.workbooks.results import STANDINGS
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.fields import EVENT, fields_with
+from ledger.kernel.refusals import LedgerError
+from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
-from ledger.questions.award_register import AWARD_STATUSES, award_register
-from ledger.questions.calendar import calendar, findings_of_season
-from ledger.questions.directory import directory
-from ledger.questions.dispute import dispute
-from ledger.questions.dispute_list import disputes
-from ledger.questions.eligibility import eligibility
-from ledger.questions.feeds import FEEDS, whole_feed
-from ledger.questions.scorecard import scorecard
-from ledger.questions.standings import standings
-from ledger.refusals import LedgerError
-from ledger.season_reports.query import REPORTS, season_report
-from ledger.values import DocumentRef, Value, viet
-from ledger.workbooks.results import STANDINGS
+from ledger.office.desk.forms import Form
+from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.disagreements.dispute import dispute
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.organising.directory import directory
+from ledger.questions.reporting.feeds import FEEDS, whole_feed
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import calendar, findings_of_season
+from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
-from tests.reporting.reading import copied, fed
 from tests.season.comparing import same
 from tests.season.oracle import Put
 from tests.season.readers import Addresses

@@ -4,10 +4,10 @@ Who may put the others is said in `oracle_rights.WHO`.
 """
 
 SIGNS_IN = "who signs in how is no fact of a season; tests/api/test_accounts.py"
-READS = "which program may read is no fact of a season; tests/reading_passes"
-SHARES = "who gets the reports is no fact of a season; tests/hosting/test_oversight.py"
+READS = "which program may read is no fact of a season; tests/office/reading_passes"
+SHARES = "who gets the reports is no fact of a season; tests/operations/hosting/test_oversight.py"
 PROVES = "what the ledger proves of itself; tests/log, tests/format_1"
-BEGINS = "done by a command of its own; tests/journal/test_beginning.py, tests/season_files"
+BEGINS = "done by a command of its own; tests/journal/test_beginning.py, tests/office/season_files"
 
 MEETS = "does what several acts of the season do, as one; tests/acts/test_cluster_meetings.py"
 MANY = "does what the act on one card does, for many; tests/acts/test_whole_cluster.py"
@@ -76,7 +76,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "evidence-bundle.make": (
         ("INSPECTOR", "COUNCIL", "STANDING_BODY"),
-        "cuts out of the ledger what is there; tests/evidence",
+        "cuts out of the ledger what is there; tests/audit/evidence",
     ),
     "grade.decide": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
     "grade.decide-all": (("COUNCIL", "DISTRICT", "STANDING_BODY"), OWN_RULES),
@@ -95,14 +95,14 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "party-rating.record-units": (
         ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
-        "registers, covers and rates as the acts for each do; tests/desk/test_ratings_by_unit.py",
+        "registers, covers and rates as the acts for each do; tests/office/desk/test_ratings_by_unit.py",
     ),
     "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
     "season.load": (("STANDING_BODY",), BEGINS),
     "season.open-next": (
         ("STANDING_BODY",),
-        "does what several acts of the season do, as one; tests/desk/test_next_season.py",
+        "does what several acts of the season do, as one; tests/office/desk/test_next_season.py",
     ),
 }
 """The roles that may put each act, and the reason."""

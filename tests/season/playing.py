@@ -7,13 +7,13 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.enrolment.unit_changes import ListTerms, UnitChanges
-from ledger.enrolment.unit_list import read_unit_list
-from ledger.events import EnteredInError
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
 from ledger.ledger import Ledger
-from ledger.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
+from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
+from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.tables.questions import NOTHING_ANSWERED
 from tests.season import oracle_answers, oracle_awards, oracle_procedure
 from tests.season.acts import Season

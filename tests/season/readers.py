@@ -14,22 +14,22 @@ from fastapi.routing import APIRoute
 from starlette.testclient import TestClient
 
 from api.desk.filling import KINDS
-from api.desk.sheets import SHEETS
-from ledger.actors import Actor
+from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import may_read
 from ledger.acts.steps import present_scopes, rights_among
-from ledger.desk import sessions
-from ledger.documents.kinds import PaperKind
-from ledger.events import STREAMS, AnyRecorded
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.season_reports.query import REPORTS
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.ledger import Ledger
-from ledger.questions.directory import people
-from ledger.questions.feed_requests import SERVED, FeedRequest, read_whole, resume_after
-from ledger.questions.feeds import FEEDS
-from ledger.reporting.keeping import ReportKeeper
-from ledger.season_reports.query import REPORTS
+from ledger.office.desk import sessions
+from ledger.questions.organising.directory import people
+from ledger.questions.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
+from ledger.questions.reporting.feeds import FEEDS
+from tests.exports.reporting.reading import LOG
 from tests.pages.conftest import HTML, application
-from tests.reporting.reading import LOG
 from tests.season.clerk import roles_today
 
 _NOT_OF_THE_LEDGER = ("/healthz", "/readyz", "/tlog/", "/sign-in/provider", "/openapi.json")

@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
-from ledger.questions.eligibility import eligibility
+from ledger.kernel.actors import Actor, Role
+from ledger.questions.awarding.eligibility import eligibility
 from tests.season.oracle_facts import SEASON
 from tests.season.world import actor, member, paper
 

@@ -6,12 +6,12 @@ from importlib.resources import files
 
 import pytest
 
-from ledger.evidence.awards import case_of, verdicts
-from ledger.evidence.bundle import result_of
-from ledger.evidence.card import card_of, figures_recorded
-from ledger.evidence.decisions import undecided
-from ledger.evidence.events import Shown
-from ledger.refusals import Unknown
+from ledger.audit.evidence.awards import case_of, verdicts
+from ledger.audit.evidence.bundle import result_of
+from ledger.audit.evidence.card import card_of, figures_recorded
+from ledger.audit.evidence.decisions import undecided
+from ledger.audit.evidence.events import Shown
+from ledger.kernel.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
 from tests.season.walking import play
 from tests.seeds import rotating

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 from pydantic import ValidationError
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.judging import Sound, judging
-from ledger.refusals import LedgerError
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import LedgerError
 from tests.season import playing
 from tests.season.walking import play
 from tests.seeds import rotating

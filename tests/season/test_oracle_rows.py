@@ -7,8 +7,8 @@ from datetime import date
 
 import pytest
 
-from ledger.questions.scorecard import scorecard
-from ledger.refusals import Refused
+from ledger.kernel.refusals import Refused
+from ledger.questions.scoring.scorecard import scorecard
 from ledger.rulebook.deadlines import due_before, timeliness
 from ledger.rulebook.regulation import regulation
 from tests.season.oracle_facts import SEASON

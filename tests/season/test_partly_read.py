@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import bases, refused_besides
-from ledger.json_input import faults_of_form
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.json_input import faults_of_form
 from tests.season import playing
 from tests.season.test_misspelt import taken
 from tests.season.walking import play

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ledger.questions.reprimands import reprimands
+from ledger.questions.scoring.reprimands import reprimands
 from tests.season.acts import Season
 from tests.season.around import in_season, keyed
 from tests.season.comparing import compare, same

@@ -14,13 +14,13 @@ from random import Random
 from typing import Any
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.falling import falling
+from ledger.acts.correcting.falling import falling
 from ledger.acts.judging import NotRehearsed, rehearsing
 from ledger.acts.lookups import BEGINNINGS
-from ledger.events import AnyRecorded, EnteredInError, voided
-from ledger.fields import EVENT, fields_with
-from ledger.questions.feeds import FEEDS
-from ledger.values import Value
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.kernel.fields import EVENT, fields_with
+from ledger.kernel.values import Value
+from ledger.questions.reporting.feeds import FEEDS
 from tests.season.acts import Season
 from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import compare, compare_lineage, compare_year

@@ -8,9 +8,9 @@ from api.app import create_app
 from api.sign_in.demo_issuer import DemoIssuer
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.actors import Actor, Role
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Actor, Role
 from tests.api.conftest import app, furnished, opening, people, web  # noqa: F401 — fixtures
 from tests.api.office import FIRST
 

@@ -8,15 +8,15 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.actors import Actor, Role
 from ledger.acts.act import ACTIONS, put
 from ledger.aggregates.body import BodyKind
-from ledger.desk import local_accounts
-from ledger.first_start.address import new_address
-from ledger.first_start.checklist import checklist
-from ledger.questions.accounts import person_behind, person_in_browser
-from ledger.questions.directory import bodies_of_kinds, people
-from tests.desk.test_ward_journey import FOUNDED, Clerk
+from ledger.kernel.actors import Actor, Role
+from ledger.office.desk import local_accounts
+from ledger.operations.first_start.address import new_address
+from ledger.operations.first_start.checklist import checklist
+from ledger.questions.organising.accounts import person_behind, person_in_browser
+from ledger.questions.organising.directory import bodies_of_kinds, people
+from tests.office.desk.test_ward_journey import FOUNDED, Clerk
 from tests.pages.conftest import HTML
 
 PASSWORD = "bảy con cò đậu sau vườn nhà"

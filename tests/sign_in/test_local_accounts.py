@@ -6,9 +6,9 @@ import psycopg
 import pytest
 
 from ledger.acts.act import ACTIONS, put
-from ledger.desk import guesses, local_accounts, one_time_codes, passwords, sessions
-from ledger.desk.guesses import TooSoon
-from ledger.refusals import Faults, NotAllowed, Refused
+from ledger.kernel.refusals import Faults, NotAllowed, Refused
+from ledger.office.desk import guesses, local_accounts, one_time_codes, passwords, sessions
+from ledger.office.desk.guesses import TooSoon
 from tests.sign_in.conftest import ADMIN
 
 PASSWORD = "trời hôm nay nhiều mây"

@@ -2,8 +2,8 @@
 
 import pytest
 
-from ledger.desk import local_accounts, one_time_codes, sessions
-from ledger.desk.guesses import FREE
+from ledger.office.desk import local_accounts, one_time_codes, sessions
+from ledger.office.desk.guesses import FREE
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN
 from tests.sign_in.test_local_accounts import OTHER, PASSWORD, opened

@@ -5,10 +5,10 @@ from datetime import timedelta
 import pytest
 
 from api.sign_in.identity import identity
-from ledger.actors import Role
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.desk import local_accounts
 from ledger.journal.mapper import Mandate
+from ledger.kernel.actors import Role
+from ledger.office.desk import local_accounts
 from tests.api.office import TODAY
 from tests.api.test_accounts import link
 from tests.api.test_identity import ISSUER, settings

@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 import xlsxwriter
 
-from ledger.season_files.files import CRITERIA, UNITS, criterion_of
+from ledger.office.season_files.files import CRITERIA, UNITS, criterion_of
 from ledger.tables import Answers, open_sheets, read_table
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.summaries import read_summary
 
-CLEAN = Path(__file__).parents[1] / "season_files" / "kept" / "F00-doi-chung"
+CLEAN = Path(__file__).parents[1] / "office" / "season_files" / "kept" / "F00-doi-chung"
 ISSUED = [
     criterion_of(row) for row in read_table(CRITERIA, (CLEAN / "criteria.csv").read_bytes()).rows
 ]

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.tables import Answers, open_sheets
 from ledger.tables.score_forms import find_self_scores
-from tests.desk.test_office_files import workbook
+from tests.office.desk.test_office_files import workbook
 from tests.tables.test_layouts import ISSUED, KNOWN, POINTS
 
 OF_2024 = KNOWN._replace(years=(2024,))

@@ -6,7 +6,7 @@ import openpyxl
 import pytest
 import xlsxwriter
 
-from ledger.season_files.files import UNITS
+from ledger.office.season_files.files import UNITS
 from ledger.tables import read_table
 from ledger.tables.noted import with_notes
 

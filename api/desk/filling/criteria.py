@@ -9,14 +9,14 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
-from api.desk.fields import GIVEN, FormField
 from api.desk.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from api.desk.forms.fields import GIVEN, FormField
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
-from ledger.code_names import names_of
-from ledger.desk.choices import ChoiceGroup, Choices
-from ledger.desk.forms import Typed
-from ledger.rulebook.leaf import OUTSIDE_BASE
-from ledger.season_files.issued_criteria import (
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import viet
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.forms import Typed
+from ledger.office.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,
     ReadCriterion,
@@ -26,9 +26,9 @@ from ledger.season_files.issued_criteria import (
     read_criteria,
     total_of,
 )
+from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.tables.headings import plain
 from ledger.tables.office_tables import OfficeTable
-from ledger.values import viet
 
 ACT = "criteria.issue"
 _ALL = "all_clusters"

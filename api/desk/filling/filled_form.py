@@ -4,14 +4,14 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from api.desk.fields import FormField
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Typed
+from api.desk.forms.fields import FormField
+from ledger.exports.workbooks.book import Cell
+from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.office_tables import OfficeTable
 from ledger.tables.questions import CHOICE
-from ledger.workbooks.book import Cell
-from ledger.workbooks.sheet import Tab, TabColumn
 
 DEFAULT = f"{CHOICE}san-"
 """Begins the key of a question that has a default, and so does not hold the file back."""

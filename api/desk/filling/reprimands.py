@@ -4,17 +4,17 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from api.desk.fields import GIVEN
 from api.desk.filling.filled_form import KINDS, FileKind, FilledForm
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Typed
+from api.desk.forms.fields import GIVEN
+from ledger.kernel.values import viet_day
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.damage import damage
 from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.names import unit_named
 from ledger.tables.office_tables import OfficeRow, OfficeTable
-from ledger.values import viet_day
 
 ACT = "reprimand.forward"
 COLUMNS = (

@@ -4,10 +4,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal, InvalidOperation
 
-from api.desk.fields import GIVEN, Filled
 from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Typed
+from api.desk.forms.fields import GIVEN, Filled
+from ledger.kernel.values import viet, with_point
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Typed
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
@@ -16,7 +17,6 @@ from ledger.tables.meant_points import meant
 from ledger.tables.office_tables import OfficeTable, SheetLayout
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM
-from ledger.values import viet, with_point
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
 COLUMNS = tuple(

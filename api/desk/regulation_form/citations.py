@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from ledger.values import fold_marks
+from ledger.kernel.values import fold_marks
 
 _NUMBER = r"\d+(?:\.\d+)*"
 _OF_ARTICLE = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b",)

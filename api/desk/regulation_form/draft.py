@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
+from api.desk.forms.rows import ADD, DROP
 from api.desk.regulation_form.citations import clause_id, split_letter
 from api.desk.regulation_form.entries import RuleEntry, Table
 from api.desk.regulation_form.outline import (
@@ -31,11 +32,10 @@ from api.desk.regulation_form.outline import (
     Step,
     winners,
 )
-from api.desk.rows import ADD, DROP
-from ledger.desk.forms import Typed
+from ledger.kernel.values import fold_marks
+from ledger.office.desk.forms import Typed
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.regulation import PARTY_LEVELS
-from ledger.values import fold_marks
 
 UP = "up:"
 """Begins the value of a button that moves a row up by one."""
@@ -244,7 +244,7 @@ class Draft:
         return self.value(f"{row}.clause") or self.value(f"{topic.name}.clause")
 
     def implied_topics(self) -> dict[str, str]:
-        """Return the citations that the rules give to topics of `ledger/topics.toml`."""
+        """Return the citations that the rules give to topics of `ledger/kernel/topics.toml`."""
         implied: dict[str, str] = {}
         for topic in TOPICS.values():
             for row in self.filled_rows(topic):

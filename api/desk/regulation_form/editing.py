@@ -12,9 +12,11 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, reader
-from api.desk.fields import Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.recording import Id, opened_form, send
+from api.desk.forms.sent import Sent, SentForm
+from api.desk.forms.sheets import SHEETS, ActSheet, action_for
 from api.desk.hats import Hat, Worn
-from api.desk.recording import Id, opened_form, send
 from api.desk.regulation_form.draft import KEEP, LEFT_OUT, PASTED, Draft
 from api.desk.regulation_form.entries import RuleEntry
 from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, FormTopic, Step
@@ -28,20 +30,18 @@ from api.desk.regulation_form.taking import (
     is_taken,
 )
 from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
-from api.desk.sent import Sent, SentForm
-from api.desk.sheets import SHEETS, ActSheet, action_for
 from api.pages.regulations import file_of
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.issued_regulation import REGULATIONS
-from ledger.desk import forms, shared, uploads
-from ledger.desk.adoptions import regulations_named
-from ledger.desk.choices import ChoiceGroup, Choices
-from ledger.desk.forms import Form
+from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.questions.directory import names_now
-from ledger.questions.taking_over import offered_regulations
-from ledger.refusals import Refused, Unknown
+from ledger.office.desk import forms, shared, uploads
+from ledger.office.desk.adoptions import regulations_named
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.forms import Form
+from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import summary

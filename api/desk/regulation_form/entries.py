@@ -8,8 +8,8 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Any, Literal
 
-from ledger.refusals import Invalid
-from ledger.values import text, viet_day, with_point
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import text, viet_day, with_point
 
 Table = dict[str, Any]
 Path = tuple[str | int, ...]

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 from api.desk.regulation_form.entries import NOBODY, RuleEntry
-from ledger.code_names import names_of
+from ledger.kernel.code_names import names_of
+from ledger.kernel.topics import topics
 from ledger.rulebook.eligibility import ANY_HEADLINES
 from ledger.rulebook.regulation import (
     DISCIPLINES,
@@ -20,7 +21,6 @@ from ledger.rulebook.regulation import (
     MatterKind,
     ProsecutionOutcome,
 )
-from ledger.topics import topics
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -79,7 +79,7 @@ def _one_of(at: str, label: str, choices: Any, **more: Any) -> RuleEntry:  # noq
 
 
 def _citing(topic: str, label: str, hint: str = "") -> RuleEntry:
-    """Return the field for the clause about a topic of `ledger/topics.toml`."""
+    """Return the field for the clause about a topic of `ledger/kernel/topics.toml`."""
     return RuleEntry(f"{ABOUT}.{topic.replace('.', ':')}", label, hint=hint)
 
 

@@ -8,13 +8,13 @@ from collections.abc import Mapping
 
 from api.desk.regulation_form.draft import Draft
 from api.desk.regulation_form.outline import TOPICS
-from ledger.first_start.checklist import first_council
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.accounts import started_by_page
-from ledger.questions.taking_over import registered_names
+from ledger.operations.first_start.checklist import first_council
+from ledger.questions.organising.accounts import started_by_page
+from ledger.questions.organising.taking_over import registered_names
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import Regulation, from_text
-from ledger.values import viet_day
 
 SHORT = "short"
 """The field that marks a draft whose steps lead straight to the review."""

@@ -5,22 +5,22 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.fields import Filled, drawn, elsewhere, wrong_fields
+from api.desk.forms.fields import Filled, drawn, elsewhere, wrong_fields
+from api.desk.forms.sent import Sent
 from api.desk.hats import Hat
-from api.desk.sent import Sent
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.acts.regulations import other_digest
-from ledger.desk.choices import Choices
-from ledger.desk.forms import Form, Typed
+from ledger.acts.organising.regulations import other_digest
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.directory import names_now
-from ledger.questions.regulation_change import rules_compared, wording_compared
-from ledger.questions.taking_over import proposed_names, publication_of
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed
+from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.regulation_change import rules_compared, wording_compared
+from ledger.questions.organising.taking_over import proposed_names, publication_of
 from ledger.regulation_files.check import check
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import BODIES, from_text
-from ledger.values import viet_day
 
 ASKED = frozenset({"taken_from", "own_names", "council", "document"})
 """The act's fields that the clerk may change; the file and its digest stay as they came."""

@@ -20,10 +20,10 @@ from api.desk.regulation_form.outline import (
     TOPICS,
     FormTopic,
 )
-from ledger.refusals import Invalid
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import fold_marks
 from ledger.regulation_files.check import CheckedRegulation, check
 from ledger.regulation_files.writing import to_toml
-from ledger.values import fold_marks
 
 UPLOADED = "uploaded"
 """The field for an uploaded file: what its draft made of it at first, and the file itself."""

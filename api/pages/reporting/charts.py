@@ -8,19 +8,19 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
 
-from api.pages.dots import AxisLine, BarScale, brief, free_lane
+from api.pages.scoring.dots import AxisLine, BarScale, brief, free_lane
+from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
-from api.pages.waterfall import signed
-from ledger.season_reports.query import ENDINGS
-from ledger.season_reports.rows import (
+from ledger.exports.season_reports.query import ENDINGS
+from ledger.exports.season_reports.rows import (
     ClusterAwards,
     ClusterYears,
     CriterionLoss,
     DisagreementCourse,
     UnitYears,
 )
-from ledger.season_reports.years import rounded
-from ledger.values import viet
+from ledger.exports.season_reports.years import rounded
+from ledger.kernel.values import viet
 
 T = TypeVar("T")
 

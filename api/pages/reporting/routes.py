@@ -11,16 +11,16 @@ from api.asking import Asked, reader, service_address
 from api.downloads import download
 from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
 from api.pages.reporting.charts import Measure, ReportChart, ReportCharts, mean_days
-from api.season_reports import ReportName
+from api.routes.season_reports import ReportName
+from ledger.exports.season_reports.files import report_sheet
+from ledger.exports.season_reports.query import ReportBasis
+from ledger.exports.season_reports.rows import ClusterYears, CriterionLoss, ReportRow
+from ledger.exports.season_reports.years import means
+from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
-from ledger.questions.directory import NamesView, season_in_words
-from ledger.season_reports.files import report_sheet
-from ledger.season_reports.query import ReportBasis
-from ledger.season_reports.rows import ClusterYears, CriterionLoss, ReportRow
-from ledger.season_reports.years import means
-from ledger.values import Code, viet_whole
-from ledger.workbooks.sheet import XLSX, workbook
+from ledger.questions.organising.directory import NamesView, season_in_words
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 

@@ -4,12 +4,12 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.signals.changes import UnitRecord, points_of
-from ledger.signals.lenient import cluster_cuts
-from ledger.signals.record import SeasonRecord
-from ledger.signals.scored_tables import scored_tables
-from ledger.signals.uneven import PricedPaper, priced_papers
-from ledger.signals.view import Stake
+from ledger.audit.signals.changes import UnitRecord, points_of
+from ledger.audit.signals.lenient import cluster_cuts
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.scored_tables import scored_tables
+from ledger.audit.signals.uneven import PricedPaper, priced_papers
+from ledger.audit.signals.view import Stake
 
 _MUCH = 5
 """From so many points of 1000 on, a cell of the grid is drawn dark."""

@@ -3,11 +3,11 @@
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date
 
-from ledger.case_files.contents import ConcludedSignal
+from ledger.audit.signals.query import SignalsView, signals
+from ledger.audit.signals.view import SignalView
 from ledger.ledger import Ledger
+from ledger.office.case_files.contents import ConcludedSignal
 from ledger.questions.answer import Moment
-from ledger.signals.query import SignalsView, signals
-from ledger.signals.view import SignalView
 
 _MOST, _WORDS, _WORDS_AROUND = 5, 320, 19
 _WORDS_OF_THE_PAST = 30

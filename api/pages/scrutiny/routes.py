@@ -9,22 +9,22 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, caller_of, reader
-from api.pages.narrowing import NarrowedTo, page_of
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
 from api.pages.scrutiny.overview import at_a_glance, grouped, kept_signals, signals_said
 from api.pages.scrutiny.sketches import sketch_of
+from api.pages.working_year.narrowing import NarrowedTo, page_of
 from ledger.aggregates.reprimand import ReprimandKind
-from ledger.case_files.reading import concluded_signals
-from ledger.code_names import names_of
+from ledger.audit.signals.changes import points_of
+from ledger.audit.signals.query import read_record
+from ledger.audit.signals.record import SeasonRecord
+from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code
 from ledger.ledger import Ledger
+from ledger.office.case_files.reading import concluded_signals
 from ledger.questions.answer import Answer, cut_view
-from ledger.questions.directory import directory, names_in_season
-from ledger.refusals import Unknown
-from ledger.signals.changes import points_of
-from ledger.signals.query import read_record
-from ledger.signals.record import SeasonRecord
-from ledger.values import Code
+from ledger.questions.organising.directory import directory, names_in_season
 
 router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
 

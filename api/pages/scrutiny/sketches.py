@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.signals.view import SignalFigure
+from ledger.audit.signals.view import SignalFigure
 
 _LEFT, _RIGHT = 14, 86
 _TOP, _HEIGHT = 16, 30

@@ -33,8 +33,8 @@ from ledger.aggregates.award.terms import (
     ReviewCause,
     Voters,
 )
+from ledger.kernel.terms import Conflicted
 from ledger.rulebook.regulation import AWARDS
-from ledger.terms import Conflicted
 
 __all__ = [
     "AUTHORITIES",

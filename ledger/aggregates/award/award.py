@@ -40,13 +40,13 @@ from ledger.aggregates.award.terms import (
     ReviewCause,
 )
 from ledger.aggregates.award.wording import Wording
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Faults, Refused, resting_on
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.terms import Conflicted, CouncilOrDistrict
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.steps import has_meeting
-from ledger.terms import Conflicted, CouncilOrDistrict
-from ledger.topics import clause_about
-from ledger.values import DocumentRef
 
 CONFERENCE = clause_about("meeting.yearend")
 COLLECTIVE = clause_about("cluster.quorum")

@@ -18,13 +18,13 @@ from ledger.aggregates.award.terms import (
     ProposedBy,
 )
 from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
-from ledger.events import StatedText
-from ledger.fields import Called
+from ledger.kernel.events import StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Points, Position, Text, Value, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
 from ledger.rulebook.regulation import AWARDS, AwardLevel
-from ledger.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
-from ledger.topics import clause_about
-from ledger.values import Points, Position, Text, Value, viet
 
 LADDER: tuple[Level, ...] = tuple(AWARDS)
 """The awards of the shipped regulations, the highest first."""

@@ -20,14 +20,14 @@ from ledger.aggregates.award.procedure_events import (
 )
 from ledger.aggregates.award.terms import Level, Voters
 from ledger.aggregates.award.wording import Wording
-from ledger.code_names import name_codes
-from ledger.events import AnyRecorded
-from ledger.refusals import Faults, Refused, resting_on
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.binding import in_order
 from ledger.rulebook.regulation import Regulation
-from ledger.topics import clause_about
-from ledger.values import DocumentRef
 
 STANDARD = clause_about("award.standards")
 DOSSIER = clause_about("award.file")

@@ -25,11 +25,11 @@ from ledger.aggregates.award.terms import (
     Women,
 )
 from ledger.aggregates.award.wording import EventOnAwards
-from ledger.events import StatedText
-from ledger.fields import Called
+from ledger.kernel.events import StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
+from ledger.kernel.values import Code, Day, Position, Text, Value, viet_day
 from ledger.rulebook.regulation import AwardLevel
-from ledger.terms import Document, MeetingNamed, ReceivedOn
-from ledger.values import Code, Day, Position, Text, Value, viet_day
 
 
 class AwardBallotRecorded(

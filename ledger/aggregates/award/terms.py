@@ -4,11 +4,11 @@ from typing import Annotated, Literal, get_args
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.terms import CouncilOrDistrict
+from ledger.kernel.values import Code, Text
 from ledger.rulebook.regulation import BODIES, AnyAward, Grantor, Regulation, regulation
-from ledger.terms import CouncilOrDistrict
-from ledger.values import Code, Text
 
 Requested = AnyAward
 Level = AnyAward

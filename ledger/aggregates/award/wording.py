@@ -4,10 +4,10 @@ from collections.abc import Iterable
 from typing import Annotated, Self
 
 from ledger.aggregates.award.terms import AUTHORITIES, body_name
-from ledger.events import AnyRecorded, Event
-from ledger.fields import FOR_PROGRAMS, Called
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.fields import FOR_PROGRAMS, Called
+from ledger.kernel.values import Code, Text, Value
 from ledger.rulebook.regulation import AWARDS, Regulation
-from ledger.values import Code, Text, Value
 
 
 class NamedCode(Value):

@@ -16,7 +16,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from ledger.actors import must_not_be_the_citys
 from ledger.aggregates.cluster.events import (
     ClusterDissolved,
     ClusterEstablished,
@@ -32,13 +31,14 @@ from ledger.aggregates.cluster.events import (
 )
 from ledger.aggregates.cluster.roster import Roster
 from ledger.aggregates.cluster.terms import ClusterKind, MemberMove
-from ledger.refusals import Faults, Refused
+from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order, years_later
 from ledger.rulebook.delegation import DELEGATION, in_writing
 from ledger.rulebook.leadership import LEADERSHIP, VIET_LEADS, Leader, Leads
 from ledger.rulebook.quorum import too_few
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, viet_day
 
 CITY_DECIDES = clause_about("cluster.members")
 COLLECTIVE = clause_about("cluster.quorum")

@@ -15,10 +15,8 @@ from ledger.aggregates.cluster.terms import (
     KindOfCluster,
     MemberMoves,
 )
-from ledger.events import Event, StatedText
-from ledger.rulebook.binding import Binding, viet_days
-from ledger.rulebook.leadership import VIET_LEADS, Leader, LeadingRole
-from ledger.terms import (
+from ledger.kernel.events import Event, StatedText
+from ledger.kernel.terms import (
     CouncilCode,
     Document,
     FromDay,
@@ -29,7 +27,9 @@ from ledger.terms import (
     ToDay,
     UnitCode,
 )
-from ledger.values import DocumentRef, viet_day
+from ledger.kernel.values import DocumentRef, viet_day
+from ledger.rulebook.binding import Binding, viet_days
+from ledger.rulebook.leadership import VIET_LEADS, Leader, LeadingRole
 
 
 class ClusterEstablished(

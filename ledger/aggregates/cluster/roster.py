@@ -19,7 +19,7 @@ from ledger.aggregates.cluster.events import (
     MemberAdmitted,
     MemberLeft,
 )
-from ledger.events import AnyRecorded, NameCorrected, State
+from ledger.kernel.events import AnyRecorded, NameCorrected, State
 from ledger.rulebook.binding import Binding, Bindings, Names
 from ledger.rulebook.delegation import Delegated, Delegations
 from ledger.rulebook.leadership import Leader, Leadership, Leads

@@ -2,10 +2,10 @@
 
 from typing import Annotated, Literal
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf, Link, Topics
-from ledger.terms import ClusterCode, UnitCode
-from ledger.values import Code, Position, Text, Value
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf, Link, Topics
+from ledger.kernel.terms import ClusterCode, UnitCode
+from ledger.kernel.values import Code, Position, Text, Value
 
 ClusterKind = Literal["CUM", "KHOI"]
 VIET_KIND: dict[ClusterKind, str] = {"CUM": "Cụm", "KHOI": "Khối"}

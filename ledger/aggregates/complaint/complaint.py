@@ -33,10 +33,10 @@ from ledger.aggregates.complaint.events import (
     SecondComplaintReceived,
 )
 from ledger.aggregates.complaint.terms import ComplexGround, Effect, Finding, RefusalGround
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Faults, Refused
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.complaints import COMPLEXITY_DEFINED_FROM, Course, Instance
-from ledger.values import DocumentRef, viet_day
 
 
 class ComplaintStage(StrEnum):

@@ -29,11 +29,11 @@ from ledger.aggregates.complaint.terms import (
     Round,
     SettledBy,
 )
-from ledger.events import ERASABLE, Event, StatedText
-from ledger.fields import STATED, Called
+from ledger.kernel.events import ERASABLE, Event, StatedText
+from ledger.kernel.fields import STATED, Called
+from ledger.kernel.terms import Addressees, DecidedAt, Document, NotifiedOf, ReceivedOn, UnitCode
+from ledger.kernel.values import DocumentRef, Value, viet_day
 from ledger.rulebook.complaints import INSTANCES
-from ledger.terms import Addressees, DecidedAt, Document, NotifiedOf, ReceivedOn, UnitCode
-from ledger.values import DocumentRef, Value, viet_day
 
 
 class Matter(Value):

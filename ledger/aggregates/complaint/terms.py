@@ -2,11 +2,11 @@
 
 from typing import Annotated, Literal
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf, Topics
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf, Topics
+from ledger.kernel.terms import PersonCode
+from ledger.kernel.values import Code, DocumentRef, PastDay, Position, Text
 from ledger.rulebook.complaints import Instance
-from ledger.terms import PersonCode
-from ledger.values import Code, DocumentRef, PastDay, Position, Text
 
 RefusalGround = Literal["INTERNAL_DIRECTION", "LATE", "OTHER_LISTED"]
 REFUSALS: dict[RefusalGround, str] = {

@@ -54,7 +54,8 @@ from ledger.aggregates.conduct.grounds import (
     paper,
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
-from ledger.refusals import Faults, Refused, resting_on
+from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
     DisciplineForm,
     PartyLevel,
@@ -62,7 +63,6 @@ from ledger.rulebook.regulation import (
     ProsecutionStage,
     ShortcomingKind,
 )
-from ledger.values import DocumentRef
 
 
 @dataclass(frozen=True, kw_only=True)

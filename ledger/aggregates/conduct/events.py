@@ -30,8 +30,19 @@ from ledger.aggregates.conduct.terms import (
     SignsOfViolation,
     WhoReviewed,
 )
-from ledger.events import Erasable, Event, Stated, StatedText
-from ledger.fields import Called
+from ledger.kernel.events import Erasable, Event, Stated, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
+    AsOfDay,
+    BodyInWords,
+    Conclusion,
+    Document,
+    MeetingNamed,
+    OpenedOn,
+    Person,
+    Subject,
+)
+from ledger.kernel.values import Code, Position, Text, Value, viet_day
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -45,17 +56,6 @@ from ledger.rulebook.regulation import (
     ProsecutionStage,
     StageOfCase,
 )
-from ledger.terms import (
-    AsOfDay,
-    BodyInWords,
-    Conclusion,
-    Document,
-    MeetingNamed,
-    OpenedOn,
-    Person,
-    Subject,
-)
-from ledger.values import Code, Position, Text, Value, viet_day
 
 
 def _units(*units: str | None) -> tuple[str, ...]:

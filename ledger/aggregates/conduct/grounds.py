@@ -29,8 +29,10 @@ from ledger.aggregates.conduct.events import (
     ShortcomingWithdrawn,
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Refused
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
     DisciplineForm,
     InspectionStatus,
@@ -39,8 +41,6 @@ from ledger.rulebook.regulation import (
     ProsecutionStage,
     ShortcomingKind,
 )
-from ledger.topics import clause_about
-from ledger.values import DocumentRef
 
 FLAG_PARTY_RATING = clause_about("party.condition")
 DOWNGRADE = clause_about("award.lower")

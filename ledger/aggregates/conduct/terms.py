@@ -2,10 +2,10 @@
 
 from typing import Annotated, Literal
 
-from ledger.code_names import name_codes
-from ledger.fields import NEW_CODE, Called, CodeOf, Topics
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf, Topics
+from ledger.kernel.values import Code, OneLine, PastDay, Position, Text
 from ledger.rulebook.regulation import ClauseId
-from ledger.values import Code, OneLine, PastDay, Position, Text
 
 FactCode = Annotated[
     Code,

@@ -30,8 +30,11 @@ from ledger.aggregates.criteria.events import (
     WhenNotApplicable,
 )
 from ledger.aggregates.criteria.titles import Titles, successors
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Fault, Faults, Path, Refused
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Fault, Faults, Path, Refused
+from ledger.kernel.terms import CouncilOrDistrict, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.rulebook.formulas import Quantitative, rule_problems
 from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
 from ledger.rulebook.regulation import Regulation
@@ -44,9 +47,6 @@ from ledger.rulebook.scale import (
     caps_of,
     scale_problems,
 )
-from ledger.terms import CouncilOrDistrict, UnitCode
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, Value, viet
 
 CRITERIA = clause_about("criteria.scale")
 NOTHING = Decimal("0.00")

@@ -7,12 +7,10 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.events import Event, StatedText
-from ledger.fields import Called
-from ledger.rulebook.formulas import LeafType, Rule
-from ledger.rulebook.scale import Scale
-from ledger.terms import (
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import Event, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
     COUNCIL_OR_DISTRICT,
     CriteriaNamed,
     CriterionCode,
@@ -21,7 +19,9 @@ from ledger.terms import (
     Scorer,
     UnitCode,
 )
-from ledger.values import Code, Points, Text, Value, viet
+from ledger.kernel.values import Code, Points, Text, Value, viet
+from ledger.rulebook.formulas import LeafType, Rule
+from ledger.rulebook.scale import Scale
 
 Treatment = Literal["FULL_MARKS", "ZERO", "RESCALE"]
 """What a unit gets for a criterion that does not apply: full marks, nothing, or rescaling."""

@@ -50,9 +50,9 @@ from ledger.aggregates.dispute.hearing import (
     decision_flaws,
 )
 from ledger.aggregates.dispute.terms import Outcome
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Faults, Refused
-from ledger.values import DocumentRef
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.values import DocumentRef
 
 
 class DisputeStage(StrEnum):

@@ -22,9 +22,9 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
-from ledger.events import ERASABLE, Event, StatedText
-from ledger.fields import STATED, Called
-from ledger.terms import (
+from ledger.kernel.events import ERASABLE, Event, StatedText
+from ledger.kernel.fields import STATED, Called
+from ledger.kernel.terms import (
     Addressees,
     Conflicted,
     CriterionCode,
@@ -37,7 +37,7 @@ from ledger.terms import (
     PointsBefore,
     UnitCode,
 )
-from ledger.values import Code, Value, viet
+from ledger.kernel.values import Code, Value, viet
 
 
 class Matter(Value):

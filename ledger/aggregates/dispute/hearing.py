@@ -3,8 +3,8 @@
 The file is frozen in the same transaction as the report to the council, and contains what the
 council is asked to decide on. It contains references, not copies: free text and references to
 persons stay in their events, bound by commitments, so that they can still be erased. It can be
-computed again from the journal up to the position before the report (`ledger.questions.hearing`).
-The order of events is in `ledger.aggregates.dispute`.
+computed again from the journal up to the position before the report
+(`ledger.questions.disagreements.hearing`). The order of events is in `ledger.aggregates.dispute`.
 """
 
 from collections.abc import Sequence
@@ -13,7 +13,6 @@ from typing import Annotated, Literal, NamedTuple, get_args
 
 from pydantic import Field
 
-from ledger.actors import Role
 from ledger.aggregates.dispute.events import (
     Ballot,
     CouncilBallot,
@@ -31,13 +30,12 @@ from ledger.aggregates.dispute.terms import (
     Opinion,
     Outcome,
 )
-from ledger.code_names import name_codes, names_of
-from ledger.events import ERASABLE
-from ledger.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
-from ledger.refusals import Faults, Refused
-from ledger.rulebook.quorum import share_needed, too_few
-from ledger.rulebook.regulation import regulation
-from ledger.terms import (
+from ledger.kernel.actors import Role
+from ledger.kernel.code_names import name_codes, names_of
+from ledger.kernel.events import ERASABLE
+from ledger.kernel.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import (
     LAYERS,
     SCORECARD_STAGES,
     ClusterCode,
@@ -51,8 +49,10 @@ from ledger.terms import (
     PointsBefore,
     UnitCode,
 )
-from ledger.topics import clause_about
-from ledger.values import Code, Day, DocumentRef, Points, Position, Sha256, Text, Value, viet
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, Day, DocumentRef, Points, Position, Sha256, Text, Value, viet
+from ledger.rulebook.quorum import share_needed, too_few
+from ledger.rulebook.regulation import regulation
 
 COLLECTIVE = clause_about("dispute.council")
 
@@ -177,7 +177,8 @@ class ProcedureHeard(Value):
     """The findings about the units in dispute, the card and the disagreement itself.
 
     They are those of the cluster's year, as known at the position `at` and evaluated on the day
-    `on`; `reading` is the version of the evaluation (`ledger.questions.findings.READING`).
+    `on`; `reading` is the version of the evaluation
+    (`ledger.questions.working_year.findings.READING`).
     """
 
     cluster: ClusterCode

@@ -4,9 +4,9 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, Link, Topics
-from ledger.values import Code, Points, Position, Text
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, Link, Topics
+from ledger.kernel.values import Code, Points, Position, Text
 
 Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING"]
 name_codes(

@@ -28,11 +28,11 @@ from ledger.aggregates.meeting.terms import (
     RightParts,
     StandingBodyCame,
 )
-from ledger.events import Event, StatedText
-from ledger.fields import Called
+from ledger.kernel.events import Event, StatedText
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import ClusterCode, Document, StatedContent, UnitCode
+from ledger.kernel.values import DocumentRef, Value, viet_day
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, VIET_ITEM, VIET_PART, Part
-from ledger.terms import ClusterCode, Document, StatedContent, UnitCode
-from ledger.values import DocumentRef, Value, viet_day
 
 
 class MeetingProposed(

@@ -28,13 +28,13 @@ from ledger.aggregates.meeting.events import (
     UnitDelegates,
 )
 from ledger.aggregates.meeting.terms import MeetingKind, Objection
-from ledger.events import AnyRecorded, State
-from ledger.refusals import Faults, Refused
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, AgendaItem, Part, lacking
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, viet_day
 
 __all__ = [
     "Attendance",

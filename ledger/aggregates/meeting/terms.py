@@ -5,11 +5,11 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay
 from ledger.rulebook.sessions import AgendaItem, Part
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, EffectiveDay, PastDay
 
 
 class MeetingKind(StrEnum):

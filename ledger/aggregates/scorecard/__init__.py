@@ -47,7 +47,7 @@ from ledger.aggregates.scorecard.stages import (
     scorer_named,
     scorer_of,
 )
-from ledger.terms import Conflicted
+from ledger.kernel.terms import Conflicted
 
 __all__ = [
     "LOCKED",

@@ -24,13 +24,10 @@ from ledger.aggregates.scorecard.terms import (
     Unsettled,
     WithdrawnAt,
 )
-from ledger.code_names import name_codes
-from ledger.events import ERASABLE, Event, StatedText
-from ledger.fields import STATED, Called, CodeOf, Link
-from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule, highest_points
-from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
-from ledger.terms import (
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import ERASABLE, Event, StatedText
+from ledger.kernel.fields import STATED, Called, CodeOf, Link
+from ledger.kernel.terms import (
     BatchNamed,
     ComputablePoints,
     Conflicted,
@@ -49,8 +46,11 @@ from ledger.terms import (
     TotalPoints,
     WithDeputy,
 )
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, Points, Position, Text, Value, viet
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Value, viet
+from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule, highest_points
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 
 
 class SelfScored(Value):

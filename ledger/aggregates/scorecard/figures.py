@@ -37,14 +37,14 @@ from ledger.aggregates.scorecard.stages import (
     Layer,
     after_determination,
 )
-from ledger.events import AnyRecorded, Event, State
-from ledger.refusals import Conflict, Refused
+from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.refusals import Conflict, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet
 from ledger.rulebook.formulas import Computed
 from ledger.rulebook.leaf import Leaf, no_leaf
 from ledger.rulebook.regulation import SHIPPED
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
-from ledger.topics import clause_about
-from ledger.values import viet
 
 SELF_SCORE_FIRST = clause_about("score.self")
 REVIEW = clause_about("score.review")

@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard.events import (
     ReprimandApplied,
     ReviewCompleted,
 )
-from ledger.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded
 
 
 class HeadAlone(NamedTuple):

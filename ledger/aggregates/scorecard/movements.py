@@ -18,7 +18,7 @@ from ledger.aggregates.scorecard.events import (
 )
 from ledger.aggregates.scorecard.recomputation_events import LineRecomputed
 from ledger.aggregates.scorecard.scorecard import Scorecard
-from ledger.events import AnyRecorded, Event, standing
+from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.rulebook.formulas import Computed
 
 

@@ -7,12 +7,19 @@ changes; the decisions are in `ledger.aggregates.scorecard.computing`.
 from typing import Annotated, Literal
 
 from ledger.aggregates.scorecard.terms import ComputedPoints
-from ledger.code_names import name_codes
-from ledger.events import Event
-from ledger.fields import Called
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
+    BecauseOf,
+    CriterionCode,
+    PointsAfter,
+    PointsBefore,
+    TotalPoints,
+    UnitCode,
+)
+from ledger.kernel.values import Points, viet
 from ledger.rulebook.formulas import Computed
-from ledger.terms import BecauseOf, CriterionCode, PointsAfter, PointsBefore, TotalPoints, UnitCode
-from ledger.values import Points, viet
 
 RecomputedLayer = Literal["SELF", "REVIEW"]
 name_codes(RecomputedLayer, {"SELF": "tự chấm", "REVIEW": "rà soát"})

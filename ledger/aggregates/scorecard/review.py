@@ -37,11 +37,11 @@ from ledger.aggregates.scorecard.figures import (
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.aggregates.scorecard.reprimand_references import Paper, Withdrawal
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD, CardStage, Layer, scorer_named
-from ledger.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import Conflicted
+from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Others
-from ledger.terms import Conflicted
-from ledger.values import DocumentRef, viet, viet_day
 
 
 class Adjustment(NamedTuple):

@@ -69,15 +69,15 @@ from ledger.aggregates.scorecard.stages import (
     before_agreement,
     before_council,
 )
-from ledger.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf, Others
 from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
 from ledger.rulebook.steps import stages_under
-from ledger.topics import clause_about
-from ledger.values import DocumentRef
 
 __all__ = ["CardStage", "Layer", "Leaf", "Leaves", "Scorecard"]
 

@@ -5,9 +5,9 @@ A stage says how far the card has come, and thus who may change it; a layer says
 
 from enum import StrEnum
 
-from ledger.actors import Actor, Role
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.terms import SCORECARD_STAGES
 from ledger.rulebook.regulation import Regulation
-from ledger.terms import SCORECARD_STAGES
 
 
 class Layer(StrEnum):

@@ -2,11 +2,11 @@
 
 from typing import Annotated, Literal
 
-from ledger.code_names import name_codes
-from ledger.fields import NUMBER, Called, CodeOf, Link, Topics
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import NUMBER, Called, CodeOf, Link, Topics
+from ledger.kernel.terms import CriterionCode, SeasonCode, UnitCode
+from ledger.kernel.values import Code, Position, Text
 from ledger.rulebook.formulas import Computed
-from ledger.terms import CriterionCode, SeasonCode, UnitCode
-from ledger.values import Code, Position, Text
 
 Submission = Annotated[int, Called("Lần gửi")]
 ComputedPoints = Annotated[Computed, Called("Điểm tính theo công thức")]

@@ -33,11 +33,11 @@ from ledger.aggregates.year.terms import (
     TookPart,
     Units,
 )
-from ledger.events import Event
-from ledger.fields import Called
-from ledger.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
-from ledger.topics import clause_about
-from ledger.values import Code, DocumentRef, viet_day
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, viet_day
 
 
 class DocumentAdopted(

@@ -4,10 +4,10 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ledger.code_names import name_codes
-from ledger.fields import Called, CodeOf, Codes, Topics
-from ledger.terms import UnitCode
-from ledger.values import Code, DocumentRef, EffectiveDay, PastDay, Position, Text
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.fields import Called, CodeOf, Codes, Topics
+from ledger.kernel.terms import UnitCode
+from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay, Position, Text
 
 Adoptable = Literal["REGULATION", "PROGRAMME", "PLAN", "PLEDGE"]
 """The documents of a cluster (A.II.1.1, A.II.1.2)."""

@@ -17,10 +17,10 @@ from ledger.aggregates.year.events import (
     ReportSubmitted,
 )
 from ledger.aggregates.year.terms import OpinionOn, Period
-from ledger.events import State
-from ledger.refusals import Faults, Refused
-from ledger.topics import clause_about
-from ledger.values import DocumentRef
+from ledger.kernel.events import State
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef
 
 REPORTING = clause_about("year.report")
 APPRAISING = clause_about("award.nominate")

@@ -23,10 +23,10 @@ from ledger.aggregates.year.events import (
 )
 from ledger.aggregates.year.terms import VIET_ADOPTED, Adoptable, ModelKind, Recipient
 from ledger.aggregates.year.work import Work
-from ledger.events import AnyRecorded
-from ledger.refusals import Faults, Refused
-from ledger.topics import clause_about
-from ledger.values import DocumentRef, viet_day
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
 
 RULES = clause_about("year.programme")
 PLEDGE = clause_about("year.pledge")

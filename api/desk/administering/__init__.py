@@ -1,0 +1,1 @@
+"""The desk's pages on accounts, keys and access."""

@@ -1,0 +1,130 @@
+"""The administrator's page on accounts: who can sign in with a password, and new invitations."""
+
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Form
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader, service_address
+from api.bodies import Route
+from api.desk.administering.invitations import invited_page
+from api.desk.administering.roles import people_by_name
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, render
+from api.sign_in.identity import Identity
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.ledger import Ledger
+from ledger.office.desk import local_accounts
+from ledger.office.desk.local_accounts import Invitation, LocalAccount
+from ledger.office.enrolment.officials import Enrolled
+from ledger.questions.organising.accounts import linked_accounts, started_by_page
+from ledger.questions.organising.directory import RoleListed, names_now
+from ledger.questions.organising.officials import official_called
+
+router = APIRouter(
+    prefix="/desk/{hat}/accounts",
+    include_in_schema=False,
+    route_class=Route,
+    dependencies=[Depends(reader)],
+)
+_ONESELF_FIRST = (
+    "hãy mời chính anh/chị trước: từ lời mời đầu tiên, không ai vào sổ bằng cách chọn người nữa"
+)
+
+
+class AccountRow(NamedTuple):
+    """A person with their present roles, and their account if they have one."""
+
+    person: str
+    roles: tuple[RoleListed, ...]
+    account: LocalAccount | None
+    needs_password: bool = False
+    """Whether the person has no other way to sign in."""
+
+    @property
+    def waits(self) -> bool:
+        """Tell whether the person has a role and is still to set a password."""
+        return bool(self.roles) and (
+            not self.account.ready if self.account else self.needs_password
+        )
+
+
+@router.get("")
+def accounts(request: Request, ledger: Asked, hat: Worn) -> Response:
+    """Return everybody who has a role, with their accounts."""
+    _administrator(hat)
+    return _page(request, ledger, hat)
+
+
+@router.post("")
+def invite(
+    request: Request,
+    ledger: Asked,
+    hat: Worn,
+    person: Annotated[str, Form(max_length=64)] = "",
+    waiting: Annotated[str, Form(max_length=1)] = "",
+) -> Response:
+    """Invite a person, or all who are `waiting` to set a password; show the links once."""
+    _administrator(hat)
+    identity: Identity = request.app.state.identity
+    if person != hat.actor.person and not identity.no_choice(request, ledger):
+        return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
+    persons = [person]
+    if waiting:  # never oneself, which would end the session in which the slips are printed
+        persons = [
+            r.person for r in _rows(request, ledger) if r.waits and r.person != hat.actor.person
+        ]
+    try:
+        invitations = [local_accounts.invite(ledger, one, by=hat.actor) for one in persons]
+    except Refused as refused:
+        return _page(request, ledger, hat, wrong=refused.says)
+    invited = [
+        Enrolled(one.person, official_called(ledger, one.person, hat.actor.person), one)
+        for one in invitations
+    ]
+    return invited_page(request, ledger, hat, "Lời mời", invited)
+
+
+def address_of(request: Request, invitation: Invitation) -> str:
+    """Return the address to give to the person, as browsers reach this service."""
+    return service_address(request) + invitation.path
+
+
+def _administrator(hat: Hat) -> None:
+    if hat.actor.role is not Role.ADMIN:
+        raise NotAllowed("chỉ người quản trị xem tài khoản và mời người đặt mật khẩu")
+
+
+def _rows(request: Request, ledger: Ledger) -> list[AccountRow]:
+    on, known = ledger.today(), local_accounts.local_accounts(ledger)
+    identity: Identity = request.app.state.identity
+    # On other ledgers a token may name a person by code, which a password would end.
+    by_password = started_by_page(ledger) and not identity.provider
+    linked = {account.person for account in linked_accounts(ledger)}
+    return [
+        AccountRow(
+            one.person,
+            tuple(
+                r for r in one.roles if r.from_day <= on and (r.to_day is None or on <= r.to_day)
+            ),
+            known.get(one.person),
+            by_password and one.person not in linked,
+        )
+        for one in people_by_name(ledger)
+    ]
+
+
+def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Response:
+    return render(
+        request,
+        "desk/accounts.html",
+        Page("Tài khoản đăng nhập"),
+        status=422 if wrong else 200,
+        hat=hat,
+        names=names_now(ledger),
+        rows=[row for row in _rows(request, ledger) if row.roles or row.account],
+        warning=local_accounts.unreachable(service_address(request)),
+        wrong=wrong,
+    )

@@ -1,0 +1,101 @@
+"""Invitations on pages: how they can reach people, and the slips (phiếu mời) that are printed."""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import service_address
+from api.desk.hats import Hat
+from api.pages.qr_codes import QrPicture, qr_picture
+from api.pages.rendering import Page, render
+from api.sign_in.identity import Identity
+from ledger.ledger import Ledger
+from ledger.office.desk.local_accounts import unreachable
+from ledger.office.enrolment.officials import Enrolled, Inviting
+from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.present_roles import at_work
+
+_MAIL, _SLIPS, _NONE = "mail", "slips", "none"
+_ONESELF_FIRST = (
+    "Chưa mời được ai, vì sổ còn cho vào bằng cách chọn người. Hãy mời chính anh/chị trước, ở "
+    "trang «Tài khoản đăng nhập»."
+)
+
+
+class InvitationWays(NamedTuple):
+    """The ways in which new people can be invited, the usual one first, and what to know before."""
+
+    address: str
+    choices: dict[str, str]
+    warning: str
+
+    def chosen(self, way: str) -> Inviting | None:
+        """Return how to invite; what is not offered counts as the usual way."""
+        way = way if way in self.choices else next(iter(self.choices))
+        return None if way == _NONE else Inviting(self.address, way == _MAIL)
+
+
+class InvitationSlip(NamedTuple):
+    """What one person is handed."""
+
+    to: Enrolled
+    roles: Sequence[str]
+    address: str
+    picture: QrPicture
+
+
+def invitation_ways(request: Request, ledger: Ledger) -> InvitationWays:
+    """Return the ways that are open; no letter is sent with a link that its reader cannot open."""
+    identity: Identity = request.app.state.identity
+    address = service_address(request)
+    if not identity.no_choice(request, ledger):
+        return InvitationWays(address, {_NONE: "Chưa mời"}, _ONESELF_FIRST)
+    warning, choices = unreachable(address), {}
+    if identity.provider:
+        choices[_NONE] = "Không mời: đăng nhập bằng tài khoản của cơ quan"
+    if request.app.state.sends_mail and not warning:
+        choices[_MAIL] = "Gửi thư; ai không có địa chỉ thư thì in phiếu mời"
+    choices[_SLIPS] = "In phiếu mời, mỗi người một phiếu"
+    choices.setdefault(_NONE, "Chưa mời, để sau")
+    return InvitationWays(address, choices, warning)
+
+
+def invited_page(
+    request: Request,
+    ledger: Ledger,
+    hat: Hat,
+    title: str,
+    people: Sequence[Enrolled],
+    says: Sequence[str] = (),
+    first: int | None = None,
+) -> Response:
+    """Return what was recorded, with a slip for each invitation that no letter carries.
+
+    `first` is the first event of an upload, which can be taken back as a whole.
+    """
+    ledger.kept.look()
+    service, today = service_address(request), ledger.today()
+    slips = [
+        InvitationSlip(
+            one,
+            [role.viet for role in at_work(ledger, one.person, today).roles],
+            service + one.invitation.path,
+            qr_picture(service + one.invitation.path),
+        )
+        for one in people
+        if one.invitation and not one.mailed_to
+    ]
+    return render(
+        request,
+        "desk/invitation.html",
+        Page(title),
+        hat=hat,
+        names=names_now(ledger),
+        says=says,
+        first=first,
+        people=people,
+        slips=slips,
+        warning=unreachable(service) if slips else "",
+    )

@@ -1,0 +1,94 @@
+"""The administrator's pages on people and roles: who has which, and what a role opens."""
+
+from datetime import date
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.sheets import action_for
+from api.desk.forms.subjects import subjects
+from api.desk.hats import Worn
+from api.pages.rendering import Page, render
+from ledger.acts.rights import granted_role
+from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import PersonListed, RoleListed, names_now, people
+from ledger.questions.organising.officials import official_names
+from ledger.tables.headings import plain
+
+router = APIRouter(
+    prefix="/desk/{hat}/roles", include_in_schema=False, dependencies=[Depends(reader)]
+)
+
+_BY_LEADING = frozenset({role for role in Role if granted_role(role) is not role})
+"""Roles that nobody is given: people have them while their unit leads a cluster."""
+_ONLY_READ = frozenset({Role.FEED_CONSUMER, Role.INSPECTOR})
+
+
+class RoleHolder(NamedTuple):
+    """A person with a role of a body, and until when."""
+
+    person: str
+    role: RoleListed
+
+
+def people_by_name(ledger: Ledger) -> list[PersonListed]:
+    """Return all who ever had a role by given name, the last word; first those without a name."""
+    words = {code: plain(one.name).split() for code, one in official_names(ledger).items()}
+    return sorted(people(ledger), key=lambda one: words.get(one.person, [])[::-1])
+
+
+@router.get("")
+def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
+    """Return everybody with the roles that they have today or later, and the roles to be given."""
+    action_for(hat, "role.grant")
+    today = ledger.today()
+    return render(
+        request,
+        "desk/roles.html",
+        Page("Người và vai trò"),
+        hat=hat,
+        names=names_now(ledger),
+        people=[
+            (one.person, [r for r in one.roles if _lasts(r, today)])
+            for one in people_by_name(ledger)
+        ],
+        roles=[role for role in Role if role not in _BY_LEADING],
+        today=today,
+    )
+
+
+@router.get("/{role}")
+def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Response:
+    """Return what a role opens and who has it, before it is given to somebody."""
+    action_for(hat, "role.grant")
+    today = ledger.today()
+    return render(
+        request,
+        "desk/role.html",
+        Page(role.called(rules_at_hand(ledger).names)),
+        hat=hat,
+        names=names_now(ledger),
+        role=role,
+        opens=subjects(role, scopes=hat.scopes),
+        led={
+            lead: subjects(lead, scopes=hat.scopes)
+            for lead in Role
+            if granted_role(lead) is role and lead is not role
+        },
+        holders=[
+            RoleHolder(one.person, held)
+            for one in people_by_name(ledger)
+            for held in one.roles
+            if held.role is role and _lasts(held, today)
+        ],
+        only_reads=role in _ONLY_READ,
+    )
+
+
+def _lasts(role: RoleListed, today: date) -> bool:
+    return role.to_day is None or role.to_day >= today

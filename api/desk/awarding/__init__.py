@@ -1,0 +1,1 @@
+"""The desk's pages on eligibility, grades and awards, and the conduct that bears on them."""

@@ -1,0 +1,363 @@
+"""Award sheets (bảng khen thưởng): the steps of many units' awards, each recorded as one act.
+
+Files, standards and publication are those of one cluster; proposals and decisions are those of a
+season, because one document has them for all clusters. Each row shows how far the unit is, and what
+does not fit. Nothing that does not fit prevents a step.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from secrets import token_hex
+from typing import Any, NamedTuple, get_args
+
+from fastapi import APIRouter, Depends
+from pydantic import BaseModel
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every, plain
+from api.desk.forms.line_names import LineNames
+from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, called, render
+from ledger.acts.act import ACTIONS
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import words_of
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, kept_until
+from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
+from ledger.questions.awarding.award_register import (
+    AwardProgress,
+    AwardRegister,
+    asks_for_files,
+    award_register,
+)
+from ledger.questions.organising.directory import names_in_season
+from ledger.rulebook.awarding import steps_asked
+from ledger.rulebook.placing import has_places
+from ledger.rulebook.regulation import Regulation, Step
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ABOUT = "about"
+"""Ends the name of a row's hidden field: which award the row was about when it was first shown."""
+_AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
+
+
+class AwardSheetStep(NamedTuple):
+    """A step towards an award: its act, and what its sheet says."""
+
+    act: str
+    name: str
+    path: str
+    lead: str
+    is_done: Callable[[AwardProgress], bool]
+    """Whether the step was recorded for an award, so that nothing is filled in for it."""
+    chooses_level: bool = True
+    """Whether somebody chooses the award of each unit; otherwise a row is about a proposed one."""
+    step: Step | None = None
+    """Its name in a regulation, if only some awards need it."""
+    awaited: str = ""
+    """What units wait for before the step, in Vietnamese."""
+
+
+_OF_CLUSTER = "/seasons/{season}/clusters/{cluster}/awards"
+_PICK = "Chọn mức cho từng đơn vị; đơn vị để trống thì không ghi gì."
+_BY_PLACE = (
+    "Đã điền sẵn theo kết quả suy tôn, thứ hạng và điều kiện hôm nay. "
+    "Anh/chị đổi được; đơn vị để trống thì không đề nghị."
+)
+STEPS = (
+    AwardSheetStep(
+        "cluster.receive-files",
+        "Hồ sơ",
+        f"{_OF_CLUSTER}/files",
+        f"{_PICK} Giấy tờ đã đánh dấu đủ, hãy bỏ dấu ở giấy tờ còn thiếu.",
+        lambda award: award.file is not None,
+        awaited="nhận hồ sơ",
+    ),
+    AwardSheetStep(
+        "cluster.find-standards",
+        "Tiêu chuẩn",
+        f"{_OF_CLUSTER}/standards",
+        f"{_PICK} Đơn vị không đạt tiêu chuẩn nào thì ghi tiêu chuẩn đó ở dòng của đơn vị.",
+        lambda award: award.standards_met is not None,
+        step="STANDARDS",
+        awaited="thẩm định tiêu chuẩn",
+    ),
+    AwardSheetStep(
+        "cluster.publish-awards",
+        "Công khai",
+        f"{_OF_CLUSTER}/publication",
+        _PICK,
+        lambda award: award.published_from is not None,
+        step="PUBLISHED",
+        awaited="công khai",
+    ),
+    AwardSheetStep(
+        "award.propose-all",
+        "Đề nghị",
+        "/seasons/{season}/awards/proposals",
+        "Đơn vị đã được suy tôn có sẵn mức mà kết quả xét điều kiện hôm nay cho phép. "
+        "Anh/chị đổi được; đơn vị để trống thì không đề nghị.",
+        lambda award: bool(award.proposed_by),
+        awaited="đề nghị",
+    ),
+    AwardSheetStep(
+        "award.decide-all",
+        "Quyết định",
+        "/seasons/{season}/awards/decisions",
+        "Chọn kết quả như trong văn bản đã ký; dòng để trống thì chưa quyết định.",
+        lambda award: award.status != "PROPOSED",
+        chooses_level=False,
+        awaited="quyết định",
+    ),
+)
+"""In the order in which people take them."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AwardRow:
+    """One row of a sheet: a unit, how far its awards are, and the fields of the act."""
+
+    name: str
+    """Begins the names of its fields."""
+    candidate: AwardCandidate
+    award: AwardProgress | None
+    """The award that the row is about; None if somebody chooses it there, or it has no events."""
+    about: str = ""
+    """The code of the award or title that the row is about."""
+    fields: Mapping[str, FormField]
+    faults: tuple[str, ...]
+
+
+def page(
+    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, place: dict[str, str]
+) -> Response:
+    """Return the sheet of a step with the draft that the people of the office share."""
+    form = begun(ledger, hat, step.act, place)
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(step, request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def draw(
+    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled
+) -> Response:
+    """Return the sheet as far as it is filled in, with what is wrong."""
+    season, cluster = form.place["season"], form.place.get("cluster")
+    action, names = ACTIONS[step.act], names_in_season(ledger, season, None, None)
+    choices = Choices(ledger, hat.actor, action, form.place)
+    register = award_register(ledger, season)
+    found = candidates(ledger, season, cluster, register)
+    rows = list(_rows(step, hat, form, found, choices, filled))
+    by_place = step.act == "award.propose-all" and has_places(choices.rules)
+    fields = drawn(
+        action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}
+    )
+    by_cluster: dict[str, list[AwardRow]] = {}
+    for row in rows:
+        by_cluster.setdefault(row.candidate.cluster, []).append(row)
+    return render(
+        request,
+        "desk/awards.html",
+        Page(action.says),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        step=step,
+        lead=_BY_PLACE if by_place else step.lead,
+        steps=[
+            (one, _link(hat, one, form.place))
+            for one in STEPS
+            if hat.may(one.act) and (one is step or _is_asked(one, register, choices.rules))
+        ],
+        answer=register,
+        structure=[q for q in register.structure if cluster in {None, q.cluster}],
+        by_cluster=by_cluster,
+        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices)}),
+        breaching=len({a.unit for r in rows for a in r.candidate.awards if a.contradictions}),
+        fields=fields,
+        wrong=[*_wrong(fields, rows, filled, names)],
+        chosen=sum(filled.is_filled(row.name) for row in rows) if form.id else _filled_in(rows),
+        columns={
+            name: words.label
+            for name, field in _line(step.act).model_fields.items()
+            if name not in {"unit", "level"} and (words := words_of(field))
+        },
+        may_guide=hat.may("guidance.issue"),
+        granting=_grants_all(rows) and not step.chooses_level,
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        kept_until=kept_until(ledger, form),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices) -> bool:
+    """Tell whether a row waits for the step: a new sheet has its award filled in."""
+    new = _suggested(Filled([]), row.name, step, row.candidate, row.about, choices)
+    return not step.chooses_level or bool(new.value(f"{row.name}level"))
+
+
+def _is_asked(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:
+    """Tell whether any award of the regulation needs a step."""
+    if step is STEPS[0]:
+        return asks_for_files(register, rules)
+    return step.step is None or any(step.step in steps_asked(rules, code) for code in rules.rank)
+
+
+def _rows(
+    step: AwardSheetStep,
+    hat: Hat,
+    form: Form,
+    found: Sequence[AwardCandidate],
+    choices: Choices,
+    filled: Filled,
+) -> Iterator[AwardRow]:
+    """Yield a row for each unit, or for each of its awards that are under way."""
+    line = _line(step.act)
+    own = line.model_fields.keys() - {"unit"}
+    typed = {
+        (filled.value(f"lines.{n}.{ABOUT}"), filled.value(f"lines.{n}.unit")): f"lines.{n}."
+        for n in filled.rows("lines")
+    }
+    names = LineNames(typed, [one.unit for one in found])
+    for one in found:
+        for about, award in _about(step, hat, one, choices.rules).items():
+            name = names(about, one.unit)
+            shown = filled if form.id else _suggested(filled, name, step, one, about, choices)
+            fields = {
+                field.name.removeprefix(name): _as_cell(field)
+                for field in drawn(line, shown, name, choices, only=own)
+            }
+            if award and not step.chooses_level:
+                fields["level"] = replace(fields["level"], kind="hidden", value=award.level)
+            faults = tuple(filled.faults.get(name.removesuffix("."), ()))
+            yield AwardRow(
+                name=name, candidate=one, award=award, about=about, fields=fields, faults=faults
+            )
+
+
+def _about(
+    step: AwardSheetStep, hat: Hat, one: AwardCandidate, rules: Regulation
+) -> dict[str, AwardProgress | None]:
+    """Return by code what a unit's rows are about: one in which its award is chosen, and awards.
+
+    These wait for the step: titles beside the chosen award, or the proposals that the role grants.
+    """
+    if step.chooses_level:
+        known = {award.level: award for award in one.awards}
+        titles = [a.level for a in one.awards if a.beside and a.status == "NOMINATED"]
+        titles += [code for code in one.by_place if code in rules.titles]
+        return {"": None} | {
+            code: award
+            for code in titles
+            if step.step is None or step.step in steps_asked(rules, code)
+            if not ((award := known.get(code)) and (step.is_done(award) or award.authority))
+        }
+    authority = _AUTHORITIES.get(hat.actor.role)
+    return {
+        award.level: award
+        for award in one.awards
+        if not step.is_done(award) and award.granted_by and authority in {None, award.granted_by}
+    }
+
+
+def _suggested(
+    filled: Filled,
+    name: str,
+    step: AwardSheetStep,
+    one: AwardCandidate,
+    title: str,
+    choices: Choices,
+) -> Filled:
+    """Return a new row, filled in for the award or the title that a unit may be proposed for."""
+    if not step.chooses_level:
+        return filled
+    done = {award.level for award in one.awards if step.is_done(award) or award.authority}
+    if not title:
+        level = one.suggested(choices.rules)
+    elif title in one.by_place:
+        level = title
+    else:
+        level = next(award.allowed for award in one.awards if award.level == title)
+    if level and step.step and step.step not in steps_asked(choices.rules, level):
+        level = None
+    typed = [(f"{name}level", level)] if level and level not in done else []
+    if "items" in _line(step.act).model_fields:
+        typed += [(f"{name}items", item.code) for item in choices.guidance.items]
+    return Filled(typed)
+
+
+def _as_cell(field: FormField) -> FormField:
+    """Return a field as a cell of a table has it: one of few choices opens, too."""
+    return replace(field, kind="select") if field.kind == "radio" else field
+
+
+def _filled_in(rows: Sequence[AwardRow]) -> int:
+    return sum(
+        row.fields["level"].kind != "hidden" and bool(row.fields["level"].value) for row in rows
+    )
+
+
+def _grants_all(rows: Sequence[AwardRow]) -> bool:
+    """Tell whether one authority grants all awards on the sheet."""
+    return len({row.award.granted_by for row in rows if row.award}) == 1
+
+
+def _wrong(
+    fields: Sequence[FormField], rows: Sequence[AwardRow], filled: Filled, names: Mapping[str, str]
+) -> Iterator[tuple[str, str]]:
+    """Yield everything that is wrong, with its field."""
+    for field in every(fields):
+        yield from ((field.name, f"{field.label}: {says}") for says in field.faults)
+    reported: set[str] = set()
+    for row in rows:
+        unit = called(row.candidate.unit, names)
+        for field in every([*row.fields.values()]):
+            yield from ((field.name, f"{unit}, {field.label}: {says}") for says in field.faults)
+            reported.update(field.faults)
+        yield from ((f"u-{row.name}", f"{unit}: {says}") for says in row.faults)
+        reported.update(row.faults)
+    for says in elsewhere(fields, filled):
+        if says not in reported:
+            yield "", says
+
+
+def _line(act: str) -> type[BaseModel]:
+    """Return the model of a line of an act."""
+    lines = plain(ACTIONS[act].body.model_fields["lines"].annotation)
+    item: type[BaseModel] = plain(get_args(lines)[0])
+    return item
+
+
+def _link(hat: Hat, step: AwardSheetStep, place: Mapping[str, str]) -> str:
+    """Return the address of another step: for the same cluster, if one is known."""
+    known = {name: code for name, code in place.items() if name in ACTIONS[step.act].parameters}
+    return hat.form_of(step.act, **known)
+
+
+def _serve(step: AwardSheetStep) -> None:
+    """Add the page of a step, and its sheet."""
+
+    def of_season(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
+        return page(step, request, ledger, hat, {"season": season})
+
+    def of_cluster(
+        request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
+    ) -> Response:
+        return page(step, request, ledger, hat, {"season": season, "cluster": cluster})
+
+    serve: Callable[..., Any] = of_cluster if "{cluster}" in step.path else of_season
+    router.get(step.path, name=step.act)(serve)
+    SHEETS[step.act] = ActSheet(step.path, partial(draw, step))
+
+
+for _step in STEPS:
+    _serve(_step)

@@ -1,0 +1,114 @@
+"""The sheet on which a cluster's grades (xếp loại) are decided, filled in as the rules say."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from secrets import token_hex
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.line_names import LineNames
+from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, called, render
+from ledger.acts.act import ACTIONS
+from ledger.acts.awarding.grades import GradeLine
+from ledger.acts.steps import scopes_of
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed, kept_until
+from ledger.questions.awarding.grades import GradedUnit, cluster_grades
+from ledger.questions.organising.directory import names_in_season
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "grade.decide-all"
+_PATH = "/seasons/{season}/clusters/{cluster}/grades"
+
+
+class GradeRow(NamedTuple):
+    """A unit's row: how the names of its fields begin, what is known, and the fields."""
+
+    name: str
+    known: GradedUnit
+    grade: FormField
+    reason: FormField
+    faults: tuple[str, ...]
+
+
+@router.get(_PATH)
+def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
+    """Return the sheet with the draft that the people of the office share."""
+    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def begin(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
+    """Fill in the grade of the rules for each unit that has none yet, where they give one."""
+    graded = cluster_grades(ledger, place["season"], place["cluster"])
+    names, typed = LineNames({}, sorted(graded)), list[tuple[str, str]]()
+    for unit, one in graded.items():
+        if one.by_rules.grade and not (one.decided or one.by_rules.pending):
+            row = {GIVEN: "unit", "unit": unit, "grade": one.by_rules.grade}
+            typed += [(names("", unit) + part, value) for part, value in row.items()]
+    if by.role is Role.STANDING_BODY:
+        typed.append(("on_behalf_of", scopes_of(ledger, by, [place["season"]])[0].council or ""))
+    return typed
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the sheet as far as it is filled in, with what is wrong."""
+    season, action = form.place["season"], ACTIONS[ACT]
+    choices = Choices(ledger, hat.actor, action, form.place)
+    names = names_in_season(ledger, season, None, None)
+    rows = list(_rows(cluster_grades(ledger, season, form.place["cluster"]), choices, filled))
+    whole = action.body.model_fields.keys() - {"lines"}
+    fields = drawn(action.body, filled, choices=choices, only=whole)
+    of_rows = {
+        (row.grade.name, says): f"{called(row.known.unit, names)}: {says}"
+        for row in rows
+        for says in (*row.faults, *row.grade.faults, *row.reason.faults)
+    }
+    told = {says for _, says in of_rows}
+    return render(
+        request,
+        "desk/grades.html",
+        Page(action.says),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        rows=rows,
+        fields=fields,
+        wrong=[
+            *((name, says) for (name, _), says in of_rows.items()),
+            *wrong_fields(fields),
+            *(("", says) for says in elsewhere(fields, filled) if says not in told),
+        ],
+        chosen=sum(bool(row.grade.value) for row in rows),
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        kept_until=kept_until(ledger, form),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _rows(graded: Mapping[str, GradedUnit], choices: Choices, filled: Filled) -> Iterator[GradeRow]:
+    typed = {("", filled.value(f"lines.{n}.unit")): f"lines.{n}." for n in filled.rows("lines")}
+    names = LineNames(typed, sorted(graded))
+    for unit, known in graded.items():
+        name = names("", unit)
+        grade, reason = drawn(GradeLine, filled, name, choices, only=("grade", "reason"))
+        faults = tuple(filled.faults.get(name.removesuffix("."), ()))
+        yield GradeRow(name, known, replace(grade, kind="select"), reason, faults)
+
+
+SHEETS[ACT] = ActSheet(_PATH, draw, begin=begin)

@@ -1,0 +1,51 @@
+"""The inspectorate's page: inspections opened, concluded and remedied, and whom they defer."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.forms.sheets import action_for
+from api.desk.hats import Worn
+from api.pages.rendering import Page, render
+from ledger.aggregates.conduct.terms import INSPECTIONS
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import Code
+from ledger.questions.awarding.inspections import inspections
+from ledger.questions.organising.directory import names_in_season
+from ledger.rulebook.regulation import InspectionStatus
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+_NEXT = {
+    "OPEN": ("conduct.conclude-inspection", "Ghi kết luận"),
+    "REMEDIATION_PENDING": ("conduct.complete-remediation", "Ghi đã khắc phục xong"),
+}
+"""The act that an inspection waits for, and what its link says."""
+
+
+@router.get("/inspections")
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the inspections of the running season."""
+    return RedirectResponse(hat.in_season("/inspections"), 303)
+
+
+@router.get("/seasons/{season}/inspections")
+def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
+    """Return the inspections of a season, each with the form that it waits for."""
+    action_for(hat, "conduct.open-inspection")
+    found = inspections(ledger, season)
+    names = names_in_season(ledger, season, None, None)
+    return render(
+        request,
+        "desk/inspections.html",
+        Page("Thanh tra, kiểm tra, kiểm toán"),
+        hat=hat,
+        names=names,
+        season=season,
+        found=found,
+        waiting=list(dict.fromkeys(one.unit for one in found if one.defers)),
+        kinds=INSPECTIONS,
+        status_of=names_of(InspectionStatus),
+        next_of=_NEXT,
+    )

@@ -1,0 +1,1 @@
+"""The desk's pages on mistakes and lawful erasure."""

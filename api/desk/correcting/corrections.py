@@ -1,0 +1,282 @@
+"""The page «Sửa sai»: what falls with a mistake, one act that takes it back, and the form again."""
+
+from collections.abc import Sequence
+from hashlib import sha256
+from http import HTTPStatus
+from typing import Annotated, NamedTuple, get_args
+
+from fastapi import APIRouter, Depends, Path, Query
+from pydantic import BaseModel
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, By, reader
+from api.desk.correcting.refilling import act_that_records, refilled
+from api.desk.forms.fields import Filled
+from api.desk.forms.filled import read_as
+from api.desk.forms.recording import described, stored_form
+from api.desk.forms.sent import Sent, SentForm
+from api.desk.hats import Hat, Worn
+from api.pages.mending import role_to_mend
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
+from ledger.acts.correcting.spellings import name_given
+from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
+from ledger.acts.scope import named_by_stream
+from ledger.aggregates.season import Season
+from ledger.audit.signals.query import signals_raised
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, voided
+from ledger.kernel.refusals import LedgerError, NotAllowed, Unknown
+from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import new_id
+from ledger.questions.answer import event_view
+from ledger.questions.organising.directory import NamesView, names_now, names_over_time
+from ledger.questions.plain_words import for_officials
+from ledger.questions.supposing.foreseen import awards_moved, declared_errors, totals_moved
+from ledger.questions.supposing.foreseen_findings import findings_caused
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+DECLARE, RESPELL = "event.declare-error", "event.correct-name"
+_PATH = "/desk/{hat}/corrections"
+_LISTED, _LOOKED_BACK = 25, 2_000
+"""How many acts the list shows, and in how many of the latest events they are looked for."""
+At = Annotated[int, Path(ge=1, le=LAST_POSITION)]
+
+
+@router.get("/events/{position}/correction")
+def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Response:
+    """Lead to the correction of an event, in the first of the reader's roles that may make it."""
+    recorded = ledger.journal.at(position)
+    role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by)
+    if role is None:
+        raise NotAllowed("việc này do nơi đã ghi, hoặc Thường trực Hội đồng TĐKT sửa")
+    hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
+    query = f"?{request.url.query}" if request.url.query else ""
+    return RedirectResponse(hat.link(f"/corrections/{position}") + query, HTTPStatus.SEE_OTHER)
+
+
+@router.get(_PATH)
+def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
+    """Return the latest acts that a role may correct, each as its first event and a count."""
+    head, by, acts = ledger.journal.head()[0], hat.actor, dict[object, list[AnyRecorded]]()
+    for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
+        acts.setdefault((recorded.recorded_at, recorded.command), []).append(recorded)
+    own = (
+        a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by)
+    )
+    listed = [act for act, _ in zip(own, range(_LISTED), strict=False)]
+    names = names_now(ledger)
+    firsts = described(ledger, [act[0] for act in listed], names)
+    acts_listed = [*zip(firsts, map(len, listed), strict=True)]
+    page = Page("Sửa sai")
+    return render(request, "desk/corrections.html", page, hat=hat, names=names, acts=acts_listed)
+
+
+@router.get(_PATH + "/{position}")
+def show(
+    request: Request,
+    ledger: Asked,
+    hat: Worn,
+    position: At,
+    along: Annotated[Along | None, Query()] = None,
+) -> Response:
+    """Return what taking an event back would do; for a void one, what restoring it would."""
+    named = ledger.journal.at(position)
+    history = ledger.journal.history(named.stream)
+    if position in (gone := voided(history)):
+        declarations = (r for r in history if isinstance(r.facts, EnteredInError))
+        by = next(
+            r for r in declarations if r.facts.position == position and r.position not in gone
+        )
+        return RedirectResponse(hat.link(f"/corrections/{by.position}"), HTTPStatus.SEE_OTHER)
+    is_part = isinstance(named.facts, EnteredInError) or named.causation is not None
+    return _page(
+        request, ledger, hat, named, along or ("ACT" if is_part else "DEPENDENT"), Filled()
+    )
+
+
+@router.post(_PATH + "/{position}")
+def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentForm) -> Response:
+    """Record what the page showed, or a name's right spelling; sent twice, it records once."""
+    named, filled, do = ledger.journal.at(position), Filled(sent.typed), sent.own.get("_do")
+    act, place = RESPELL if do == "respell" else DECLARE, {"position": position}
+    content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
+    command = f"desk-{sha256(content).hexdigest()[:16]}"
+    if events := ledger.journal.of_command(hat.actor.person, command):
+        do = None  # its form may have been worked on since
+    else:
+        body, faults = read_as(ACTIONS[act].body, filled)
+        seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
+        if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
+            try:
+                by, marks = hat.actor, seen.marks
+                events = record_as_seen(
+                    ledger, act, place, body, by=by, command=command, marks=marks
+                ).events
+            except LedgerError as answer:
+                faults = {"": [answer.says]}
+        if not events:
+            again = Filled([*sent.typed, ("act", act)], faults or {"": [_CHANGED]})
+            along = (
+                filled.value("along") if filled.value("along") in get_args(Along) else "DEPENDENT"
+            )
+            return _page(request, ledger, hat, named, along, again)  # type: ignore[arg-type]
+    if do == "again" and (to := _form_again(ledger, hat, events)):
+        return RedirectResponse(to, HTTPStatus.SEE_OTHER)
+    return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
+
+
+@router.get(_PATH + "/{position}/receipt")
+def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Response:
+    """Return what a correction recorded."""
+    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    if not isinstance(events[0].facts, EnteredInError | NameCorrected):
+        raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
+    mistake, (gone, back) = _mistake(ledger, events), _effects(ledger, events)
+    names = _names(ledger, gone)
+    others = [r for r in events if not isinstance(r.facts, EnteredInError)]
+    lists = {"Đã bỏ vì ghi nhầm": gone, "Đã khôi phục": back, "Đã ghi": others}
+    return render(
+        request,
+        "desk/corrected.html",
+        Page("Đã sửa sai"),
+        hat=hat,
+        names=names,
+        action=ACTIONS[DECLARE],
+        first=event_view(events[0]),
+        lists={title: described(ledger, some, names) for title, some in lists.items() if some},
+        again=act_that_records(hat, mistake),
+    )
+
+
+@router.post(_PATH + "/{position}/form")
+def form_again(ledger: Asked, hat: Worn, position: At) -> Response:
+    """Lead to the form of what a correction took back, as it was filled in."""
+    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    return RedirectResponse(_form_again(ledger, hat, events) or hat.link(), HTTPStatus.SEE_OTHER)
+
+
+_CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."
+
+
+def _tried(
+    ledger: Ledger, hat: Hat, act: str, position: int, body: BaseModel
+) -> tuple[Rehearsal | None, dict[str, list[str]]]:
+    """Return what an act on an event would record, or what is in its way, by field."""
+    try:
+        return rehearse(ledger, act, {"position": position}, body, by=hat.actor), {}
+    except LedgerError as answer:
+        names, faults = names_over_time(ledger, None, None), dict[str, list[str]]()
+        for path, says in [(f.path, f.says) for f in answer.errors] or [((), answer.says)]:
+            field = str(path[0]) if path and path[0] in {"reason", "name"} else ""
+            faults.setdefault(field, []).append(for_officials(says, names))
+        return None, faults
+
+
+def _mark(seen: Rehearsal) -> str:
+    """Return what identifies the events that a correction takes back, whatever its reason."""
+    meant = [e.facts.position for e in seen.events if isinstance(e.facts, EnteredInError)]
+    return sha256(repr(meant).encode()).hexdigest()
+
+
+class _Preview(NamedTuple):
+    """The events that go, that come back and that stay, as `described` gives them."""
+
+    going: Sequence[object]
+    restored: Sequence[object]
+    staying: Sequence[tuple[object, str]]
+
+
+def _page(
+    request: Request, ledger: Ledger, hat: Hat, named: AnyRecorded, along: Along, filled: Filled
+) -> Response:
+    """Return the page of a correction, with what was typed into it."""
+    hat = hat.about(named_by_stream(named.stream).get("season"))
+    body = ACTIONS[DECLARE].body(reason="xem trước", along=along)
+    seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
+    events, of = seen.events if seen else (), falling(ledger, named.position, along)
+    names = _names(ledger, of.restored)
+    whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
+    return render(
+        request,
+        "desk/correction.html",
+        Page("Sửa sai"),
+        status=HTTPStatus.UNPROCESSABLE_ENTITY if filled.faults else HTTPStatus.OK,
+        hat=hat,
+        names=names,
+        in_sentences=names_over_time(ledger, None, None),
+        named=described(ledger, [named], names)[0],
+        along=along,
+        in_its_act=len(whole_act),
+        preview=_preview(ledger, of, events, names),
+        hindrances=[says for one in hindrances.values() for says in one],
+        notices=seen.notices if seen else (),
+        totals=[one for one in totals_moved(ledger, events) if one.before != one.after],
+        awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
+        follows=described(ledger, [r for r in events if isinstance(r.facts, DERIVED)], names),
+        caused=findings_caused(ledger, events),
+        raised=signals_raised(ledger, events),
+        spelling=name_given(ledger, named),
+        again=act_that_records(hat, of.meant),
+        filled=filled,
+        mark=_mark(seen) if seen else "",
+        id=new_id(),
+    )
+
+
+def _preview(
+    ledger: Ledger, of: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
+) -> _Preview:
+    """Return what the declarations among some events take back; without any, what would fall."""
+    going = _effects(ledger, events)[0] if events else of.declared
+    staying = [of.events[position] for position in sorted(of.staying)]
+    whys = [of.staying[r.position].why.replace("theo giả định", "sau khi sửa") for r in staying]
+    return _Preview(
+        described(ledger, [r for r in going if not isinstance(r.facts, EnteredInError)], names),
+        described(ledger, of.restored, names),
+        [*zip(described(ledger, staying, names), whys, strict=True)],
+    )
+
+
+def _effects(
+    ledger: Ledger, events: Sequence[AnyRecorded]
+) -> tuple[list[AnyRecorded], list[AnyRecorded]]:
+    """Return the facts that some declarations void, and those that they restore."""
+    effects, depth = (list[AnyRecorded](), list[AnyRecorded]()), 0
+    while events := [*declared_errors(ledger, events).values()]:
+        effects[depth % 2].extend(r for r in events if not isinstance(r.facts, EnteredInError))
+        depth += 1
+    return effects
+
+
+def _names(ledger: Ledger, void: Sequence[AnyRecorded]) -> NamesView:
+    """Return the present names, and those that only void events give."""
+    names = names_now(ledger)
+    for recorded in (r for r in void if r.facts.named_from):
+        code = recorded.stream.rpartition("/")[2]
+        if not names.get(code) and not Season.owns(recorded.stream):
+            names[code] = getattr(recorded.facts, "name", code)
+    return names
+
+
+def _mistake(ledger: Ledger, correction: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return what a correction took back of the act that it began with."""
+    declared = [e.facts.position for e in correction if isinstance(e.facts, EnteredInError)]
+    act = ledger.journal.with_its_act(ledger.journal.at(declared[0])) if declared else []
+    return [recorded for recorded in act if recorded.position in declared]
+
+
+def _form_again(ledger: Ledger, hat: Hat, correction: Sequence[AnyRecorded]) -> str | None:
+    """Store the mistaken act's form as a draft, and return its address; None: it has no form."""
+    mistake = _mistake(ledger, correction)
+    if (action := act_that_records(hat, mistake)) is None:
+        return None
+    ledger.kept.look()  # the form proposes what the ledger has after the correction
+    act, place, typed = refilled(ledger, hat, action, mistake)
+    own = {"_opened": str(ledger.journal.head()[0]), "_page": new_id()}
+    form = stored_form(ledger, hat, act, Sent(own, place, typed, ()))
+    return hat.link(f"/forms/{form.id}") + "?edit&again"

@@ -1,0 +1,1 @@
+"""The desk's pages on disagreements, hearings and complaints."""

@@ -1,0 +1,142 @@
+"""The hearing sheet (phiếu xét): from it the council hears a disagreement, votes and decides.
+
+The forms on the sheet are those of the acts, sent to the same address as their slips. So they are
+stored, checked and recorded in the same way.
+"""
+
+from dataclasses import replace
+from decimal import Decimal
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, By, reader
+from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of, stands
+from api.desk.forms.fields import Filled, FormField, drawn
+from api.desk.hats import Hat
+from api.pages.rendering import CutAsked, Page, called, render
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.dispute.terms import Opinion
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import Code, points
+from ledger.ledger import Ledger
+from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
+from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.present_roles import at_work
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
+_STEPS = {
+    DisputeStage.RAISED: ("dispute.settle", "dispute.escalate"),
+    DisputeStage.DECIDED: ("dispute.notify",),
+}
+"""What the head of the cluster can do next, by stage; the council does its part on the sheet."""
+
+
+@router.get("/seasons/{season}/disputes/{dispute}/hearing")
+def hearing_page(
+    request: Request,
+    ledger: Asked,
+    caller: By,
+    season: Code,
+    dispute: Code,
+    cut: CutAsked,
+    tried: Annotated[str, Query(alias="points", max_length=40)] = "",
+) -> Response:
+    """Return the sheet, and the forms for whoever may vote and decide for the council."""
+    figure, fault = _read(tried)
+    answer = hearing_sheet(ledger, season, dispute, tried=figure, **cut._asdict())
+    now = cut.as_of is None and cut.valid_on is None
+    path = f"/seasons/{season}/disputes"
+    hats = {
+        act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
+        for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
+    }
+    motion = motion_of(answer, figure)
+    after = answer.consequences
+    names = names_in_season(ledger, season, **cut._asdict())
+    return render(
+        request,
+        "desk/hearing.html",
+        Page(
+            f"Ý kiến của {called(answer.matter.raised_by, names)}, số {dispute}, năm {season}",
+            *cut,
+            trail=(("Ý kiến khác nhau", path),),
+        ),
+        answer=answer,
+        names=names,
+        opinions=names_of(Opinion),
+        stands=stands(answer),
+        motion=motion,
+        option=option_of(answer, motion),
+        alike=after.same_award and len({o.rank for o in after.options if not o.refused}) == 1,
+        cautions=list(cautions(answer, motion, cut.valid_on or ledger.today())),
+        tried=tried,
+        fault=fault,
+        steps=_steps(ledger, caller.person, answer) if now else (),
+        voting=hats[BALLOT],
+        deciding=hats[DECISION],
+        motion_fields=_motion(),
+        ballot_fields=tuple(f.within("ballot") for f in _fields(BALLOT, "document", "dissent")),
+        decision_fields=_fields(DECISION, "reasons", "document"),
+        outcome_fields=_fields(DECISION, "outcome"),
+    )
+
+
+def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> list[tuple[str, str]]:
+    """Return the next acts of a head whose turn it is: what each is called, and its form."""
+    turn, held = answer.matter.turn, at_work(ledger, person, ledger.today()).roles
+    if (
+        turn is None
+        or turn.code is None
+        or (turn.role, turn.code) not in {(r.role.value, r.body) for r in held}
+    ):
+        return []
+    hat = Hat(Actor(person=person, body=turn.code, role=Role(turn.role)))
+    return [
+        (ACTIONS[act].says, hat.form_of(act, season=answer.season, dispute=answer.dispute))
+        for act in _STEPS.get(DisputeStage(answer.matter.stage), ())
+    ]
+
+
+def _read(typed: str) -> tuple[Decimal | None, str | None]:
+    """Return the figure to be tried besides, or why what was typed is none."""
+    if not typed.strip():
+        return None, None
+    try:
+        return points(typed.strip()), None
+    except Invalid as answer:
+        return None, answer.says
+
+
+def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
+    """Return the role in which a person may submit an act for a council today; None: in none."""
+    today = ledger.today()
+    bodies = {
+        Role.COUNCIL: council,
+        Role.STANDING_BODY: standing_bodies(ledger, today).get(council),
+    }
+    may = {right.role for right in ACTIONS[act].may}
+    for held in at_work(ledger, person, today).roles:
+        if held.role in may and bodies.get(held.role) == held.body:
+            return Hat(Actor(person=person, body=held.body, role=held.role))
+    return None
+
+
+def _motion() -> tuple[FormField, ...]:
+    """Return the field for what is voted on where no points are in dispute."""
+    (motion,) = _fields(BALLOT, "motion")
+    outcome = next(part for part in motion.parts if part.name == "motion.outcome")
+    return (replace(outcome, label=motion.label, hint=motion.hint),)
+
+
+def _fields(act: str, *names: str) -> tuple[FormField, ...]:
+    """Return some fields of an act's form, in this order, still empty."""
+    fields = {field.name: field for field in drawn(ACTIONS[act].body, Filled())}
+    return tuple(fields[name] for name in names)

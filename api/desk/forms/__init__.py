@@ -1,0 +1,1 @@
+"""The way of any act's form: drawn, filled in, checked, recorded."""

@@ -1,0 +1,622 @@
+"""Fields of a form, drawn from the model of an act's body, with their words, values and errors.
+
+A field's name is its path in the body, such as `lines.0.points`, so what was typed, what the ledger
+refuses and what the page shows meet at the same name.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from decimal import Decimal
+from functools import cached_property
+from types import UnionType
+from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
+
+from pydantic import BaseModel
+from pydantic.fields import FieldInfo
+
+from api.desk.forms.hints import beyond_label
+from ledger.acts.awarding.party import RatedUnit
+from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.organising.new_codes import person_code
+from ledger.kernel.code_names import names_of
+from ledger.kernel.fields import (
+    EVENT,
+    NEW_CODE,
+    ORDERED,
+    NeverChosen,
+    Topics,
+    marks_of,
+    names_something,
+    words_of,
+)
+from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.uploads import Upload
+from ledger.rulebook.formulas import Lookup, PassFail
+from ledger.rulebook.leadership import leaders_called
+
+_LONG = frozenset(
+    {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",
+     "question", "answer"}
+)  # fmt: skip
+"""Fields for whole sentences."""
+_SELDOM = frozenset({"on", "on_behalf_of", "number", "symbol", "subject"})
+"""Fields of an act or a document that are rarely filled in; they stand in a fold."""
+SEEN = "seen"
+"""The field for the figure that somebody saw. People never type it: the desk knows it."""
+OWN_ADDRESS = "secret_sha256"
+"""The field for the hash of a secret that the desk makes, and shows to its author only."""
+_LEFT_OUT = frozenset({"sha256", SEEN})
+"""Fields that nobody fills in on a page."""
+_ABOUT_CODES = re.compile(r"(Mã|Số của) [^.]*\.\s*")
+"""Sentences of hints that describe codes: where something is chosen by name, they would mislead."""
+_RADIOS = 6
+"""Up to so many choices are shown side by side; more are in a list that opens."""
+_PRINTED = "Loại, số và ngày"
+"""What a document is called within its own field."""
+_BEHALF = "Cơ quan đã làm việc này, nếu anh/chị ghi thay."
+_LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
+_CODE_LABELS = {"Mã": "Về", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
+"""What fields are called in which a code is chosen by name."""
+_ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
+"""What a rating can say about the party body beside its name."""
+_YES_NO = {"1": "Có", "0": "Không"}
+_SCORED = (".points", ".measured", ".key")
+"""What a line of a table of criteria is for: no «nếu có» stands there on every line."""
+_SHORTER = {"area": "line", "radio": "select"}
+"""How a line of a table asks for what takes more room elsewhere."""
+_ABOUT = (".organisation", ".criterion", ".cluster")
+"""What a line of a table is about: its name begins the line."""
+_FOLLOWING_THE_ROW = frozenset({"covers"})
+"""What follows from that where nothing else is said."""
+_MANY_ROWS, _ROWS_IN_A_FOLD = 20, 3
+"""The fewest rows of a list that is folded by unit, and of a unit in it on average."""
+GIVEN = "_"
+"""Ends the name of a row's hidden field: which of its fields the desk filled in, not the person."""
+
+
+@dataclass(frozen=True)
+class FormField:
+    """A field as a template draws it; `kind` is the name of the macro that does."""
+
+    name: str
+    kind: str
+    label: str
+    hint: str = ""
+    required: bool = False
+    value: str = ""
+    values: tuple[str, ...] = ()
+    """The marked choices, where there can be several."""
+    groups: tuple[ChoiceGroup, ...] = ()
+    """What can be chosen, by name."""
+    faults: tuple[str, ...] = ()
+    parts: tuple["FormField", ...] = ()
+    """The fields of a record."""
+    rows: tuple["FormRow", ...] = ()
+    """The records of a list, each with its fields."""
+    seldom: bool = False
+    """Whether it is rarely needed, and stands in a fold."""
+    form: str = ""
+    """Which form it is in, on a page with several."""
+    names: tuple[str, ...] = ()
+    """The kinds of things that are chosen in it, such as `unit`, or the topics of events."""
+
+    @property
+    def id(self) -> str:
+        """Return its id on the page."""
+        return f"{self.form}-{self.name}" if self.form else self.name
+
+    def within(self, form: str) -> "FormField":
+        """Return it and its parts with ids that no other form of the page has."""
+        return replace(self, form=form, parts=tuple(part.within(form) for part in self.parts))
+
+    @property
+    def filled(self) -> bool:
+        """Tell whether something was typed or is wrong in it, so that its fold must be open."""
+        return any(one.value or any(one.values) or one.faults for one in every([self]))
+
+    @property
+    def folds(self) -> Mapping[str, Sequence["FormRow"]]:
+        """Return the sound rows of a long list by unit, which then stand in a fold for each unit.
+
+        It is empty where all rows are shown one below the other.
+        """
+        units = {row.unit for row in self.rows}
+        if (
+            len(self.rows) < _MANY_ROWS
+            or "" in units
+            or len(self.rows) < len(units) * _ROWS_IN_A_FOLD
+        ):
+            return {}
+        sound = [row for row in self.rows if not row.is_wrong]
+        return {
+            unit: [r for r in sound if r.unit == unit]
+            for unit in dict.fromkeys(r.unit for r in sound)
+        }
+
+    @property
+    def is_idle(self) -> bool:
+        """Tell whether nothing can be chosen in it, and nothing has to be."""
+        chosen = self.kind in {"select", "checks", "ordered"} and not self.choices
+        return chosen and not (self.required or self.filled)
+
+    @property
+    def choices(self) -> Mapping[str, str]:
+        """Return what can be chosen, without groups."""
+        return {code: name for group in self.groups for code, name in group.names.items()}
+
+
+class FormRow(NamedTuple):
+    """A record of a list: its number in the names of fields, its fields, and what it is about."""
+
+    number: int
+    fields: tuple[FormField, ...]
+    given: str
+    """The names of the fields that the desk filled in."""
+    title: str = ""
+    faults: tuple[str, ...] = ()
+    """What is wrong with the row as a whole."""
+    unit: str = ""
+    """The name of the unit that it is about, if the title has it."""
+
+    @property
+    def is_wrong(self) -> bool:
+        """Tell whether something in the row must be corrected."""
+        return bool(self.faults) or any(field.faults for field in every(self.fields))
+
+    @property
+    def is_scored(self) -> bool:
+        """Tell whether the row has a score."""
+        return any(field.value for field in self.fields if field.name.endswith(_SCORED))
+
+
+class Filled:
+    """What was typed into a form, and what is wrong with it, by the names of fields."""
+
+    def __init__(
+        self,
+        typed: Sequence[tuple[str, str]] = (),
+        faults: Mapping[str, Sequence[str]] | None = None,
+        files: Sequence[Upload] = (),
+    ) -> None:
+        """Take them, and the files sent so far; without anything, the form is new."""
+        self.typed: dict[str, list[str]] = {}
+        for name, value in typed:
+            self.typed.setdefault(name, []).append(value)
+        self.faults = faults or {}
+        self.files = {file.field: file for file in files}
+
+    def value(self, name: str) -> str:
+        """Return what was typed in a field."""
+        return (self.typed.get(name) or [""])[-1]
+
+    def below(self, begins: str) -> Sequence[str]:
+        """Return the names of the fields that belong to a list or a row, such as `lines.3.`."""
+        return self._below.get(begins, ())
+
+    @cached_property
+    def _below(self) -> Mapping[str, Sequence[str]]:
+        found: dict[str, list[str]] = {}
+        for name in self.typed:
+            for dot in re.finditer(r"\.", name):
+                found.setdefault(name[: dot.end()], []).append(name)
+        return found
+
+    @property
+    def given(self) -> frozenset[str]:
+        """Return everything that was typed or chosen, whichever field it is in."""
+        return frozenset(value for values in self.typed.values() for value in values)
+
+    def rows(self, name: str) -> list[int]:
+        """Return the numbers of a list's rows, in order; a new form has the first one."""
+        begins = f"{name}."
+        found = {n[len(begins) :].partition(".")[0] for n in self.below(begins)}
+        return sorted(int(n) for n in found if n.isdecimal()) or [0]
+
+    def is_filled(self, begins: str) -> bool:
+        """Tell whether a person typed something in a row; `begins` is how its names begin."""
+        given = set(self.value(f"{begins}{GIVEN}").split())
+        return any(
+            any(value.strip() for value in self.typed[name])
+            for name in self.below(begins)
+            if name[len(begins) :] not in {GIVEN, *given}
+        )
+
+
+def drawn(
+    model: type[BaseModel],
+    filled: Filled,
+    within: str = "",
+    choices: Choices | None = None,
+    only: Collection[str] = (),
+) -> tuple[FormField, ...]:
+    """Return the fields of a model, as far as they were filled in, with what can be chosen.
+
+    `only`: those of these names, by default all.
+    """
+    draw = _Drawing(filled, choices)
+    fields = (
+        draw.field(f"{within}{name}", field)
+        for name, field in model.model_fields.items()
+        if name not in _LEFT_OUT or (name == SEEN and field.is_required())
+        if not only or name in only
+        if within or choices is None or name not in choices.needless
+    )
+    return _with_rater_folded([field for field in fields if not field.is_idle])
+
+
+def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
+    """Return fields in which the body that rated is asked for once; more about it is folded."""
+    more = tuple(field for field in fields if field.name in _ABOUT_RATER)
+    shown: list[FormField] = []
+    for field in fields:
+        if field.name not in _ABOUT_RATER:
+            shown.append(field)
+        elif field is more[0]:
+            shown.append(FormField("rater", "fold", "Nơi xếp loại là cấp ủy nào", parts=more))
+    return tuple(shown)
+
+
+class _Drawing:
+    """Draws the fields of one form."""
+
+    def __init__(self, filled: Filled, choices: Choices | None) -> None:
+        self._filled = filled
+        self._choices = choices
+
+    def model(self, model: type[BaseModel], within: str) -> tuple[FormField, ...]:
+        return drawn(model, self._filled, within, self._choices)
+
+    def field(self, name: str, field: FieldInfo) -> FormField:
+        """Return one field of a model with everything within it."""
+        words, bare, last = words_of(field), plain(field.annotation), name.rpartition(".")[2]
+        needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
+        groups = self._groups(name, field)
+        hint = _LIKE if last == "printed" else words.hint if words else ""
+        label = _PRINTED if last == "printed" else words.label if words else last
+        if label in _CODE_LABELS and groups is not None:
+            label = _CODE_LABELS[label]
+        said = self._worded({"label": label, "hint": hint})
+        cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
+        label, hint = said["label"], " ".join([said["hint"], *cases]).strip()
+        if groups is not None:
+            hint = _ABOUT_CODES.sub("", f"{hint} ").strip()
+        given: dict[str, Any] = {
+            "name": name,
+            "label": label,
+            "hint": beyond_label(hint, label),
+            "required": needed,
+            "faults": tuple(self._filled.faults.get(name, ())),
+            "seldom": last in _SELDOM and not needed,
+            "names": _named_in(field),
+        }
+        if models := variants(field.annotation):
+            return self._union(models, name, given)
+        if get_origin(bare) is tuple:
+            return self._several(plain(get_args(bare)[0]), field, groups, given)
+        if isinstance(bare, type) and issubclass(bare, BaseModel):
+            kind = "document" if issubclass(bare, DocumentRef) else "record"
+            return FormField(kind=kind, parts=self.model(bare, f"{name}."), **given)
+        return self._single(bare, field, groups, given)
+
+    def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
+        """Return what can be chosen in a field; None if it is typed."""
+        if names := names_of(field.annotation):
+            never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
+            names = self._choices.codes(field.annotation) if self._choices else names
+            offered = {code: name for code, name in names.items() if code not in never}
+            return (ChoiceGroup("", self._worded(offered)),)
+        if self._choices is None:
+            return None
+        if topics := next(marks_of(field, Topics), None):
+            return self._choices.grouped(self._choices.events(*topics.begin))
+        code = names_something(field)
+        if code is None:
+            return None
+        found = self._choices.fitting(self._choices.of(*code.kinds))
+        if code.kinds == ("person",):
+            return (*found, self._outsider(name, found))
+        if "unit" in code.kinds:
+            found = self._choices.possible(found, self._filled.given)
+        return (*found, self._begun()) if "transfer" in name or name == "continuing" else found
+
+    def _worded(self, names: Mapping[str, str]) -> dict[str, str]:
+        """Return names as people say them in the cluster or block that the form is about."""
+        kind = self._choices.cluster_kind if self._choices else ""
+        return {code: leaders_called(name, kind) for code, name in names.items()}
+
+    def _outsider(self, name: str, known: Sequence[ChoiceGroup]) -> ChoiceGroup:
+        """Return a new code for a person who has no role, as most who are disciplined have none."""
+        code = self._filled.value(name)
+        if not code or any(code in group.names for group in known):
+            code = person_code()
+        return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
+
+    def _begun(self) -> ChoiceGroup:
+        """Return what the same form is about to begin, which parts can be transferred to."""
+        codes = [n for n in self._filled.typed if re.fullmatch(r"new\.\d+\.code", n)]
+        named = {self._filled.value(n): self._filled.value(n[:-4] + "name") for n in codes}
+        if not codes and self._choices:
+            named = {self._choices.new_code("new"): ""}
+        said = {
+            code: name or f"Lập mới, dòng {n}" for n, (code, name) in enumerate(named.items(), 1)
+        }
+        return ChoiceGroup("Lập mới trong phiếu này", said)
+
+    def _single(
+        self,
+        bare: Any,  # noqa: ANN401 — any annotation
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        given: dict[str, Any],
+    ) -> FormField:
+        """Return the field of a single value."""
+        name = given["name"]
+        value = self._filled.value(name)
+        if (special := self._special(field, groups, value, given)) is not None:
+            return special
+        is_new = NEW_CODE in marks_of(field, type(NEW_CODE)) and self._choices is not None
+        if not value and is_new:
+            value = self._proposed_code(name)
+        if groups is None:
+            unseen = value and is_new and self._choices and self._choices.numbers_itself
+            kind = "hidden" if unseen else _kind(name, bare, field)
+            return FormField(kind=kind, value=value, **given)
+        many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
+        code = names_something(field)
+        is_award = code is not None and code.kinds[0].endswith("award")
+        chosen = (is_award or bool(names_of(field.annotation))) and not many
+        known = [code for group in groups for code in group.names]
+        if given["required"] and len(known) == 1:
+            value = value or known[0]
+        if chosen and not given["required"]:
+            groups = (ChoiceGroup("", {"": "Không nêu", **groups[0].names}),)
+        return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
+
+    def _special(
+        self,
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        value: str,
+        given: dict[str, Any],
+    ) -> FormField | None:
+        """Return a field that is filled in like no other, if this is one."""
+        name = given["name"]
+        if KEPT_FILE in marks_of(field, type(KEPT_FILE)):
+            return self._upload(given)
+        if name == SEEN:
+            return FormField(kind="hidden", value=value, **given)
+        if name == OWN_ADDRESS and groups is None:
+            shown = self._filled.value(f"{name}.shown")
+            return FormField(kind="address", value=value, values=(shown,), **given)
+        if name == "on_behalf_of" and self._choices:
+            behalf = self._choices.behalf
+            given["required"] = bool(behalf and behalf.required)
+            given |= {"seldom": not given["required"], "hint": _BEHALF}
+            if behalf is None:
+                return FormField(kind="hidden", value=value, **given)
+        # An empty box could not tell «no» from «not said».
+        asked = field.is_required() or field.default is True or name == "bonus_inside"
+        if plain(field.annotation) is bool and asked:
+            value = value or ("1" if field.default is True else "")
+            return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
+        return None
+
+    def _proposed_code(self, name: str) -> str:
+        """Return a code for a new thing in a row, such as VB-02; empty outside of rows."""
+        *_, rows, number, _last = ["", "", *name.split(".")]
+        if not number.isdecimal() or self._choices is None:
+            return ""
+        return self._choices.new_code(rows, nth=int(number))
+
+    def _upload(self, given: dict[str, Any]) -> FormField:
+        """Return the field for a file, with the name of the one that was sent."""
+        begins = given["name"].rpartition(".")[0]
+        name = f"{begins}.upload"
+        sent = self._filled.files.get(name)
+        faults = (*given["faults"], *self._filled.faults.get(name, ()))
+        hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
+        return FormField(
+            name,
+            "upload",
+            "Bản đã ký" if given["label"] == "Tệp" else given["label"],
+            hint,
+            value=sent.name if sent else "",
+            values=(self._filled.value(given["name"]),),
+            groups=() if sent else self._sent_before,
+            faults=faults,
+        )
+
+    @cached_property
+    def _sent_before(self) -> tuple[ChoiceGroup, ...]:
+        """Return the files that can be chosen instead of sending them again."""
+        here = {file.sha256: file.name for file in self._filled.files.values()}
+        known = self._choices.documents if self._choices else {}
+        groups = (ChoiceGroup("Trong phiếu này", here), ChoiceGroup("Đã ghi vào sổ", known))
+        return tuple(group for group in groups if group.names)
+
+    def _several(
+        self,
+        item: Any,  # noqa: ANN401 — any annotation
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        given: dict[str, Any],
+    ) -> FormField:
+        """Return the field of a list."""
+        name = given["name"]
+        if isinstance(item, type) and issubclass(item, BaseModel):
+            within_row = any(step.isdecimal() for step in name.split("."))
+            shown = self._filled.below(f"{name}.") or given["required"] or not within_row
+            numbers = self._filled.rows(name) if shown else []
+            rows = tuple(self._row(item, f"{name}.{n}.", n) for n in numbers)
+            return FormField(kind="rows", rows=rows, **given)
+        typed = tuple(self._filled.typed.get(name, ()))
+        items = (says for n, says in self._filled.faults.items() if _is_item(n, name))
+        given["faults"] += tuple(one for says in items for one in says)
+        if groups is None:
+            return FormField(kind="lines", value="\n".join(typed), **given)
+        kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
+        return FormField(kind=kind, groups=groups, values=typed, **given)
+
+    def _row(self, item: type[BaseModel], begins: str, number: int) -> FormRow:
+        fields = self.model(item, begins)
+        marker = f"{begins}{GIVEN}"
+        given = self._filled.value(marker)
+        if not any(name != marker for name in self._filled.below(begins)):
+            given = " ".join(f.name[len(begins) :] for f in every(fields) if f.value)
+        known = {f"{begins}{name}" for name in given.split()}
+        ends = ".unit" if item is RatedUnit else _ABOUT
+        about = [f for f in fields if f.name in known and f.name.endswith(ends)]
+        if not about or any(f.faults for f in about):
+            return FormRow(number, fields, given, faults=self._faults_of(begins))
+        left_out = (
+            self._left_out(about[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
+        )
+        shown = tuple(
+            FormField(f.name, "hidden", f.label, value=f.value)
+            if f.name in known and not f.faults
+            else _short(f)
+            for f in fields
+            if f.name.rpartition(".")[2] not in left_out
+        )
+        named = [f for f in fields if f.name in known and f.choices]
+        if self._choices and self._choices.one_unit:  # the page's heading names it
+            named = [f for f in named if f.name != f"{begins}unit"]
+        title = ": ".join(self._said(f, self._filled.value(f"{begins}unit")) for f in named)
+        unit = next((f.choices.get(f.value, "") for f in named if f.name == f"{begins}unit"), "")
+        return FormRow(number, shown, given, title, self._faults_of(begins), unit)
+
+    def _said(self, field: FormField, unit: str) -> str:
+        """Return the name of what a field holds; a criterion as the card of a unit has it."""
+        if self._choices and field.name.endswith(".criterion") and field.value in field.choices:
+            return self._choices.criterion_said(field.value, unit)
+        return field.choices.get(field.value, field.value)
+
+    def _faults_of(self, begins: str) -> tuple[str, ...]:
+        return tuple(self._filled.faults.get(begins.removesuffix("."), ()))
+
+    def _left_out(self, criterion: str) -> frozenset[str]:
+        """Return the fields of a self-scored line that its criterion does not take."""
+        leaf = self._choices.leaves.get(criterion) if self._choices else None
+        match leaf.rule if leaf else None:
+            case None:
+                return frozenset({"measured", "key"})
+            case Lookup() | PassFail():
+                return frozenset({"points", "measured"})
+            case _:
+                return frozenset({"points", "key"})
+
+    def _union(
+        self, models: Sequence[type[BaseModel]], name: str, given: dict[str, Any]
+    ) -> FormField:
+        """Return a record that is of one of several kinds: the kind, and the fields of each."""
+        kinds: dict[str, str] = {"": "Không nêu"}
+        parts = []
+        for model in models:
+            own = names_of(model.model_fields["kind"].annotation)
+            kinds |= own
+            fields = tuple(f for f in self.model(model, f"{name}.") if not f.name.endswith(".kind"))
+            if fields:
+                label = f"Khi {', '.join(own.values())}"
+                parts.append(FormField(f"{name}.of-{next(iter(own))}", "fold", label, parts=fields))
+        kind = FormField(
+            f"{name}.kind", "radio", given["label"], given["hint"],
+            value=self._filled.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
+            faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
+        )  # fmt: skip
+        return FormField(kind="union", parts=(kind, *parts), **given)
+
+
+def _named_in(field: FieldInfo) -> tuple[str, ...]:
+    if topics := next(marks_of(field, Topics), None):
+        return topics.begin
+    return code.kinds if (code := names_something(field)) else ()
+
+
+def _short(field: FormField) -> FormField:
+    """Return a field as a line of a table has it."""
+    return replace(
+        field,
+        hint="",
+        required=field.required or field.name.endswith(_SCORED),
+        kind=_SHORTER.get(field.kind, field.kind),
+    )
+
+
+def _is_item(name: str, of: str) -> bool:
+    """Tell whether a name is that of an item in a list of plain values.
+
+    >>> _is_item("units.3", "units"), _is_item("units.3.code", "units")
+    (True, False)
+    """
+    return name.rpartition(".")[0] == of and name.rpartition(".")[2].isdecimal()
+
+
+def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
+    """Return how a single value is typed."""
+    last = name.rpartition(".")[2]
+    if bare is bool:
+        return "check"
+    if bare is date:
+        return "day"
+    if bare is str and any(marks_of(field, DayMark)):
+        return "month"
+    if bare is int:
+        return "event" if EVENT in marks_of(field, type(EVENT)) else "count"
+    if bare is Decimal:
+        return "points"
+    return "area" if last in _LONG else "line"
+
+
+def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
+    """Return an annotation without its marks and without None."""
+    if get_origin(hint) is Annotated:
+        return plain(get_args(hint)[0])
+    if get_origin(hint) in {Union, UnionType}:
+        return plain(next(one for one in get_args(hint) if one is not type(None)))
+    return hint
+
+
+def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any annotation
+    """Return the models of which a field takes one; none if it does not take one of several."""
+    if get_origin(hint) is Annotated:
+        return variants(get_args(hint)[0])
+    if get_origin(hint) not in {Union, UnionType}:
+        return ()
+    of = [one for one in get_args(hint) if one is not type(None)]
+    if len(of) == 1:
+        return variants(of[0])
+    return tuple(one for one in of if isinstance(one, type) and issubclass(one, BaseModel))
+
+
+def every(fields: Sequence[FormField]) -> Iterator[FormField]:
+    """Yield fields with all that are within them, in the order of the page."""
+    for field in fields:
+        yield field
+        yield from every(field.parts)
+        for row in field.rows:
+            yield from every(row.fields)
+
+
+def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[str, FormField]]:
+    """Yield the fields with errors, each after the title of the row that it is in."""
+    for field in fields:
+        if field.faults:
+            yield row, field
+        yield from wrong_fields(field.parts, row)
+        for one in field.rows:
+            yield from wrong_fields(one.fields, one.title or row)
+
+
+def elsewhere(fields: Sequence[FormField], filled: Filled) -> dict[str, str]:
+    """Return what is wrong with no single field, each once, with the row that it is about."""
+    at_fields = {says for field in every(fields) for says in field.faults}
+    rows = {f"{field.name}.{row.number}" for field in every(fields) for row in field.rows}
+    found: dict[str, str] = {}
+    for name, messages in filled.faults.items():
+        for says in messages:
+            if says not in at_fields:
+                found.setdefault(says, name if name in rows else "")
+    return found

@@ -1,0 +1,54 @@
+"""The reason that an author gives on a check page, when it tells of a signal beforehand."""
+
+from collections.abc import Callable, Sequence
+
+from api.desk.forms.trying import tried
+from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered, inquiry_stream
+from ledger.audit.signals.query import signals_raised
+from ledger.audit.signals.view import SignalView
+from ledger.journal.journal import Act
+from ledger.kernel.refusals import Conflict, Invalid
+from ledger.kernel.values import text
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Form
+from ledger.office.desk.uploads import Upload
+from ledger.questions.supposing.foreseen import unit_of
+from ledger.tables.damage import damage_typed
+
+WHY = "_why"
+"""The name of its field."""
+
+
+def fault_of(why: str) -> str | None:
+    """Return in Vietnamese why a reason cannot be recorded; None if it can, or if there is none."""
+    try:
+        return damage_typed(text(why)) if why else None
+    except Invalid as invalid:
+        return invalid.says
+
+
+def reasons_given(
+    ledger: Ledger, form: Form, files: Sequence[Upload], why: str
+) -> list[Act[Inquiries]]:
+    """Return the decisions that record a reason for each signal that a form raises.
+
+    Conflict: it raises none any more, so the reason would be lost unseen.
+    """
+    rehearsal = tried(ledger, form, files).rehearsal
+    events = rehearsal.events if rehearsal else ()
+    by_stream: dict[str, list[SignalView]] = {}
+    for signal in signals_raised(ledger, events):
+        season = next(event for event in events if unit_of(event)).stream.split("/")[1]
+        by_stream.setdefault(inquiry_stream(season, signal.units[0]), []).append(signal)
+    if not by_stream:
+        raise Conflict("dữ liệu vừa thay đổi, nên việc này không còn gây dấu hiệu")
+    return [
+        Act(Inquiries, stream, _volunteering(signals, why), caused_by=0)
+        for stream, signals in by_stream.items()
+    ]
+
+
+def _volunteering(
+    signals: Sequence[SignalView], why: str
+) -> Callable[[Inquiries], list[ReasonVolunteered]]:
+    return lambda state: [state.volunteer(one.key, one.title, why) for one in signals]

@@ -1,0 +1,117 @@
+"""The registers' forms on a ledger that began with its first page: no code is asked for.
+
+The code comes from the name when the form is checked, unless one was typed; that of a season is
+the year in which it begins. Other ledgers go on with their numbered codes, which are on papers.
+"""
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from api.desk.forms.fields import Filled, FormField, FormRow
+from ledger.acts.organising.new_codes import NewCodes
+from ledger.aggregates.season import Season
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Typed
+from ledger.questions.organising.accounts import started_by_page
+from ledger.questions.organising.directory import directory
+
+_NAMING = frozenset({
+    "body.register", "cluster.establish", "council.establish", "party-organisation.register",
+    "unit.register",
+})  # fmt: skip
+"""The acts that register something under a code and a name."""
+_OPENING = "season.open"
+_CODED = _NAMING | {_OPENING}
+_FOR_THE_SEASON = _NAMING | {"role.grant"}
+_REORGANISING = frozenset({"body.reorganise", "unit.reorganise"})
+"""The acts whose rows `new` each register something. On the form, other rows refer to such a row by
+its numbered code, which nobody sees."""
+_HINT = "Bỏ trống thì sổ tự đặt mã. Viết liền, không dấu."
+
+
+def as_proposed(
+    ledger: Ledger, act: str, season: str, typed: Typed, asked: Mapping[str, str]
+) -> Typed:
+    """Return a new form without a numbered code, and beginning on the season's first day."""
+    if act not in _FOR_THE_SEASON | _CODED or not started_by_page(ledger):
+        return typed
+    typed = [(name, value) for name, value in typed if name != "code" or name in asked]
+    first = next((s.starts_on for s in directory(ledger).seasons if s.season == season), None)
+    if "from_day" in asked or act == _OPENING:
+        return typed
+    return [*typed, ("from_day", viet_day(first or ledger.journal.at(1).on))]
+
+
+def with_code_folded(
+    ledger: Ledger, act: str, fields: Sequence[FormField]
+) -> tuple[FormField, ...]:
+    """Return a form's fields with that of the code last, in a fold."""
+    if act not in _CODED or not started_by_page(ledger):
+        return tuple(fields)
+    code = tuple(replace(f, required=False, hint=_HINT) for f in fields if f.name == "code")
+    others = (field for field in fields if field.name != "code")
+    return (*others, FormField("own-code", "fold", "Tự đặt mã", parts=code))
+
+
+def with_row_codes_folded(
+    ledger: Ledger, act: str, fields: Sequence[FormField], filled: Filled
+) -> tuple[FormField, ...]:
+    """Return a reorganisation's fields with numbered codes hidden, and a fold for an own one."""
+    if act not in _REORGANISING or not started_by_page(ledger):
+        return tuple(fields)
+
+    def folded(row: FormRow) -> FormRow:
+        code = next(field for field in row.fields if field.name.endswith(".code"))
+        name = f"new.{row.number}.own_code"
+        own = replace(code, name=name, value=filled.value(name), required=False, hint=_HINT)
+        fold = FormField(f"{name}-fold", "fold", "Tự đặt mã", parts=(own,))
+        others = (field for field in row.fields if field is not code)
+        return row._replace(fields=(replace(code, kind="hidden", faults=()), *others, fold))
+
+    return tuple(
+        replace(field, rows=tuple(map(folded, field.rows))) if field.name == "new" else field
+        for field in fields
+    )
+
+
+def _with_row_codes(ledger: Ledger, typed: Typed) -> Typed:
+    """Return a reorganisation with each numbered code replaced by the own one, or by a made one."""
+    filled = Filled(typed)
+    rows = [f"new.{n}." for n in filled.rows("new") if filled.is_filled(f"new.{n}.")]
+    own = {row: filled.value(f"{row}own_code").strip() for row in rows}
+    codes = NewCodes(ledger, own.values())
+    made = {
+        filled.value(f"{row}code"): own[row] or codes.of(filled.value(f"{row}name")) for row in rows
+    }
+    made.pop("", None)
+    coded = (".code", ".under", ".predecessor", ".successor", "continuing")
+    return [
+        (name, made.get(value, value) if name.endswith(coded) else value) for name, value in typed
+    ]
+
+
+def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
+    """Return what was typed, with a code made from the name if it has none."""
+    if act in _REORGANISING and started_by_page(ledger):
+        return _with_row_codes(ledger, typed)
+    given = dict(typed)
+    if act not in _CODED or given.get("code", "").strip() or not started_by_page(ledger):
+        return typed
+    if act == _OPENING:
+        code = _season_code(ledger, given.get("starts_on", ""))
+    else:
+        code = NewCodes(ledger).of(given.get("name", ""))
+    return [*((name, value) for name, value in typed if name != "code"), ("code", code)]
+
+
+def _season_code(ledger: Ledger, starts_on: str) -> str:
+    """Return the year of a typed day, numbered if a season has that code already."""
+    typed = re.search(r"[0-9]{4}", starts_on)
+    year, taken = (
+        typed[0] if typed else str(ledger.today().year),
+        ledger.journal.streams(Season.stream_prefix()),
+    )
+    codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
+    return next(code for code in codes if Season.stream_id(code) not in taken)

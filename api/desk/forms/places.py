@@ -1,0 +1,285 @@
+"""Places (đối tượng): what an act concerns, chosen by name before its form is drawn.
+
+These are the names in the act's path: a season, a unit, a cluster, a meeting. What follows from the
+role or is the only one there is stands already; what depends on another choice is asked after it.
+"""
+
+from collections.abc import Container, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from typing import get_args
+
+from pydantic import BaseModel
+
+from api.desk.forms.fields import Filled, FormField, plain
+from api.pages.rendering import ENVIRONMENT, called
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.scoring.whole_cluster import ScoredLine
+from ledger.aggregates.reprimand import batch_named
+from ledger.kernel.actors import Actor
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of
+from ledger.ledger import Ledger
+from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
+from ledger.office.desk.forms import Form
+
+NEW = "new."
+"""Begins the name of the field for a code that does not exist yet."""
+_FIRST = frozenset({"season", "council", "cluster", "unit", "body", "organisation", "person"})
+"""What can be chosen before anything else is."""
+_GO_ON = frozenset({"meeting.hold"})
+"""Acts on something that has mostly been begun already, though they can begin a new one."""
+_LABELS = {
+    "batch": "Đợt văn bản",
+    "body": "Cơ quan",
+    "complaint": "Khiếu nại",
+    "discipline": "Vụ kỷ luật",
+    "dispute": "Ý kiến khác nhau",
+    "group": "Nhóm của bộ tiêu chí",
+    "inspection": "Cuộc thanh tra, kiểm tra, kiểm toán",
+    "matter": "Vụ việc",
+    "organisation": "Tổ chức đảng",
+    "person": "Người",
+    "position": "Sự kiện",
+    "prosecution": "Vụ khởi tố, truy tố",
+    "replacement": "Quyết định thay điều kiện",
+    "shortcoming": "Kết luận hạn chế, khuyết điểm",
+}
+
+
+def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
+    """Return the labels of required fields without a choice, each with the act that makes one."""
+    return {field.label: _maker(field.names) for field in _without_choice(fields)}
+
+
+def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
+    for one in fields:
+        if (
+            one.required
+            and one.kind in {"select", "radio", "checks", "ordered"}
+            and not one.choices
+        ):
+            yield one
+        elif one.required:
+            yield from _without_choice(one.parts)
+            yield from _without_choice(part for row in one.rows for part in row.fields)
+
+
+def _maker(kinds: Iterable[str]) -> Action | None:
+    """Return the act that makes the first of some kinds; none if any of many acts would do."""
+    first = next(iter(kinds), "")
+    return next((action for action in ACTIONS.values() if first in action.offer.creates), None)
+
+
+ENVIRONMENT.globals.update(unfillable=unfillable, maker_of=_maker)
+
+
+@dataclass
+class Place:
+    """What an act concerns, as far as it is chosen."""
+
+    codes: dict[str, str] = field(default_factory=dict)
+    named: list[tuple[str, str]] = field(default_factory=list)
+    """What is chosen, as (label, name)."""
+    asked: list[FormField] = field(default_factory=list)
+    """What is still to be chosen."""
+    lacking: list[str] = field(default_factory=list)
+    """What the ledger does not have yet, although the act concerns one."""
+    made_by: Action | None = None
+    """The act that puts it there."""
+
+
+def lacking(action: Action, absent: Container[str]) -> str:
+    """Return what an act needs that does not exist yet, in words; empty if it can be submitted."""
+    for name in action.parameters:
+        new = NEW_CODE in marks_in(action.hints[name], object)
+        if name in absent and not new:
+            return f"Chưa có {_LABELS.get(name, 'Cuộc họp').lower()} nào"
+    return ""
+
+
+def chosen(
+    ledger: Ledger,
+    by: Actor,
+    action: Action,
+    given: Mapping[str, str],
+    *,
+    again: bool = False,
+    whole: bool = False,
+) -> Place:
+    """Return the place that an address names, completed.
+
+    `again` asks for everything once more; `whole` does not narrow an act on many lines to one unit.
+    """
+    place = Place()
+    for name in (*action.parameters, *(() if whole else _besides(action))):
+        if name not in _FIRST and place.asked:
+            break  # it depends on what is still asked
+        choices = Choices(ledger, by, action, place.codes)
+        part = _Part(name, action, choices, ledger.today())
+        names, code = part.names, given.get(name) or given.get(f"{NEW}{name}", "")
+        if part.is_batch and code:
+            code = choices.free_batch(code)
+        if not names and not part.is_new:
+            place.lacking.append(part.label)
+            place.made_by = _maker([name])
+            break
+        stands = code in names or (part.is_new and bool(code))
+        proposed = code if stands else part.only or ("" if names else part.proposed)
+        if again or not (stands or proposed):
+            if names:
+                place.asked.append(part.field(proposed or part.likely))
+            place.asked.extend(part.new_field(given.get(f"{NEW}{name}", "")))
+        if proposed:
+            place.codes[name] = proposed
+        is_first_group = name == "group" and not names  # its code tells the reader nothing
+        # The form's month decides which batch it becomes.
+        if proposed and not (part.is_batch or is_first_group):
+            unnamed = group_named(proposed) if name == "group" else batch_named(proposed)
+            said = names.get(proposed) or unnamed
+            # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
+            place.named.append(
+                (part.label, said.removeprefix(f"{part.label} ") if name == "season" else said)
+            )
+    return place
+
+
+def _besides(action: Action) -> tuple[str, ...]:
+    """Return fields of the body that are chosen first, since the form shows what they have now."""
+    fields = action.body.model_fields
+    if {"criterion", "seen"} <= fields.keys():
+        return ("criterion", "batch") if "batch" in fields else ("criterion",)
+    if "unit" not in action.parameters and (lines := fields.get("lines")):
+        item = plain((get_args(plain(lines.annotation)) or (None,))[0])
+        if item is ScoredLine:
+            return ()  # the form has a row for each unit
+        if isinstance(item, type) and issubclass(item, BaseModel) and "unit" in item.model_fields:
+            return ("unit",)
+    return ()
+
+
+def about_one(action: Action, filled: Filled) -> dict[str, str]:
+    """Return what a filled form is about besides the act's path, if it is one thing."""
+    found = {}
+    for name in _besides(action):
+        ends = f".{name}"
+        typed = {filled.value(n) for n in filled.typed if n == name or n.endswith(ends)} - {""}
+        if len(typed) == 1:
+            found[name] = typed.pop()
+    return found
+
+
+def concerned(
+    action: Action, place: Mapping[str, str], names: Mapping[str, str], choices: Choices
+) -> list[tuple[str, str]]:
+    """Return what an act concerns as (label, name), also if it can no longer be chosen."""
+    return [
+        (_label(name, action), _named(name, place[name], names, choices))
+        for name in action.parameters
+        if name != "group" or choices.names("group").keys() - {place[name]}  # one among others
+    ]
+
+
+def about(
+    ledger: Ledger, by: Actor, form: Form, names: Mapping[str, str], season: str | None = None
+) -> str:
+    """Return what tells a form from others of its act, such as the month or the unit.
+
+    `season` is that of the page; a form of another season says so.
+    """
+    action = ACTIONS[form.act]
+    choices = Choices(ledger, by, action, form.place)
+    place = {name: code for name, code in form.place.items() if name != "season" and code}
+    parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
+    if season and form.place.get("season", season) != season:
+        parts.append(f"năm {form.place['season']}")
+    return "; ".join(parts)
+
+
+def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
+    """Return what people call a part of a place: its name, or what was recorded of it first."""
+    if name == "batch":
+        return batch_named(code)
+    if name == "group":
+        return group_named(code)
+    if name in WITHIN_UNIT or name == "person":
+        return next((g.names[code] for g in choices.of(name) if code in g.names), code)
+    if name in {"dispute", "complaint"} and (said := choices.names(name).get(code)):
+        return f"{said}, số {code}"
+    return called(code, names)
+
+
+def group_named(code: str) -> str:
+    """Return what people call a group of units with its own criteria; the desk numbers them.
+
+    >>> group_named("NHOM-02"), group_named("CHUNG"), group_named("THCS")
+    ('nhóm 2', 'nhóm chung', 'nhóm THCS')
+    """
+    return f"nhóm {'chung' if code == 'CHUNG' else code.removeprefix('NHOM-').lstrip('0')}"
+
+
+ENVIRONMENT.filters["group_named"] = group_named
+
+
+def _label(name: str, action: Action) -> str:
+    """Return what people call a part of a place."""
+    words = next((m for m in _marks(name, action) if isinstance(m, Called)), None)
+    return _LABELS.get(name) or (words.label if words else "Đơn vị")
+
+
+def _marks(name: str, action: Action) -> list[object]:
+    """Return what the act says about a part of a place."""
+    body = action.body.model_fields
+    return [
+        *(
+            marks_of(body[name], object)
+            if name in body
+            else marks_in(action.hints.get(name), object)
+        )
+    ]
+
+
+class _Part:
+    """One of the things that a place is made of."""
+
+    def __init__(self, name: str, action: Action, choices: Choices, today: date) -> None:
+        marks = _marks(name, action)
+        self._choices = choices
+        self.name = name
+        self.label = _label(name, action)
+        self.is_new = NEW_CODE in marks
+        kinds = next((m.kinds for m in marks if isinstance(m, CodeOf)), (name,))
+        self.groups = choices.of(*kinds)
+        self.is_batch = self.is_new and name == "batch"
+        """Whether it is a new batch of documents."""
+        if self.is_batch:
+            self.groups = ()  # a batch is forwarded once; a second one of a month is another batch
+        self.names = {code: said for group in self.groups for code, said in group.names.items()}
+        self.only = ""
+        """What is taken without asking: the only choice, or the only season that is open."""
+        if not self.is_new and len(self.names) == 1:
+            self.only = next(iter(self.names))
+        elif name == "season":
+            self.only = choices.open_season
+        self.proposed = choices.new_code(name, today) if self.is_new else ""
+        if name == "group" and not self.names:  # units keep the groups of last year
+            self.proposed = choices.group_before or self.proposed
+        self.likely = next(iter(self.names), "") if action.name in _GO_ON else ""
+
+    def field(self, value: str) -> FormField:
+        """Return the field in which it is chosen."""
+        groups = self._choices.open_to_act(self.name, self.groups)
+        if self.is_new:
+            groups = (ChoiceGroup("", {"": "Chưa có trong sổ: lập mới"}), *groups)
+        return FormField(self.name, "select", self.label, required=True, value=value, groups=groups)
+
+    def new_field(self, value: str) -> tuple[FormField, ...]:
+        """Return the field for the code of a new one, if the act may begin one."""
+        if not self.is_new:
+            return ()
+        hint = "Viết liền, không dấu. Mã này đã được đề nghị sẵn, có thể đổi."
+        return (
+            FormField(
+                f"{NEW}{self.name}", "line", f"{self.label}: mã mới", hint, required=True,
+                value=value or self.proposed, seldom=self.name != "person",
+            ),
+        )  # fmt: skip

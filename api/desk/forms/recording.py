@@ -1,0 +1,487 @@
+"""The way of a slip after it is filled in: sent → checked → recorded → receipt.
+
+Each step is an address, and what was typed is stored at each.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import Annotated, NamedTuple
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Depends, Path
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.disagreements.council_sessions import IN_SESSION, next_matter
+from api.desk.forms.cited_again import with_details
+from api.desk.forms.fields import Filled
+from api.desk.forms.forewarning import WHY, fault_of, reasons_given
+from api.desk.forms.made_codes import with_code
+from api.desk.forms.paper_lines import details_read
+from api.desk.forms.places import concerned
+from api.desk.forms.rows import DROP, list_of, with_rows
+from api.desk.forms.sent import Sent, SentForm
+from api.desk.forms.sheets import OPEN, SHEETS, new_form
+from api.desk.forms.slips import action_of, slip
+from api.desk.forms.trying import MovedFigure, body_from, go_on, place_for, tried, without
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, called, render, sentence_about
+from api.pages.starting.preparations import preparations
+from ledger.acts.rehearsal import record_as_seen
+from ledger.acts.scope import Scope
+from ledger.acts.steps import is_asked
+from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
+from ledger.aggregates.season import RegulationAdopted
+from ledger.audit.signals.query import signals_raised
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import LedgerError, Unknown
+from ledger.kernel.values import position_written, viet
+from ledger.ledger import Ledger
+from ledger.office.desk import forms, shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form
+from ledger.office.desk.papers import outdated_among
+from ledger.questions.answer import EventView, event_view
+from ledger.questions.organising.directory import names_now, names_over_time, season_in_words
+from ledger.questions.organising.namesakes import namesakes_made
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.regulation_change import regulation_change
+from ledger.questions.supposing.foreseen import (
+    awards_moved,
+    declared_errors,
+    set_last,
+    totals_moved,
+    unit_of,
+    units_concerned,
+)
+from ledger.questions.supposing.foreseen_findings import findings_caused
+from ledger.rulebook.leadership import leaders_called
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
+_FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})
+"""The acts that make units or clusters."""
+
+
+@router.post("/acts/{act}")
+def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -> Response:
+    """Store what was typed and the files with it, and lead to its check."""
+    do = sent.own.get("_do", "check")
+    form = _kept_with_files(ledger, hat, act, sent)
+    if refused := {file.field: [file.fault] for file in sent.files if file.fault}:
+        filled = Filled(form.typed, refused, uploads.listed(ledger, form))
+        return slip(request, ledger, hat.about(form.place.get("season")), form, filled)
+    if unwanted := sent.own.get("_remove"):
+        uploads.remove(ledger, form, _stored_name(ledger, form, sent, unwanted))
+    for kept in uploads.listed(ledger, form) if do.startswith(DROP) else ():
+        row = _stored_name(ledger, form, sent, f"{do.removeprefix(DROP)}.")
+        if row and kept.field.startswith(row):
+            uploads.remove(ledger, form, kept.field)
+    if do == "check" and not unwanted:
+        return _to(hat, form)
+    if do == "present" and form.owner:
+        shared.present(ledger, form, hat.actor)
+        if tried(ledger, form, uploads.listed(ledger, form)).faults:
+            return _to(hat, form)  # it says what the leader would have to correct
+    if act in SHEETS:  # it stays open where its author works
+        still = sent.own.get("_criterion", "")
+        criterion = do.removeprefix(OPEN) if do.startswith(OPEN) else still
+        query = f"?{urlencode({'criterion': criterion})}" if criterion else ""
+        sheet = hat.link(SHEETS[act].path.format(**form.place))
+        return RedirectResponse(f"{sheet}{query}#{list_of(do)}", 303)
+    return _to(hat, form, f"?edit#{list_of(do)}")
+
+
+def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
+    """Store what was typed with the files that came with it.
+
+    If a colleague records the form between the two, both go into a new one.
+    """
+    while True:
+        form = stored_form(ledger, hat, act, sent)
+        if all(
+            uploads.keep(ledger, form, field, file.name, file.kind, file.body)
+            for file in sent.files
+            if file.fault is None and (field := _stored_name(ledger, form, sent, file.field))
+        ):
+            return form
+
+
+def _stored_name(ledger: Ledger, form: Form, sent: Sent, name: str) -> str:
+    opened = _number(sent.own.get("_opened", ""))
+    return shared.stored_name(ledger, form, sent.typed, opened, name)
+
+
+def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
+    """Store what was typed: in the form that others share, or in the author's own."""
+    action = action_of(act)
+    place = {name: sent.place.get(name, "") for name in action.parameters}
+    sheet = SHEETS.get(act)
+    typed = with_rows(sent.typed, sent.own.get("_do", ""))
+    typed = sheet.cleaned(typed) if sheet else typed
+    opened = _number(sent.own.get("_opened", ""))
+    if any(name.endswith(".file") and value for name, value in typed):
+        begun = forms.form(
+            ledger, sent.own.get("_form", ""), hat.actor.person, shared.owners(ledger, hat.actor)
+        )
+        files = uploads.listed(ledger, begun) if begun else []
+        typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
+    if owner := shared.owner(ledger, hat.actor, act, place):
+        seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
+        parts, do = sent.own.get("_parts", "").split(), sent.own.get("_do", "")
+        if parts and do.startswith(DROP):  # a row can be dropped without being open
+            parts.append(f"{do.removeprefix(DROP)}.")
+        page = shared.OpenedPage(sent.own.get("_page", ""), _number(seen), parts, seen_in)
+        return shared.save(
+            ledger,
+            by=hat.actor,
+            owner=owner,
+            act=act,
+            place=place,
+            typed=typed,
+            page=page,
+            begun_with=lambda: new_form(ledger, hat.actor, action, place),
+            opened=opened,
+        )
+    id_ = sent.own.get("_form") or None
+    return shared.keep_own(
+        ledger, by=hat.actor, act=act, place=place, typed=typed, id=id_, opened=opened
+    )
+
+
+def _number(written: str) -> int:
+    return position_written(written) or 0
+
+
+@router.get("/forms/{id}")
+def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return what a form would record; or the form again, with everything that is wrong."""
+    form = opened_form(ledger, hat, id)
+    if form.recorded is not None:
+        return _to(hat, form, "/receipt")
+    hat, files = hat.about(form.place.get("season")), uploads.listed(ledger, form)
+    if "edit" in request.query_params:
+        return slip(request, ledger, hat, form, Filled(form.typed, files=files))
+    found = tried(ledger, form, files)
+    if found.faults:
+        return slip(request, ledger, hat, form, Filled(form.typed, found.faults, files))
+    events, marks = (found.rehearsal.events, found.rehearsal.marks) if found.rehearsal else ((), ())
+    if not found.moved:
+        form = _as_shown(ledger, form, found.typed, marks)
+    names, why = names_now(ledger), dict(form.typed).get(WHY, "")
+    return render(
+        request,
+        "desk/check.html",
+        Page("Kiểm tra trước khi ghi vào sổ"),
+        hat=hat,
+        names=names,
+        form=form,
+        in_session=form.act in IN_SESSION,
+        action=action_of(form.act),
+        place=_place_of(ledger, hat, form, names, events),
+        found=found,
+        notices=[*(found.rehearsal.notices if found.rehearsal else ()), *_flaws(events)],
+        files=files,
+        details_read=details_read(found.typed),
+        events=described(ledger, events, names),
+        totals=totals_moved(ledger, events),
+        units=units_concerned(events),
+        awards=awards_moved(ledger, events),
+        caused=findings_caused(ledger, events),
+        raised=signals_raised(ledger, events),
+        why=why,
+        why_fault=fault_of(why),
+        change=regulation_change(ledger, events),
+        in_sentences=names_over_time(ledger, None, None),
+        outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
+        questions=_questions(ledger, form, found.moved, names),
+        to_confirm=_to_confirm(ledger, form, events),
+        unsure="unsure" in request.query_params,
+        changed="changed" in request.query_params,
+    )
+
+
+@router.post("/forms/{id}")
+def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+    """Record what the check page showed; sent twice, it leads to the same receipt.
+
+    If anything changed since, nothing is recorded, and the check page says what.
+    """
+    form = opened_form(ledger, hat, id)
+    if form.recorded is not None:
+        return _to(hat, form, "/receipt")
+    if sent.own.get("_do") == "settle":
+        return _settled(ledger, hat, form, dict(sent.own))
+    why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
+    if form.marks is None or sent.own.get("_version") != str(form.version):
+        return _back(ledger, hat, form, why, "?changed")
+    files = uploads.listed(ledger, form)
+    seen = tried(ledger, form, files).rehearsal if form.act in _FOUNDING else None
+    unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
+    if unsure or fault_of(why):
+        return _back(ledger, hat, form, why, "?unsure" if unsure else "")
+    try:
+        body = body_from(form, with_code(ledger, form.act, form.typed), files)
+        receipt = record_as_seen(
+            ledger.expecting(file.sha256 for file in files),
+            form.act,
+            place_for(ledger, form, body),
+            body,
+            by=form.by,
+            command=form.command,
+            marks=form.marks,
+            beside=forms.recording(form),
+            along=reasons_given(ledger, form, files, why) if why else (),
+        )
+    except LedgerError:
+        return _back(ledger, hat, form, why, "?changed")
+    if receipt.notices or not form.marks:
+        forms.recorded(ledger, form, receipt.position, receipt.notices)
+    return _to(hat, form, "/receipt")
+
+
+@router.post("/forms/{id}/removal")
+def give_up(ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Remove a form that its author does not want to go on with."""
+    form = opened_form(ledger, hat, id)
+    if form.recorded is None:
+        forms.remove(ledger, form)
+    return RedirectResponse(hat.link(), 303)
+
+
+@router.get("/forms/{id}/receipt")
+def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return what a form recorded."""
+    form = opened_form(ledger, hat, id)
+    if form.recorded is None:
+        return _to(hat, form)
+    hat, names = hat.about(form.place.get("season")), names_now(ledger)
+    events = ledger.journal.of_command(form.by.person, form.command)
+    adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
+    return render(
+        request,
+        "desk/receipt.html",
+        Page("Đã ghi vào sổ"),
+        hat=hat,
+        names=names,
+        form=form,
+        in_session=form.act in IN_SESSION,
+        action=action_of(form.act),
+        place=_place_of(ledger, hat, form, names, events),
+        events=described(ledger, events, names),
+        onward=next_matter(ledger, hat, form.act, form.place, names) or _to_prepare(ledger, hat),
+        following=[] if adopted else _next_steps(ledger, hat, form),
+        pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
+    )
+
+
+def _to_confirm(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> str | None:
+    """Return the words of the box that the author must tick before recording; None without one."""
+    if namesakes_made(ledger, events):
+        return "Tôi đã xem tên gần giống ở trên: đây là nơi khác, không phải ghi trùng."
+    return action_of(form.act).locks
+
+
+def _flaws(events: Sequence[AnyRecorded]) -> list[str]:
+    """Return in Vietnamese the flaws with which a ballot of the council would be recorded."""
+    ballots = (e.facts for e in events if isinstance(e.facts, CouncilBallotRecorded))
+    return [flaw_words(flaw, ballot) for ballot in ballots for flaw in ballot.flaws]
+
+
+def _to_prepare(ledger: Ledger, hat: Hat) -> list[tuple[str, str]]:
+    """Return the way back to the checklist of a new ledger, while something on it is missing."""
+    person = hat.actor.person
+    lines = preparations(ledger, person, at_work(ledger, person, ledger.today()).roles)
+    left = sum(bool(line.missing) for line in lines)
+    return [(f"Chuẩn bị sổ: còn {left} việc", "/")] if left else []
+
+
+def _place_of(
+    ledger: Ledger, hat: Hat, form: Form, names: Mapping[str, str], events: Sequence[AnyRecorded]
+) -> list[tuple[str, str]]:
+    """Return what a form concerns, as (label, name); a batch is the one that its events are in."""
+    action, place = action_of(form.act), dict(form.place)
+    if "batch" in place and events:
+        place["batch"] = events[0].stream.rpartition("/")[2]
+    said = dict(names)
+    if season := place.get("season"):
+        said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
+    if (meeting := place.get("meeting")) and (
+        meetings := names_over_time(ledger, None, None).meetings
+    ):
+        said[meeting] = meetings.on(meeting, None) or meeting
+    return concerned(action, place, said, Choices(ledger, hat.actor, action, place))
+
+
+def described(
+    ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
+) -> list[tuple[str, str, EventView]]:
+    """Return events with the unit or cluster that each is about, by name, and their words.
+
+    A declaration of error also says what it is about. An event that is not recorded yet has no
+    number that anybody could look up.
+    """
+    meant, head = declared_errors(ledger, events), ledger.journal.head()[0]
+    coming = [f"sự kiện số {event.position}" for event in events if event.position > head]
+    found = []
+    for event in events:
+        view, unit = event_view(event), unit_of(event)
+        says = sentence_about(view, names)
+        if about := meant.get(getattr(event.facts, "position", 0)):
+            says += f": «{sentence_about(event_view(about), names)}»"
+        for number in coming:
+            says = says.replace(number, "việc này")
+        kind, *codes = event.stream.split("/")
+        cluster = codes[0] if kind == "cluster" else codes[1] if kind == "criteria" else None
+        if cluster and cluster in names and names[cluster] not in says:
+            unit = cluster
+        found.append((called(unit, names) if unit else "", says, view))
+    return found
+
+
+class _Question(NamedTuple):
+    """What the author decides about a figure that moved: where, who moved it, and to what."""
+
+    moved: MovedFigure
+    where: str
+    now: str
+    """The points now; empty if this is about no points."""
+    points: str
+    """What the author would set."""
+    since: EventView | None
+
+
+def _questions(
+    ledger: Ledger, form: Form, moved: Sequence[MovedFigure], names: Mapping[str, str]
+) -> list[_Question]:
+    filled, found = Filled(form.typed), []
+    for one in moved:
+        unit = filled.value(f"{one.row}unit") or form.place.get("unit", "")
+        criterion = filled.value(f"{one.row}criterion")
+        last = set_last(ledger, form.place.get("season", ""), unit, criterion)
+        where = called(unit, names) if unit else ""
+        since = event_view(last) if last and last.position > form.opened else None
+        points = filled.value(f"{one.row}points")
+        now = viet(Decimal(one.standing)) if points and one.standing else ""
+        found.append(_Question(one, where, now, points, since))
+    return found
+
+
+class _Next(NamedTuple):
+    """An act that usually comes next: who may submit it, and where, if this role may."""
+
+    says: str
+    who: str
+    path: str | None
+
+
+def acts_after(act: str, scopes: Sequence[Scope]) -> Iterator[str]:
+    """Yield the acts that follow one; in place of a step that is left out, what follows that."""
+    for name in action_of(act).then:
+        if any(is_asked(scope.rules, name) for scope in scopes):
+            yield name
+        else:
+            yield from acts_after(name, scopes)
+
+
+def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
+    found = []
+    kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
+    for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
+        action = action_of(name)
+        mine = hat.may(name)
+        known = {n: v for n, v in form.place.items() if n in action.parameters}
+        query = f"?{urlencode(known)}" if known else ""
+        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
+        who = leaders_called(who, kind)
+        found.append(_Next(action.says, who, hat.link(f"/acts/{name}") + query if mine else None))
+    return found
+
+
+def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the pages on which people go on after something was recorded on a stream, by name."""
+    kind, *codes = stream.split("/")
+    if kind in {"scorecard", "award", "conduct", "grade"}:
+        unit = names.get(codes[1], codes[1])
+        of_unit = f"/seasons/{codes[0]}/units/{codes[1]}"
+        yield f"Phiếu điểm của {unit}", f"{of_unit}/scorecard"
+        if kind == "award":
+            yield f"Khen thưởng của {unit}", f"{of_unit}/eligibility"
+    elif kind == "evidence-bundle":
+        unit = names.get(codes[1], codes[1])
+        yield f"Tải gói chứng cứ về {unit}", f"/seasons/{codes[0]}/units/{codes[1]}/evidence"
+    elif kind == "dispute":
+        yield "Trang của ý kiến này", f"/seasons/{codes[0]}/disputes/{codes[1]}/hearing"
+    elif kind == "year":
+        cluster = names.get(codes[1], codes[1])
+        yield f"Lịch của {cluster}", f"/seasons/{codes[0]}/clusters/{codes[1]}/calendar"
+    elif kind == "guidance":
+        yield f"Sổ khen thưởng năm {codes[0]}", f"/seasons/{codes[0]}/awards"
+    elif kind in {"unit", "cluster", "body"}:
+        yield names.get(codes[0], codes[0]), f"/bodies/{codes[0]}"
+    elif kind == "regulation":
+        yield "Trang của quy định: xem, tải về, áp dụng", f"/regulations/{codes[0]}"
+    elif kind == "role":
+        yield "Vai trò và việc đã ghi của người này", f"/persons/{codes[0]}"
+        yield "Tài khoản đăng nhập: mời người chưa có mật khẩu", hat.link("/accounts")
+
+
+def _as_shown(ledger: Ledger, form: Form, typed: forms.Typed, marks: forms.Marks) -> Form:
+    """Return the form with what its check page shows; its version goes up if that is new."""
+    if [*typed] != [*form.typed]:
+        form = _retyped(ledger, form, typed, form.opened)
+    return forms.shown(ledger, form, marks) or form
+
+
+def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Response:
+    """Store what the author decided about figures that changed meanwhile."""
+    moved = tried(ledger, form, uploads.listed(ledger, form)).moved
+    left = [one for one in moved if own.get(f"_moved.{one.name}") == "leave"]
+    if any(not one.row for one in left):  # the form was about this figure alone
+        forms.remove(ledger, form)
+        return RedirectResponse(hat.link(), 303)
+    on = [one for one in moved if own.get(f"_moved.{one.name}") == "go"]
+    if len(on) + len(left) == len(moved):
+        _retyped(ledger, form, without(go_on(form.typed, on), left), ledger.cut(None)[0].position)
+    return _to(hat, form)
+
+
+def _back(ledger: Ledger, hat: Hat, form: Form, why: str, query: str) -> Response:
+    """Lead back to the check page, which still has the reason that was typed there."""
+    now = opened_form(ledger, hat, form.id) if why else form
+    if now.recorded is None and why != dict(now.typed).get(WHY, ""):
+        others = [(name, value) for name, value in now.typed if name != WHY]
+        _retyped(ledger, now, [*others, (WHY, why.replace("\0", " "))], now.opened)
+    return _to(hat, form, query)
+
+
+def _retyped(ledger: Ledger, form: Form, typed: forms.Typed, opened: int) -> Form:
+    return forms.keep(
+        ledger,
+        by=form.by,
+        act=form.act,
+        place=form.place,
+        typed=typed,
+        id=form.id,
+        opened=opened,
+    )
+
+
+def opened_form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
+    """Return a form that a role may go on with. Unknown: it has none of this id."""
+    found = shared.opened_by(ledger, hat.actor, id)
+    if found is None:
+        raise Unknown(
+            "không có phiếu việc này: có thể là phiếu của người khác, hoặc đã quá "
+            f"{forms.KEPT_DAYS} ngày"
+        )
+    return found
+
+
+def _to(hat: Hat, form: Form, then: str = "") -> Response:
+    path, _, query = then.partition("?")
+    return RedirectResponse(
+        hat.link(f"/forms/{form.id}{path}") + (f"?{query}" if query else ""), 303
+    )

@@ -1,0 +1,95 @@
+"""What a browser sends with a form: the desk's own fields, what was typed, and files.
+
+The names of the desk's own fields begin with `_`, so that no field of an act can have the same.
+"""
+
+import re
+from collections.abc import Mapping
+from pathlib import PurePath
+from typing import Annotated, NamedTuple
+
+from fastapi import Depends
+from starlette.requests import Request
+
+from api.bodies import LimitedRequest
+from api.problems import NotServed
+from api.routes.files import FILE_BYTES, KINDS, is_of_kind
+from ledger.office.desk.forms import Typed
+
+SENT_BYTES = 5 * FILE_BYTES
+"""The largest form that is read, with its files."""
+FIELDS = 100_000
+"""The most fields of a form; the scores of a whole cluster are some thousands."""
+ROWS = 10_000
+"""The most rows in all lists of a form, empty ones too; each is drawn again if one is wrong."""
+NAME_LENGTH = 200
+PLACE = "o."
+"""Begins the names of fields that say what the act concerns."""
+_ROW = re.compile(r".*\.\d+(?=\.)")
+_BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
+
+
+class SentFile(NamedTuple):
+    """A file that was sent in a field."""
+
+    field: str
+    name: str
+    body: bytes
+
+    @property
+    def kind(self) -> str:
+        """Return its media type, which follows from its name."""
+        return _BY_ENDING.get(PurePath(self.name).suffix.removeprefix(".").lower(), "")
+
+    @property
+    def fault(self) -> str | None:
+        """Return why it is not accepted; None if it is."""
+        if not self.kind:
+            return f"«{self.name}»: chỉ nhận tệp {', '.join(e for e, _ in KINDS.values())}"
+        if not self.body:
+            return f"«{self.name}» là tệp rỗng"
+        if len(self.body) > FILE_BYTES:
+            return f"«{self.name}» lớn hơn {FILE_BYTES // 1024**2} MB"
+        if not is_of_kind(self.body, self.kind):
+            ending = KINDS[self.kind][0]
+            return f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại"
+        return None
+
+
+class Sent(NamedTuple):
+    """A form as a browser sent it."""
+
+    own: Mapping[str, str]
+    place: Mapping[str, str]
+    typed: Typed
+    files: tuple[SentFile, ...]
+
+
+async def _sent(request: Request) -> Sent:
+    request = LimitedRequest(request, SENT_BYTES)
+    async with request.form(max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES) as form:
+        texts = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
+        _within_limits(texts)
+        files = [
+            SentFile(name, PurePath(value.filename).name[-NAME_LENGTH:], await value.read())
+            for name, value in form.multi_items()
+            if not isinstance(value, str) and value.filename
+        ]
+    return Sent(
+        {name: value for name, value in texts if name.startswith("_")},
+        {name.removeprefix(PLACE): v.strip() for name, v in texts if name.startswith(PLACE)},
+        [(name, value) for name, value in texts if not name.startswith(("_", PLACE))],
+        tuple(files),
+    )
+
+
+def _within_limits(texts: Typed) -> None:
+    """Refuse (413) a form with too many rows or entries; a line of a field may be an entry."""
+    rows = {row[0] for name, _ in texts if (row := _ROW.match(name))}
+    if len(rows) > ROWS or sum(value.count("\n") for _, value in texts) > FIELDS:
+        raise NotServed(413, "biểu mẫu có quá nhiều dòng; hãy chia làm nhiều lần gửi")
+    if any(name == "_do" and len(value) > NAME_LENGTH for name, value in texts):
+        raise NotServed(422, "biểu mẫu không có nút này")  # its value may be copied into every row
+
+
+SentForm = Annotated[Sent, Depends(_sent)]

@@ -1,0 +1,89 @@
+"""Sheets (bảng): pages with many rows, made for the acts that fill most of a season.
+
+Any other act has a slip, drawn from its model alone. A sheet is sent, checked and recorded in the
+same way; it only shows its form beside what the ledger knows.
+"""
+
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.desk.forms.fields import Filled
+from api.desk.forms.proposals import proposed
+from api.desk.hats import Hat
+from ledger.acts.act import ACTIONS, Action
+from ledger.aggregates.cluster import Cluster
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk import shared
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed
+
+
+class ActSheet(NamedTuple):
+    """The page of one act: its address within a role, and how its form is drawn."""
+
+    path: str
+    draw: Callable[[Request, Ledger, Hat, Form, Filled], Response]
+    cleaned: Callable[[Typed], Typed] = list
+    """Leaves out the rows in which nothing was changed."""
+    begin: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
+    """Fills in a new form at a place; by default that is done as for a slip."""
+    verbatim: tuple[str, ...] = ()
+    """Fields that the sheet writes itself; they reach the act with their spaces and line ends."""
+
+
+OPEN = "open:"
+"""Begins the value of a button that saves the sheet and opens another criterion."""
+SHEETS: dict[str, ActSheet] = {}
+"""By act."""
+
+
+def action_for(hat: Hat, act: str) -> Action:
+    """Return an act that a role may submit. NotAllowed: it may not."""
+    action = ACTIONS[act]
+    if not hat.rights(act):
+        raise NotAllowed(f"quy định đang áp dụng không có việc «{action.says}»")
+    if not hat.may(act):
+        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(act)))
+        raise NotAllowed(f"việc «{action.says}» là của: {who}")
+    return action
+
+
+def new_form(ledger: Ledger, by: Actor, action: Action, place: Mapping[str, str]) -> Typed:
+    """Return what a new form of an act has filled in."""
+    sheet = SHEETS.get(action.name)
+    if sheet is not None and sheet.begin is not None:
+        return sheet.begin(ledger, by, place)
+    return proposed(action, Choices(ledger, by, action, place), place)
+
+
+def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
+    """Return the shared form of an act at a place, or a new one with what can be filled in.
+
+    NotAllowed: the role has nothing to do with that place.
+    """
+    action = action_for(hat, act)
+    owner = shared.owner(ledger, hat.actor, act, place)
+    if owner is None:
+        says = f"việc «{action.says}» ở đây không thuộc vai trò đang dùng"
+        raise NotAllowed(says + _term_ahead(ledger, hat.actor, place))
+    if waiting := shared.waiting(ledger, owner, act, place):
+        return waiting._replace(by=hat.actor)
+    typed = new_form(ledger, hat.actor, action, place)
+    cut, at = ledger.cut(None)
+    return Form(
+        "", hat.actor, act, place, typed, 0, at.recorded_at, None, cut.position, owner=owner
+    )
+
+
+def _term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
+    """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
+    terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
+    own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
+    ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
+    return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

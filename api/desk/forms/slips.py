@@ -1,0 +1,184 @@
+"""Slips (phiếu việc): a page for any act, drawn from the act's own model.
+
+What happens to a slip once it is sent is in `recording`.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
+from api.desk.forms.charges import charged, with_tariff
+from api.desk.forms.fields import Filled, drawn, elsewhere, wrong_fields
+from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
+from api.desk.forms.places import about_one, chosen, concerned, lacking
+from api.desk.forms.proposals import proposed, without_what_stands
+from api.desk.forms.sheets import SHEETS
+from api.desk.forms.subjects import subjects
+from api.desk.hats import Hat, Worn
+from api.desk.scoring.verifying import cards_to_verify
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.rights import LEADS
+from ledger.aggregates.reading_pass import STREAM as PASSES
+from ledger.aggregates.reprimand import batch_named
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import position_written
+from ledger.ledger import Ledger
+from ledger.office.desk import shared
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form
+from ledger.office.desk.uploads import listed
+from ledger.questions.inspecting.inquiries import InquiryView, inquiries
+from ledger.questions.organising.coming_season import opened_after
+from ledger.questions.organising.directory import names_now, names_over_time
+from ledger.questions.plain_words import for_officials
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("")
+def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
+    """Return the acts of a role by subject, those that match a search, and the forms that wait."""
+    found = subjects(hat.actor.role, q, hat.scopes)
+    first = next((act for one in found for act in one.acts), None)
+    absent = Choices(ledger, hat.actor, first, {}).absent() if first else ()
+    return render(
+        request,
+        "desk/acts.html",
+        Page("Việc khác"),
+        hat=hat,
+        names=names_now(ledger),
+        subjects=found,
+        lacking={act.name: lacking(act, absent) for one in found for act in one.acts},
+        asked=q,
+        waiting=shared.begun(ledger, hat.actor),
+        table=ACTIONS,
+    )
+
+
+@router.get("/acts/{act}")
+def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
+    """Return the new form of an act; or first ask what it concerns, if the address does not say."""
+    action, asked = action_of(act), dict(request.query_params)
+    if action.stream == PASSES:  # a slip is stored as it is typed, and a secret must not be
+        return RedirectResponse(hat.link("/reading-passes"), 303)
+    if "position" in action.parameters:
+        return _to_correction(hat, asked)
+    place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=act in SHEETS)
+    if place.asked or place.lacking:
+        return render(
+            request,
+            "desk/place.html",
+            Page(action.says),
+            hat=hat,
+            names=names_now(ledger),
+            action=action,
+            place=place,
+            besides={
+                n: v for n, v in asked.items() if n.partition(".")[0] in action.body.model_fields
+            },
+        )
+    where = {name: place.codes[name] for name in action.parameters}
+    if sheet := SHEETS.get(act):
+        besides = {n: v for n, v in asked.items() if n not in where}
+        query = f"?{urlencode(besides)}" if besides else ""
+        return RedirectResponse(hat.link(sheet.path.format(**where)) + query, 303)
+    owner = shared.owner(ledger, hat.actor, act, where)
+    if owner and (begun := shared.waiting(ledger, owner, act, where)):
+        form = begun._replace(by=hat.actor)
+        return slip(request, ledger, hat, form, Filled(form.typed, files=listed(ledger, form)))
+    choices = Choices(ledger, hat.actor, action, place.codes)
+    # A batch that the address does not name is only today's: it says nothing about the month.
+    known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
+    if (
+        "season" in action.names
+        and hat.actor.role in LEADS
+        and opened_after(ledger, choices.season)
+    ):
+        asked.setdefault("season", choices.season)  # without it, the act is the next head's
+    typed = proposed(action, choices, {**asked, **known})
+    typed = with_tariff(typed, act, charged(ledger, act, where), choices)
+    typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
+    cut, at = ledger.cut(None)
+    form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
+    return slip(request, ledger, hat, form, Filled(typed))
+
+
+def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
+    """Lead from the form of an act on an event to «Sửa sai», where nobody types a position."""
+    position = position_written(place.get("position", ""))
+    return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
+
+
+def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the page of a slip as far as it is filled in, with what is wrong."""
+    action, names = action_of(form.act), names_over_time(ledger, None, None)
+    if "position" in action.parameters:
+        return _to_correction(hat, form.place)
+    filled.faults = {
+        n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
+    }
+    if sheet := SHEETS.get(form.act):
+        return sheet.draw(request, ledger, hat, form, filled)
+    besides = about_one(action, filled)
+    choices = Choices(ledger, hat.actor, action, {**form.place, **besides})
+    fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)
+    fields = with_code_folded(ledger, form.act, fields)
+    fields = with_row_codes_folded(ledger, form.act, fields, filled)
+    at = f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
+    fields = tuple(
+        replace(field, hint=f"{at}/{field.values[0]}.ics") if field.kind == "address" else field
+        for field in fields
+    )
+    place = chosen(ledger, hat.actor, action, {**form.place, **besides}).named
+    batch, month = batch_named(form.place.get("batch", "")), dict(form.typed).get("month")
+    if month and f" {month}" in batch:  # another month makes it another batch
+        place += [
+            part for part in concerned(action, form.place, names, choices) if part[1] == batch
+        ]
+    votes = form.act == AWARD_BALLOT
+    return render(
+        request,
+        "desk/ballot.html" if votes else "desk/slip.html",
+        Page(action.says),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        fields=fields,
+        place=place,
+        besides=besides,
+        hindrance=choices.hindrance,
+        charged=charged(ledger, form.act, form.place),
+        ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
+        verified=cards_to_verify(ledger, form),
+        inquiries=_to_answer(ledger, form, filled),
+        general=elsewhere(fields, filled),
+        wrong=list(wrong_fields(fields)),
+    )
+
+
+def _to_answer(ledger: Ledger, form: Form, filled: Filled) -> list[InquiryView]:
+    """Return for an answer's form the question that it names, or else those that are open."""
+    if form.act != "inquiry.answer":
+        return []
+    try:
+        asked = inquiries(ledger, form.place["season"]).inquiries
+    except Unknown:  # the form says so itself
+        return []
+    own = [one for one in asked if one.asked_of == form.place["unit"]]
+    named = [one for one in own if str(one.question.position) == filled.value("inquiry")]
+    return named or [one for one in own if not one.answers]
+
+
+def action_of(act: str) -> Action:
+    """Return an act of the table. Unknown: there is none of this name."""
+    if act not in ACTIONS:
+        raise Unknown(f"không có việc «{act[:80]}»")
+    return ACTIONS[act]

@@ -1,0 +1,171 @@
+"""Try a form: read what was typed, and rehearse the act without recording anything."""
+
+import json
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from fastapi.exceptions import RequestValidationError
+from pydantic import BaseModel
+
+from api.bodies import PartlyReadError, strict_json
+from api.desk.forms.fields import SEEN, Filled
+from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults
+from api.desk.forms.made_codes import with_code
+from api.desk.forms.paper_lines import with_details_read
+from api.desk.forms.sheets import SHEETS
+from ledger.acts.act import ACTIONS
+from ledger.acts.partly_read import refused_besides
+from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
+from ledger.aggregates.reprimand import batch_named
+from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.refusals import Fault, LedgerError
+from ledger.ledger import Ledger
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.uploads import Upload
+
+
+class MovedFigure(NamedTuple):
+    """A figure that changed since the form was opened; `name` is that of its field `seen`."""
+
+    name: str
+    says: str
+    standing: str
+    """The figure now, as the field has it."""
+
+    @property
+    def row(self) -> str:
+        """Return what the names of its row's fields begin with; "" if the form has no rows."""
+        return self.name.removesuffix(SEEN)
+
+
+class Tried(NamedTuple):
+    """The body that a form makes, and either what it would record or what is wrong with it."""
+
+    typed: Typed
+    """What was typed, with the figures that its author saw."""
+    body: BaseModel | None
+    rehearsal: Rehearsal | None = None
+    """None also if the act records in a way of its own, so that nothing can be shown beforehand."""
+    faults: Mapping[str, Sequence[str]] = {}
+    """By the name of the field; "" is the whole form."""
+    moved: Sequence[MovedFigure] = ()
+    """What the author must decide about first. The rehearsal goes on from the new figures."""
+
+
+class _Attempt(NamedTuple):
+    body: BaseModel | None
+    rehearsal: Rehearsal | None = None
+    faults: Sequence[Fault] = ()
+
+
+def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
+    """Return what a form would record now, or everything that is wrong with it."""
+    typed = [*form.typed]
+    found = _attempt(ledger, form, typed, uploads)
+    if unseen := _seen_in(found, typed, given=False):
+        then = {}
+        if form.opened:  # what did the author see when the form was opened?
+            then = _seen_in(
+                _attempt(ledger, form, typed, uploads, until=form.opened), typed, given=False
+            )
+        typed += [(name, then.get(name, fault).standing or "") for name, fault in unseen.items()]
+        found = _attempt(ledger, form, typed, uploads)
+    moved = [
+        MovedFigure(name, fault.says, fault.standing or "")
+        for name, fault in _seen_in(found, typed, given=True).items()
+    ]
+    if moved:
+        found = _attempt(ledger, form, go_on(typed, moved), uploads)
+    filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
+    faults = names_of_faults([(f.path, f.says) for f in found.faults], filled)
+    return Tried(typed, found.body, found.rehearsal, faults, moved)
+
+
+def body_from(form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
+    """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
+    model = ACTIONS[form.act].body
+    given = body_of(model, Filled(with_details_read(with_files(typed, uploads))))
+    if sheet := SHEETS.get(form.act):
+        given |= {name: value for name, value in typed if name in sheet.verbatim}
+    body: BaseModel = model.model_validate(strict_json(model, json.dumps(given).encode()))
+    return body
+
+
+def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
+    """Return where a form is recorded: a batch is that of the month which the form names.
+
+    The form was opened for some month's batch before anybody said which month it is about.
+    """
+    month, batch = getattr(body, "month", None), form.place.get("batch", "")
+    if not month or batch.startswith(month) or batch_named(batch) == batch:
+        return form.place
+    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
+    return {**form.place, "batch": choices.free_batch(month)}
+
+
+def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:
+    """Return what was typed with the files of a form, as the fields that name them."""
+    return [*typed, *((f"{u.field.removesuffix('upload')}file", u.sha256) for u in uploads)]
+
+
+def go_on(typed: Typed, moved: Sequence[MovedFigure]) -> Typed:
+    """Return what was typed, from the figures as they are now."""
+    now = {one.name: one.standing for one in moved}
+    return [*((n, v) for n, v in typed if n not in now), *((n, v) for n, v in now.items() if v)]
+
+
+def without(typed: Typed, dropped: Sequence[MovedFigure]) -> Typed:
+    """Return what was typed without the rows of some figures."""
+    rows = tuple(one.row for one in dropped)
+    return [(n, v) for n, v in typed if not n.startswith(rows)]
+
+
+def _attempt(
+    ledger: Ledger,
+    form: Form,
+    typed: Typed,
+    uploads: Sequence[Upload],
+    until: int | None = None,
+) -> _Attempt:
+    """Return what some typed text would record, now or at an earlier position."""
+    ledger = ledger.expecting(one.sha256 for one in uploads)
+    try:
+        body = body_from(form, with_code(ledger, form.act, typed), uploads)
+    except RequestValidationError as error:
+        faults = [
+            Fault(
+                left_empty(ACTIONS[form.act].body, d["loc"][1:])
+                if d["type"] == "missing"
+                else in_vietnamese(d),
+                path=tuple(d["loc"][1:]),
+            )
+            for d in error.errors()
+        ]
+        if isinstance(error, PartlyReadError):
+            unread = [fault.path for fault in faults]
+            besides = refused_besides(ledger, form.act, form.place, error.body, unread, by=form.by)
+            faults += besides.errors if besides else ()
+        return _Attempt(None, faults=faults)
+    try:
+        place = place_for(ledger, form, body)
+        seen = rehearse(ledger, form.act, place, body, by=form.by, until=until)
+        return _Attempt(body, seen)
+    except NotRehearsed:
+        return _Attempt(body)
+    except LedgerError as answer:
+        return _Attempt(body, faults=answer.errors or (Fault(answer.says),))
+
+
+def _seen_in(found: _Attempt, typed: Typed, *, given: bool) -> dict[str, Fault]:
+    """Return the faults about figures that the author did not see, by the name of the field.
+
+    `given`: the form has a figure there, and it is not the one in the ledger any more.
+    """
+    filled = Filled(typed)
+    about = {
+        name_of(fault.path, filled): fault
+        for fault in found.faults
+        if fault.standing is not None and fault.path and fault.path[-1] == SEEN
+    }
+    return {name: fault for name, fault in about.items() if bool(filled.value(name)) is given}

@@ -1,0 +1,111 @@
+"""The report of a case: its page, the Word and PDF files, and the archive of evidence bundles."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Query
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked
+from api.desk.inspecting.cases import TITLE, CaseReader
+from api.downloads import download
+from api.pages.rendering import Page, render
+from api.routes.evidence import ZIP
+from api.routes.log import read_log
+from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.printing import PDF, printed
+from ledger.exports.documents.word import DOCX, written
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed
+from ledger.ledger import Ledger
+from ledger.office.case_files.cases import inspecting_as
+from ledger.office.case_files.contents import CaseFile
+from ledger.office.case_files.reading import case_file
+from ledger.office.case_reports.proof_archive import (
+    PURPOSE,
+    make_bundles,
+    proof_archive,
+    proof_plan,
+)
+from ledger.office.case_reports.report_paper import report_paper
+from ledger.office.case_reports.sections import report_sections
+from ledger.questions.inspecting.proof import published_log
+from ledger.questions.organising.directory import names_in_season
+
+router = APIRouter(include_in_schema=False)
+
+NotesChosen = Annotated[tuple[str, ...], Query(alias="note")]
+
+
+@router.get("/cases/{case}/report")
+def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) -> Response:
+    """Return the choice of notes for the report, and how far its archive has come."""
+    file = case_file(ledger, case, person)
+    sections = report_sections(ledger, file)
+    plan, at = proof_plan(ledger, file.season, sections), f"/cases/{file.id}"
+    trail = ((TITLE, "/cases"), (file.title, at), ("Báo cáo", f"{at}/report"))
+    return render(
+        request,
+        "case_report.html",
+        Page("Báo cáo kết quả kiểm tra", trail=trail),
+        file=file,
+        sections=sections,
+        names=names_in_season(ledger, file.season, None, None),
+        plan=plan,
+        purpose=PURPOSE,
+        has_log=ledger.log is not None,
+        covered=ledger.log is not None and plan.is_covered(ledger),
+        proves=_prover(ledger, person) is not None,
+    )
+
+
+@router.get("/cases/{case}/report.pdf")
+def report_pdf(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
+    """Return the report as PDF/A."""
+    file = case_file(ledger, case, person)
+    body = printed(_paper(ledger, file, person, notes), file.as_of.recorded_at)
+    return download(body, PDF, "bao-cao-kiem-tra.pdf", file.as_of)
+
+
+@router.get("/cases/{case}/report.docx")
+def report_docx(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
+    """Return the report as a Word file, in which the conclusion is written."""
+    file = case_file(ledger, case, person)
+    body = written(_paper(ledger, file, person, notes))
+    return download(body, DOCX, "bao-cao-kiem-tra.docx", file.as_of)
+
+
+@router.post("/cases/{case}/evidence-bundles")
+def record_bundles(ledger: Asked, person: CaseReader, case: str) -> Response:
+    """Record the bundles that the report lacks; sent again, it records nothing."""
+    file = case_file(ledger, case, person)
+    prover = _expect_prover(ledger, person)
+    published_log(ledger)
+    plan = proof_plan(ledger, file.season, report_sections(ledger, file))
+    make_bundles(ledger, file.season, plan, prover)
+    return RedirectResponse(f"/cases/{file.id}/report", 303)
+
+
+@router.get("/cases/{case}/evidence.zip")
+def report_archive(ledger: Asked, person: CaseReader, case: str) -> Response:
+    """Return the archive that proves the report's recorded figures; it records nothing."""
+    file = case_file(ledger, case, person)
+    _expect_prover(ledger, person)
+    sections = report_sections(ledger, file)
+    body = read_log(lambda: proof_archive(ledger, file.season, sections))
+    return download(body, ZIP, "bo-chung-cu.zip", file.as_of)
+
+
+def _paper(ledger: Ledger, file: CaseFile, person: str, notes: tuple[str, ...]) -> PrintedPaper:
+    return report_paper(ledger, file, inspecting_as(ledger, person)[0].body, notes)
+
+
+def _prover(ledger: Ledger, person: str) -> Actor | None:
+    """Return the role in which somebody makes and fetches bundles; an inspectorate's does not."""
+    return next((by for by in inspecting_as(ledger, person) if by.role is Role.INSPECTOR), None)
+
+
+def _expect_prover(ledger: Ledger, person: str) -> Actor:
+    if (prover := _prover(ledger, person)) is None:
+        raise NotAllowed("chỉ thanh tra viên của hồ sơ mới lập và tải được bộ chứng cứ")
+    return prover

@@ -1,0 +1,251 @@
+"""Pages of inspectors' case files (hồ sơ kiểm tra). For everybody else they do not exist."""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Annotated, NamedTuple, cast, get_args
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, By
+from api.desk.forms.sent import SentForm
+from api.pages.rendering import Page, render
+from api.problems import NotServed
+from ledger.kernel.refusals import Conflict, Invalid, LedgerError, Refused, Unknown
+from ledger.kernel.values import day, is_code, position_written
+from ledger.ledger import Ledger
+from ledger.office.case_files import cases, pinning, questioning, remarks
+from ledger.office.case_files.contents import CLOSED_AS, PinKind
+from ledger.office.case_files.reading import case_file
+from ledger.questions.answer import event_view
+from ledger.questions.organising.directory import (
+    directory,
+    names_in_season,
+    season_in_words,
+    season_listed,
+)
+from ledger.questions.organising.present_roles import at_work
+
+router = APIRouter(prefix="/cases", include_in_schema=False)
+
+TITLE = "Hồ sơ kiểm tra"
+_TRAIL = ((TITLE, "/cases"),)
+_NOT_A_PIN = "không rõ cần ghim gì; hãy mở lại trang rồi bấm «Ghim vào hồ sơ»"
+
+
+def _inspector(ledger: Asked, caller: By) -> str:
+    if not cases.inspecting_as(ledger, caller.person):
+        raise Unknown(cases.NO_CASE)
+    return caller.person
+
+
+CaseReader = Annotated[str, Depends(_inspector)]
+
+
+class CaseForm(NamedTuple):
+    """The form of a page that was sent, and what is wrong in it, by field."""
+
+    typed: Mapping[str, str]
+    faults: Mapping[str, str]
+
+    def text(self, name: str) -> str:
+        """Return what was typed into a field."""
+        return self.typed.get(name, "")
+
+    def code(self, name: str) -> str:
+        """Return the code in a field; nothing if it has something else."""
+        return self.text(name) if is_code(self.text(name)) else ""
+
+    def refused(self, error: LedgerError) -> "CaseForm":
+        """Return the form with the faults of a refusal."""
+        faults = {str(f.path[0]) if f.path else "": f.says for f in error.errors}
+        return self._replace(faults=faults)
+
+
+_UNSENT = CaseForm({}, {})
+
+
+async def _form(sent: SentForm) -> CaseForm:
+    return CaseForm({**dict(sent.typed), **sent.own}, {})
+
+
+SentCaseForm = Annotated[CaseForm, Depends(_form)]
+
+
+@router.get("")
+def cases_page(request: Request, ledger: Asked, person: CaseReader) -> Response:
+    """Return the reader's cases, and the form that opens one."""
+    return _list(request, ledger, person, _UNSENT)
+
+
+@router.post("")
+def open_case(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm) -> Response:
+    """Open a case."""
+    try:
+        case = cases.open_case(
+            ledger, person, title=form.text("title"), season=form.code("season"),
+            scope=form.text("scope"), once=form.code("_once"),
+        )  # fmt: skip
+    except Refused as error:
+        return _list(request, ledger, person, form.refused(error))
+    return RedirectResponse(f"/cases/{case}", 303)
+
+
+@router.post("/pins")
+def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm) -> Response:
+    """Pin to the reader's case of that season: open the first, and ask if there are several."""
+    position = position_written(form.text("position"))
+    if position is None or form.text("kind") not in get_args(PinKind):
+        raise NotServed(422, _NOT_A_PIN)
+    try:
+        valid_on = day(date.fromisoformat(on)) if (on := form.text("until")) else None
+    except ValueError:
+        raise NotServed(422, _NOT_A_PIN) from None
+    kind = cast("PinKind", form.text("kind"))
+    what = pinning.ToPin(kind, form.text("subject"), position, valid_on)
+    season = _season_of(ledger, what) if kind == "EVENT" else form.code("season")
+    fitting = [case for case in cases.cases_of(ledger, person) if season in {case.season, None}]
+    if case := form.text("case"):
+        if case not in {one.id for one in fitting}:
+            raise Unknown(cases.NO_CASE)
+    elif len(fitting) > 1:
+        page = Page("Ghim vào hồ sơ nào?", trail=_TRAIL)
+        return render(request, "case_choice.html", page, cases=fitting, form=form)
+    elif fitting:
+        case = fitting[0].id
+    else:
+        season = _running(ledger, person) if season is None else season
+        season_listed(ledger, season)
+        pinning.snapshot_of(ledger, season, what)  # no case is opened for what does not exist
+        title = f"Kiểm tra {season_in_words(ledger, season, 'năm thi đua')}"
+        case = cases.open_case(ledger, person, title=title, season=season, once=str(position))
+    return RedirectResponse(f"/cases/{case}#m-{pinning.pin(ledger, case, person, what)}", 303)
+
+
+@router.get("/{id}")
+def case_page(request: Request, ledger: Asked, person: CaseReader, id: str) -> Response:  # noqa: A002
+    """Return a case with all its matters."""
+    return _case(request, ledger, person, id, _UNSENT)
+
+
+@router.post("/{id}")
+def write(
+    request: Request,
+    ledger: Asked,
+    person: CaseReader,
+    id: str,  # noqa: A002
+    form: SentCaseForm,
+) -> Response:
+    """Do what a form of the case's page says; if it is refused, show it again as it was typed."""
+    case = cases.case_heading(ledger, id, person)
+    try:
+        if form.text("_do") == "ask":
+            return _question(request, ledger, person, id, form)
+        if form.text("_do") == "rewrite":
+            return _case(request, ledger, person, id, CaseForm({**form.typed, "_do": "ask"}, {}))
+        _do(ledger, person, case.id, form)
+    except (Refused, Conflict, Invalid) as error:
+        if form.text("_do") == "put":
+            form = CaseForm({**form.typed, "_do": "ask"}, {})
+        return _case(request, ledger, person, id, form.refused(error))
+    at = f"#m-{form.code('matter')}" if form.code("matter") else ""
+    return RedirectResponse(f"/cases/{id}{at}", 303)
+
+
+def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
+    of, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
+    match form.text("_do"):
+        case "note":
+            remarks.write_note(*of, form.text("note"), matter=matter, once=once)
+        case "unnote":
+            remarks.remove_note(*of, form.code("which"))
+        case "close":
+            remarks.close_signal(
+                *of, matter, outcome=form.text("outcome"), reason=form.text("reason"),
+                position=position_written(form.text("position")) or 0, once=once,
+            )  # fmt: skip
+        case "put":
+            # Every role reads the command's id, so it looks like that of any form of the desk.
+            command, marks = f"desk-{once or cases.random_id()}-1", form.text("_marks").split()
+            questioning.put_question(*of, _asked(form), command=command, marks=marks)
+        case "unpin":
+            pinning.unpin(*of, matter)
+        case "describe":
+            version = position_written(form.text("version")) or 0
+            title, scope = form.text("title"), form.text("scope")
+            cases.describe_case(*of, title=title, scope=scope, version=version)
+        case "add":
+            cases.add_inspector(*of, form.code("fellow"))
+        case "remove":
+            cases.remove_inspector(*of, form.code("fellow"))
+        case _:
+            raise NotServed(422, "biểu mẫu không có nút này")
+
+
+def _asked(form: CaseForm) -> questioning.MatterQuestion:
+    unit, _, head = form.text("whom").partition(":")
+    matter, text = form.code("matter"), form.text("question")
+    return questioning.MatterQuestion(matter, unit, text, bool(head), form.text("due"))
+
+
+def _question(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:
+    """Return the page that shows a question as everybody will read it."""
+    rehearsal = questioning.rehearse_question(ledger, case, person, _asked(form))
+    heading = cases.case_heading(ledger, case, person)
+    return render(
+        request,
+        "case_question.html",
+        Page("Kiểm tra trước khi ghi vào sổ", trail=(*_TRAIL, (heading.title, f"/cases/{case}"))),
+        case=heading,
+        form=form,
+        event=event_view(rehearsal.events[0]),
+        cited=getattr(rehearsal.events[0].facts, "events", ()),
+        marks=" ".join(rehearsal.marks),
+        once=cases.random_id(),
+        names=names_in_season(ledger, heading.season, None, None),
+    )
+
+
+def _season_of(ledger: Ledger, what: pinning.ToPin) -> str | None:
+    """Return the season in whose stream an event stands; None if it belongs to none."""
+    pinning.snapshot_of(ledger, "", what)
+    code = ledger.journal.at(int(what.subject)).stream.split("/")[1:2]
+    return next((one.season for one in directory(ledger).seasons if [one.season] == code), None)
+
+
+def _running(ledger: Ledger, person: str) -> str:
+    return at_work(ledger, person, ledger.today()).season or ""
+
+
+def _list(request: Request, ledger: Ledger, person: str, form: CaseForm) -> Response:
+    return render(
+        request,
+        "cases.html",
+        Page(TITLE),
+        status=422 if form.faults else 200,
+        cases=cases.cases_of(ledger, person),
+        seasons=[one.season for one in directory(ledger).seasons],
+        running=_running(ledger, person),
+        form=form,
+        once=cases.random_id(),
+    )
+
+
+def _case(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:
+    whole = case_file(ledger, case, person)
+    return render(
+        request,
+        "case.html",
+        Page(TITLE, trail=_TRAIL),  # a browser's history keeps the title, so it is not the case's
+        status=422 if form.faults else 200,
+        season=whole.season,
+        reader=person,
+        case=whole,
+        answer=whole,
+        names=names_in_season(ledger, whole.season, None, None),
+        others=[one for one in cases.all_inspectors(ledger) if one not in whole.inspectors],
+        closed_as=CLOSED_AS,
+        form=form,
+        once=cases.random_id(),
+    )

@@ -1,0 +1,1 @@
+"""The desk's pages on units, clusters, people, seasons and regulations."""

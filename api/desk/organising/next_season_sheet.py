@@ -1,0 +1,192 @@
+"""The sheet on which the next season is opened: everything is filled in, and can be changed."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from itertools import count
+from secrets import token_hex
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.filled import typed_from
+from api.desk.forms.rows import APART
+from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.menu import NEXT_SEASON
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.acts.organising.next_season import NextCluster, NextMember, NextTable, proposed_row
+from ledger.acts.steps import scopes_of
+from ledger.aggregates.criteria import Criterion
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.office.desk import letterheads, shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed
+from ledger.questions.organising.coming_season import (
+    ComingSeason,
+    coming_season,
+    opened_after,
+    regulation_remarks,
+)
+from ledger.questions.organising.directory import names_now
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "season.open-next"
+_OF_SEASON = ("name", "starts_on", "ends_on", "regulation")
+
+
+class CarriedRow(NamedTuple):
+    """A cluster's or unit's row: its code, how its fields' names begin, and what they hold."""
+
+    code: str
+    name: str
+    held: Mapping[str, str]
+
+
+class CarriedTable(NamedTuple):
+    """A table of criteria that a cluster takes over; it has `rows` once somebody changes it."""
+
+    cluster: str
+    group: str
+    name: str
+    rows: tuple[FormField, ...]
+
+
+@router.get(NEXT_SEASON)
+def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
+    """Return the sheet with the draft that the people of the standing body share."""
+    form = begun(ledger, hat, ACT, {"season": season})
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def begin(ledger: Ledger, _by: Actor, place: Mapping[str, str]) -> Typed:
+    """Fill in what the next season takes over."""
+    coming = coming_season(ledger, place["season"])
+    parts = {name: getattr(coming, name) for name in _OF_SEASON}
+    parts |= {"clusters": _clusters(coming), "members": _members(coming)}
+    return [one for name, value in parts.items() for one in typed_from(value, name)]
+
+
+def _clusters(coming: ComingSeason) -> tuple[NextCluster, ...]:
+    return tuple(proposed_row(coming, cluster) for cluster in coming.clusters)
+
+
+def _members(coming: ComingSeason) -> tuple[NextMember, ...]:
+    return tuple(NextMember(unit=unit, cluster=of) for unit, of in coming.members.items())
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the sheet as far as it is filled in, with what is wrong."""
+    season, action, names = form.place["season"], ACTIONS[ACT], names_now(ledger)
+    coming, (scope,) = coming_season(ledger, season), scopes_of(ledger, hat.actor, [season])
+    regulation = coming.regulation
+    with suppress(Unknown):  # the act says so
+        regulation = ledger.regulations.by_id(filled.value("regulation") or regulation).id
+    led, this = ledger.regulations.by_id(regulation).scoring.review, scope.season_state
+    choices = Choices(ledger, hat.actor, action, form.place)
+    of_season = drawn(action.body, filled, choices=choices, only=_OF_SEASON)
+    besides = ("from_day", "document") if led else ("document",)
+    fields = drawn(action.body, filled, choices=choices, only=besides)
+    clusters = list(_rows(filled, "clusters", "cluster", _clusters(coming)))
+    tables = list(_tables(ledger, hat.actor, season, coming, clusters, filled))
+    shown = (*of_season, *fields, *(field for table in tables for field in table.rows))
+    at_fields = [(f.name, says) for _, f in wrong_fields(shown) for says in f.faults]
+    others = elsewhere(shown, filled)
+    members = list(_rows(filled, "members", "unit", _members(coming)))
+    return render(
+        request,
+        "desk/next_season.html",
+        Page(action.says),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        this=this,
+        opened=opened_after(ledger, season),
+        coming=coming,
+        remarks=list(regulation_remarks(ledger, this, regulation, coming.ends_on)) if this else [],
+        led=led,
+        of_season=[replace(field, required=True) for field in of_season],
+        fields=fields,
+        clusters=clusters,
+        with_criteria=[code for code, one in coming.clusters.items() if one.criteria],
+        tables=tables,
+        members=members,
+        moved=any(row.held["cluster"] != (coming.members[row.code] or "") for row in members),
+        letterheads={
+            office: letterheads.letterhead(ledger, office)
+            for office in (scope.council or "", *coming.clusters)
+        },
+        own_offices=letterheads.offices(ledger, hat.actor),
+        faults=filled.faults,
+        wrong=[*at_fields, *(("", says) for says in others)],
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _rows(
+    filled: Filled, rows: str, key: str, proposed: Iterable[NextCluster | NextMember]
+) -> Iterator[CarriedRow]:
+    """Yield the rows as they were typed; one that the draft lacks is as the ledger proposes it."""
+    typed = {filled.value(f"{rows}.{n}.{key}"): n for n in filled.rows(rows)}
+    free = count(max(typed.values()) + 1)
+    for row in proposed:
+        code = getattr(row, key)
+        name = f"{rows}.{typed[code] if code in typed else next(free)}."
+        held = {
+            part: filled.value(name + part) if code in typed else one or "" for part, one in row
+        }
+        yield CarriedRow(code, name, held)
+
+
+def _tables(
+    ledger: Ledger,
+    by: Actor,
+    season: str,
+    coming: ComingSeason,
+    clusters: Iterable[CarriedRow],
+    filled: Filled,
+) -> Iterator[CarriedTable]:
+    """Yield the tables that are copied; one that got its first row is filled with this year's."""
+    numbers = filled.rows("tables")
+    typed = {
+        (filled.value(f"tables.{n}.cluster"), filled.value(f"tables.{n}.group")): n for n in numbers
+    }
+    free = count(numbers[-1] + 1)
+    for row in clusters:
+        source = coming.clusters.get(row.held["criteria_of"])
+        for one in source.criteria if source else ():
+            key = row.code, one.code(3)
+            name = f"tables.{typed[key] if key in typed else next(free)}."
+            rows: tuple[FormField, ...] = ()
+            if begun := filled.below(f"{name}criteria."):
+                is_new = all(field.endswith(f".{GIVEN}") for field in begun)
+                held = _as_issued(name, one.sets[one.latest].criteria) if is_new else filled
+                place = {"season": season, "cluster": one.code(2), "group": one.code(3)}
+                choices = Choices(ledger, by, ACTIONS["criteria.issue"], place)
+                rows = drawn(NextTable, held, name, choices, only=("criteria",))
+            yield CarriedTable(*key, name, rows)
+
+
+def _as_issued(name: str, criteria: Iterable[Criterion]) -> Filled:
+    """Return a table's rows as they would be typed, with room for others between them."""
+    typed = []
+    for n, criterion in enumerate(criteria, start=1):
+        row = f"{name}criteria.{n * APART}"
+        typed += [(f"{row}.{GIVEN}", ""), *typed_from(criterion, row)]
+    return Filled(typed)
+
+
+SHEETS[ACT] = ActSheet(NEXT_SEASON, draw, begin=begin)

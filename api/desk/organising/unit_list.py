@@ -1,0 +1,170 @@
+"""The page on which the standing body sends its list of units: seen first, recorded as seen."""
+
+from collections.abc import Mapping
+from http import HTTPStatus
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.administering.invitations import invitation_ways, invited_page
+from api.desk.forms.sent import SentForm
+from api.desk.hats import Hat, Worn
+from api.downloads import download
+from api.pages.rendering import Page, render
+from ledger.exports.workbooks.sheet import XLSX
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
+from ledger.ledger import Ledger
+from ledger.office.desk.office_files import (
+    KEPT_DAYS,
+    OfficeFile,
+    explain,
+    keep_file,
+    office_file,
+    remove_file,
+)
+from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
+from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
+from ledger.questions.organising.directory import names_now
+from ledger.tables.cells import BadCell, a_text, typed_day
+from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.questions import answered, answers_in
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+_ACT, _PATH = "unit-list", "/unit-list"
+_TERMS = ("from_day", "document", "certificate")
+Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
+
+
+@router.get(_PATH)
+def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
+    """Return the page that takes the list."""
+    return _page(request, ledger, hat, _season(hat))
+
+
+@router.get(_PATH + ".xlsx")
+def template(ledger: Asked, hat: Worn) -> Response:
+    """Return the template, with the units that the season has."""
+    season = _season(hat)
+    rows = units_listed(ledger, season) if season else []
+    return download(unit_list_template(rows), XLSX, UNIT_LIST.file)
+
+
+@router.post(_PATH)
+def take(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
+    """Keep the list, and lead to what it would record."""
+    season, file = _season(hat), next(iter(sent.files), None)
+    if season is None or file is None:
+        return _page(request, ledger, hat, season, fault="Anh/chị chưa chọn tệp nào.")
+    if len(file.body) > MOST_BYTES:
+        fault = f"Tệp lớn hơn {MOST_BYTES // MEGABYTE} MB, nên không đọc."
+        return _page(request, ledger, hat, season, fault=fault)
+    place = {"season": season}
+    id_ = keep_file(ledger, by=hat.actor, act=_ACT, place=place, name=file.name, content=file.body)
+    return RedirectResponse(hat.link(f"{_PATH}/{id_}"), HTTPStatus.SEE_OTHER)
+
+
+@router.get(_PATH + "/{id}")
+def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return what the list would record now, or everything that is wrong with it."""
+    file = _file(ledger, hat, id)
+    return _preview(request, ledger, hat, file, _changes(ledger, file, file.answers))
+
+
+@router.post(_PATH + "/{id}")
+def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+    """Record what the page showed; or read the list again with what its author says of it."""
+    file, typed = _file(ledger, hat, id), dict(sent.typed)
+    terms = {name: typed[name].strip() for name in _TERMS if name in typed}
+    said = {**file.answers, **answers_in(typed), **terms}
+    explain(ledger, file, said, {})
+    if sent.own.get("_do") != "record":
+        return RedirectResponse(hat.link(f"{_PATH}/{file.id}"), HTTPStatus.SEE_OTHER)
+    changes = _changes(ledger, file, said)
+    if changes.faults or not changes.changed or changes.mark != sent.own.get("_mark"):
+        return _preview(request, ledger, hat, file, changes, again=True)
+    try:
+        enrolled = changes.record(invitation_ways(request, ledger).chosen(typed.get("way", "")))
+    except Conflict:
+        return _preview(request, ledger, hat, file, _changes(ledger, file, said), again=True)
+    remove_file(ledger, file)
+    says = f"Đã ghi theo danh sách: {sum(bool(u.changes) for u in changes.units.values())} đơn vị."
+    return invited_page(request, ledger, hat, "Đã ghi vào sổ", enrolled, [says], changes.first)
+
+
+def _changes(ledger: Ledger, file: OfficeFile, said: Mapping[str, str]) -> UnitChanges:
+    answers = answered(said)
+    table = read_unit_list(file.name, file.content, answers)
+    day = typed_day(said.get("from_day", ""))
+    if said.get("from_day") and day is None:
+        fault = FileFault(
+            "Ô «Từ ngày»", 0, "", "không phải là ngày", said["from_day"], "31/12/2026"
+        )
+        table.faults.append(fault)
+    papers = {}
+    for name in _TERMS[1:]:
+        try:
+            papers[name] = a_text(said[name]) if said.get(name) else ""
+        except BadCell as bad:
+            table.faults.append(FileFault("Tên văn bản", 0, "", bad.says, said[name], bad.accepts))
+    terms = ListTerms(day, **papers)
+    return UnitChanges(
+        ledger, table, file.place["season"], by=file.by, answers=answers, terms=terms
+    )
+
+
+def _preview(
+    request: Request,
+    ledger: Ledger,
+    hat: Hat,
+    file: OfficeFile,
+    changes: UnitChanges,
+    *,
+    again: bool = False,
+) -> Response:
+    return render(
+        request,
+        "desk/unit_changes.html",
+        Page("Danh sách đơn vị"),
+        hat=hat.about(file.place["season"]),
+        names=names_now(ledger),
+        file=file,
+        changes=changes,
+        questions=questions_of(changes.faults),
+        again=again,
+        ways=invitation_ways(request, ledger),
+    )
+
+
+def _page(
+    request: Request, ledger: Ledger, hat: Hat, season: str | None, fault: str = ""
+) -> Response:
+    return render(
+        request,
+        "desk/unit_list.html",
+        Page("Danh sách đơn vị"),
+        status=422 if fault else 200,
+        hat=hat,
+        names=names_now(ledger),
+        season=season,
+        fault=fault,
+    )
+
+
+def _season(hat: Hat) -> str | None:
+    """Return the season that the page is about. NotAllowed: this is not the standing body."""
+    if hat.actor.role is not Role.STANDING_BODY:
+        raise NotAllowed(f"việc gửi danh sách đơn vị là của {Role.STANDING_BODY.viet}")
+    return hat.season or next(iter(hat.seasons), None)
+
+
+def _file(ledger: Ledger, hat: Hat, id: str) -> OfficeFile:  # noqa: A002 — the word that fits
+    file = office_file(ledger, id, hat.actor)
+    if file is None or file.act != _ACT:
+        raise Unknown(f"danh sách này đã ghi vào sổ, hoặc đã gửi quá {KEPT_DAYS} ngày")
+    return file

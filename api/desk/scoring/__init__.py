@@ -1,0 +1,1 @@
+"""The desk's pages on criteria, scorecards, reviews and reprimands."""

@@ -1,0 +1,198 @@
+"""The sheet for a criteria set (bộ tiêu chí): its table, written from the present or last year's.
+
+Nobody types a sum: what a group of criteria has follows from its criteria. How points are computed
+and which fact they reward is shown for one criterion at a time.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal, InvalidOperation
+from secrets import token_hex
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import Filled, drawn
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.criteria import VIET_REWARDED, Criterion
+from ledger.kernel.actors import Role
+from ledger.kernel.values import Code, viet, with_point
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed, kept_until
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.criteria_source import criteria_source
+from ledger.rulebook.leaf import OUTSIDE_BASE
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "criteria.issue"
+_PATH = "/seasons/{season}/clusters/{cluster}/criteria/{group}"
+_TABLE = "criteria"
+_FOLDED = ("rule", "rewards")
+
+
+@dataclass(frozen=True, kw_only=True)
+class TableRow:
+    """A row of the table as it was typed; `depth` says below how many groups it stands."""
+
+    name: str
+    """How the row itself is called, such as `criteria.1024`."""
+    code: str
+    parent: str
+    kind: str
+    most: Decimal | None
+    cap: Decimal | None = None
+    depth: int
+    rule: tuple[tuple[str, str], ...]
+    """What was typed about how its points are computed."""
+
+
+@router.get(_PATH)
+def page(
+    request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code, group: Code
+) -> Response:
+    """Return the sheet with the draft that the head and the deputy share."""
+    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster, "group": group})
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the table as far as it is written, with what is wrong."""
+    season, cluster, group = (form.place[name] for name in ("season", "cluster", "group"))
+    body = ACTIONS[ACT].body
+    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    rules = rules_at_hand(ledger, season, ledger.today())
+    rows = list(_rows(filled))
+    wrong = [*_wrong(rows, filled)]
+    opened = request.query_params.get("criterion") or next(
+        (name for name, _ in wrong if ".rule" in name or name.endswith(".rewards")), ""
+    )
+    open_row = next((row for row in rows if f"{opened}.".startswith(f"{row.name}.")), None)
+    is_standing = hat.actor.role is Role.STANDING_BODY
+    unasked = {_TABLE} if is_standing else {_TABLE, "all_clusters"}
+    fields = drawn(body, filled, choices=choices, only=body.model_fields.keys() - unasked)
+    return render(
+        request,
+        "desk/criteria.html",
+        Page("Bộ tiêu chí"),
+        hat=hat,
+        names=names_in_season(ledger, season, None, None),
+        form=form,
+        source=criteria_source(ledger, season, cluster, group),
+        rows=rows,
+        filled=filled,
+        lists={f.name: f.groups for f in drawn(Criterion, Filled(), choices=choices)},
+        folded=drawn(Criterion, filled, f"{open_row.name}.", choices, only=_FOLDED)
+        if open_row
+        else (),
+        rewarded=VIET_REWARDED,
+        open_row=open_row,
+        opens=OPEN,
+        fields=fields,
+        wrong=[*wrong, *((f.name, f"{f.label}: {s}") for f in fields for s in f.faults)],
+        total=_sums(rows, filled).get("", Decimal(0)),
+        scale=None if rules.scale.total == "CRITERIA" else rules.scale.total,
+        is_standing=is_standing,
+        may_cap=not rules.is_shipped,
+        leaves=sum(bool(row.kind) for row in rows),
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        kept_until=kept_until(ledger, form),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _rows(filled: Filled) -> Iterator[TableRow]:
+    """Yield the rows in order, each with what is typed about it."""
+    rules: dict[str, list[tuple[str, str]]] = defaultdict(list)
+    for name, values in filled.typed.items():
+        begins, found, _ = name.partition(".rule.")
+        if found:
+            rules[begins].extend((name, value) for value in values)
+    depths: dict[str, int] = {}
+    for n in filled.rows(_TABLE):
+        name = f"{_TABLE}.{n}"
+        code, parent = (filled.value(f"{name}.{part}").strip() for part in ("code", "parent"))
+        depths[code] = depths.get(parent, -1) + 1
+        yield TableRow(
+            name=name,
+            code=code,
+            parent=parent,
+            kind=filled.value(f"{name}.type"),
+            most=_points(filled.value(f"{name}.max")),
+            cap=_points(filled.value(f"{name}.cap")),
+            depth=depths[code],
+            rule=tuple(rules[name]),
+        )
+
+
+def _wrong(rows: Sequence[TableRow], filled: Filled) -> Iterator[tuple[str, str]]:
+    """Yield what is wrong with the table, with the field or the row that it is about."""
+    codes = {row.name: row.code for row in rows}
+    for name, messages in filled.faults.items():
+        row = ".".join(name.split(".")[:2])
+        if row in codes:
+            code = codes[row]
+            yield from ((name, says if code in says else f"{code}: {says}") for says in messages)
+        elif name.partition(".")[0] in {"", _TABLE}:
+            yield from (("", says) for says in messages)
+
+
+def cleaned(typed: Typed) -> Typed:
+    """Return the table with the sum of each group of criteria, whatever was typed there."""
+    filled = Filled(typed)
+    rows = list(_rows(filled))
+    sums = _sums(rows, filled)
+    groups = {
+        f"{row.name}.max": sums.get(row.code) if row.code else None for row in rows if not row.kind
+    }
+    kept = [(name, value) for name, value in typed if name not in groups]
+    return [*kept, *((name, viet(most)) for name, most in groups.items() if most is not None)]
+
+
+def _sums(rows: Sequence[TableRow], filled: Filled) -> Mapping[str, Decimal]:
+    """Return the points of each group: those of its criteria within the scale, if it has any.
+
+    A capped group has no more than its cap. The whole table is the group without a code.
+    """
+    apart = _apart(filled)
+    groups = {row.code: row for row in rows if row.code}
+    sums: dict[str, Decimal] = {}
+    for row in rows:
+        if not row.kind or row.kind in apart or row.most is None:
+            continue
+        added, group, seen = row.most, groups.get(row.parent), {row.code}
+        while group and group.code not in seen:
+            seen.add(group.code)
+            so_far = sums.get(group.code, Decimal(0))
+            added = min(added, group.cap - so_far) if group.cap else added
+            sums[group.code] = so_far + added
+            group = groups.get(group.parent)
+        sums[""] = sums.get("", Decimal(0)) + added
+    return sums
+
+
+def _apart(filled: Filled) -> frozenset[str]:
+    """Return the kinds of criteria that are outside the scale."""
+    return OUTSIDE_BASE - ({"bonus"} if filled.value("bonus_inside") == "1" else set())
+
+
+def _points(typed: str) -> Decimal | None:
+    try:
+        number = Decimal(with_point(typed.strip().replace(" ", "")))
+    except InvalidOperation:
+        return None
+    return number if number.is_finite() else None
+
+
+SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

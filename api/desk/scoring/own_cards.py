@@ -1,0 +1,40 @@
+"""The address of a unit's own card (phiếu của đơn vị): its scorecard, or the way to send one."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.hats import Worn
+from api.pages.rendering import Page, address, render
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.values import Code
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.own_card import own_card
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/own-card")
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the unit's card of the running season."""
+    return RedirectResponse(hat.in_season("/own-card"), 303)
+
+
+@router.get("/seasons/{season}/own-card")
+def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
+    """Lead to the scorecard of the unit for which somebody works, if it has one."""
+    if hat.actor.role is not Role.MEMBER:
+        raise NotAllowed("trang này là của đơn vị thành viên; hãy chọn vai trò đơn vị thành viên")
+    card = own_card(ledger, season, hat.actor.body)
+    if card.sent:
+        return RedirectResponse(address(f"/seasons/{season}/units/{card.unit}/scorecard"), 303)
+    return render(
+        request,
+        "desk/own_card.html",
+        Page("Phiếu của đơn vị"),
+        hat=hat,
+        names=names_in_season(ledger, season, None, None),
+        answer=card,
+    )

@@ -1,0 +1,176 @@
+"""The sheet for a cluster's review (rà soát điểm): one criterion open over all its units.
+
+The head and the deputy share it. All changes on it are recorded as one act: all of them or none.
+"""
+
+from collections.abc import Iterator
+from decimal import Decimal, InvalidOperation
+from secrets import token_hex
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import GIVEN, Filled, drawn
+from api.desk.forms.line_names import LineNames
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code, with_point
+from ledger.ledger import Ledger
+from ledger.office.desk import reissues, shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, Typed, kept_until
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "cluster.adjust"
+_PATH = "/seasons/{season}/clusters/{cluster}/review"
+_WHOLE = ("reason", "documents", "meeting", "with_deputy", "on")
+"""The fields for all lines together."""
+
+
+class Change(NamedTuple):
+    """A line that waits in the draft: what would be set, and what is wrong with it."""
+
+    name: str
+    """Begins the names of its fields."""
+    unit: str
+    criterion: str
+    seen: str
+    points: str
+    reason: str
+    faults: tuple[str, ...]
+
+
+@router.get(_PATH)
+def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
+    """Return the sheet with the draft that the head and the deputy share."""
+    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the sheet as far as it is filled in, with one criterion open."""
+    season, cluster = form.place["season"], form.place["cluster"]
+    changes = list(_changes(filled))
+    wrong = [change for change in changes if change.faults]
+    criterion = request.query_params.get("criterion") or (wrong[0].criterion if wrong else None)
+    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    try:
+        answer = cluster_review(ledger, season, cluster, criterion)
+    except Unknown:  # the criterion may have left the table; its line can still be dropped
+        answer = cluster_review(ledger, season, cluster)
+    lines = LineNames(
+        {(change.unit, change.criterion): change.name for change in changes},
+        [row.criterion.code for row in answer.rows],
+    )
+    fields = {f.name: f for f in drawn(ACTIONS[ACT].body, filled, choices=choices, only=_WHOLE)}
+    return render(
+        request,
+        "desk/review.html",
+        Page("Rà soát điểm"),
+        hat=hat,
+        names=names_in_season(ledger, season, None, None),
+        form=form,
+        answer=answer,
+        scorers=choices.scorers,
+        filled=filled,
+        line=lines,
+        opens=OPEN,
+        changes=changes,
+        wrong=wrong,
+        ungrounded=any(
+            name.startswith("lines.") and not name.endswith((".points", ".reason"))
+            for name in filled.faults
+        ),
+        general=[
+            *dict.fromkeys(
+                says
+                for name, messages in filled.faults.items()
+                if not any(f"{name}.".startswith(change.name) for change in changes)
+                for says in messages
+            )
+        ],
+        fields=list(fields.values()),
+        parts=" ".join([*_names_on(answer, lines), *_WHOLE, reissues.REMARK]),
+        address_of=lambda awaited: _address(hat, form, awaited),
+        at_once=_AT_ONCE.get(hat.actor.role, frozenset()),
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        kept_until=kept_until(ledger, form),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def cleaned(typed: Typed) -> Typed:
+    """Leave out the lines whose points are those that stood there, unless a reason was given."""
+    filled = Filled(typed)
+    kept = {name for name, _ in typed}
+    for n in filled.rows("lines"):
+        begins = f"lines.{n}."
+        given = {f"{begins}{name}" for name in ("unit", "criterion", "seen", GIVEN)}
+        same = _figure(filled.value(f"{begins}points")) == _figure(filled.value(f"{begins}seen"))
+        own = {name for name in kept if name.startswith(begins) and filled.value(name).strip()}
+        if same and own <= {*given, f"{begins}points"}:
+            kept -= {name for name in kept if name.startswith(begins)}
+    return [(name, value) for name, value in typed if name in kept]
+
+
+def _figure(written: str) -> Decimal | str:
+    try:
+        return Decimal(with_point(written.strip()))
+    except InvalidOperation:
+        return written.strip()
+
+
+def _changes(filled: Filled) -> Iterator[Change]:
+    for n in filled.rows("lines"):
+        begins = f"lines.{n}."
+        if filled.is_filled(begins):
+            unit, criterion, seen, points, reason = (
+                filled.value(f"{begins}{name}")
+                for name in ("unit", "criterion", "seen", "points", "reason")
+            )
+            faults = tuple(
+                one
+                for name, says in filled.faults.items()
+                if f"{name}.".startswith(begins)
+                for one in says
+            )
+            yield Change(begins, unit, criterion, seen, points, reason, faults)
+
+
+def _names_on(answer: ClusterReview, lines: LineNames) -> Iterator[str]:
+    """Yield how the names of the fields of the open criterion begin."""
+    if answer.criterion is not None:
+        yield from (lines(one.unit, answer.criterion.code) for one in answer.open)
+
+
+_AT_ONCE = {
+    Role.HEAD: frozenset({"cluster.open-reviews", "cluster.complete-reviews"}),
+    Role.STANDING_BODY: frozenset({"cluster.open-reviews", "cluster.complete-reviews"}),
+    Role.DEPUTY: frozenset(
+        {"cluster.open-reviews", "cluster.complete-reviews", "cluster.confirm-changes"}
+    ),
+}
+"""Acts for which nothing has to be filled in: a button leads to what they would record."""
+
+
+def _address(hat: Hat, form: Form, awaited: Awaited) -> str | None:
+    """Return the form that settles what has to be looked at; None if this role has none."""
+    if awaited.act is None or not hat.may(awaited.act):
+        return None
+    given = {**form.place, "unit": awaited.unit, "criterion": awaited.criterion, **awaited.asked}
+    return hat.form_of(awaited.act, **given)
+
+
+SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

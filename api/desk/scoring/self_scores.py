@@ -1,0 +1,242 @@
+"""The sheet for self-scoring (tự chấm điểm): one row a criterion, with what the ledger knows."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal, InvalidOperation
+from secrets import token_hex
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import GIVEN, Filled, FormField, FormRow, drawn, elsewhere, every
+from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, render
+from api.routes.workbooks import given_form
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.criteria import Criterion
+from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import Code, with_point
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import Form, kept_until
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.self_scoring import self_scoring
+from ledger.rulebook.formulas import Measured
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import Summing
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "scorecard.submit"
+_PATH = "/seasons/{season}/units/{unit}/self-score"
+_ADVICE = 12
+"""No more criteria than this are named one by one as lacking evidence, or as not scored yet."""
+_OWN_FIELD = 2
+"""So many dots are in the names of a criterion's own fields; those of its documents have more."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ScoredRow:
+    """A criterion with its fields: points or result, evidence, note; or a heading of others."""
+
+    criterion: Criterion
+    leaf: Leaf | None
+    row: FormRow | None = None
+    points: FormField | None = None
+    entered: FormField | None = None
+    evidence: FormField | None = None
+    note: FormField | None = None
+    counted: Decimal | None = None
+    """What the row gives as it is filled in; for a heading, the sum below it."""
+
+
+@router.get(_PATH)
+def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
+    """Return the sheet with the draft that the people of the unit share."""
+    form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+@router.get(_PATH + ".xlsx")
+def as_workbook(ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
+    """Return the sheet as a workbook, with what the unit's people have filled in so far."""
+    form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
+    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    drawn_now = drawn(
+        ACTIONS[ACT].body, _on_every_line(Filled(form.typed), choices), choices=choices
+    )
+    fields = {field.name: field for field in drawn_now}
+    rows = _rows(choices, fields, unit)
+    entries = {row.criterion.code: _entry(row) for row in rows if row.leaf}
+    return given_form(self_score_form(ledger, season, unit, entries))
+
+
+def _entry(row: ScoredRow) -> TypedLine:
+    """Return what is filled in on a criterion."""
+    papers = every([row.evidence]) if row.evidence else ()
+    return TypedLine(
+        points=row.points.value if row.points else "",
+        entered=row.entered.value if row.entered else "",
+        evidence=[f.value for f in papers if f.name.endswith(".printed") and f.value.strip()],
+        note=row.note.value if row.note else "",
+    )
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the sheet as far as it is filled in, with what is wrong."""
+    season, unit = form.place["season"], form.place["unit"]
+    action = ACTIONS[ACT]
+    choices = Choices(ledger, hat.actor, action, form.place)
+    filled = _on_every_line(filled, choices)
+    fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
+    names = names_in_season(ledger, season, None, None)
+    rows = list(_rows(choices, fields, unit))
+    lacking = [
+        row.criterion.code
+        for row in rows
+        if row.counted and row.evidence and not row.evidence.filled and row.leaf
+    ]
+    scored = [row for row in rows if row.leaf]
+    summing = choices.summing_of(unit) or Summing()
+    return render(
+        request,
+        "desk/self_score.html",
+        Page("Tự chấm điểm"),
+        hat=hat,
+        names=names,
+        form=form,
+        answer=self_scoring(ledger, season, unit),
+        rows=rows,
+        scorers=choices.scorers,
+        others=[field for name, field in fields.items() if name not in {"lines", "notes"}],
+        wrong=[*_wrong([*fields.values()], filled, rows)],
+        lacking=lacking,
+        blank=[row.criterion.code for row in scored if row.points and not row.points.value.strip()],
+        most=_ADVICE,
+        tally=summing.tally({r.criterion.code: r.counted for r in scored if r.counted is not None}),
+        scale=summing.scale,
+        done=sum(row.counted is not None for row in scored),
+        of=len(scored),
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        presented=shared.presented(ledger, [form]).get(form.id),
+        kept_until=kept_until(ledger, form),
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _on_every_line(filled: Filled, choices: Choices) -> Filled:
+    """Return a draft with empty rows for the criteria that came after it was saved."""
+    typed = [(name, value) for name, values in filled.typed.items() for value in values]
+    for rows in ("lines", "notes"):
+        numbers = filled.rows(rows)
+        there = {filled.value(f"{rows}.{n}.criterion") for n in numbers}
+        new = (code for code in choices.leaves if code not in there)
+        for n, code in enumerate(new, start=numbers[-1] + 1):
+            typed += [(f"{rows}.{n}.{GIVEN}", "criterion"), (f"{rows}.{n}.criterion", code)]
+    return Filled(typed, filled.faults, [*filled.files.values()])
+
+
+def _wrong(
+    fields: Sequence[FormField], filled: Filled, rows: Sequence[ScoredRow]
+) -> Iterator[tuple[str, str]]:
+    """Yield everything that is wrong, with where that can be put right on the page."""
+    scored = [row for row in rows if row.leaf]
+    criteria = {
+        name: row.criterion.code
+        for row in scored
+        for name in (
+            *((field.name for field in every(row.row.fields)) if row.row else ()),
+            f"lines.{row.row.number}" if row.row else "",
+            row.note.name if row.note else "",
+        )
+    }
+    blank = next((r.points.name for r in scored if r.points and not r.points.value.strip()), "")
+    for field in every(fields):
+        code = criteria.get(field.name, "")
+        for says in field.faults:
+            at = field.name if code or field.kind != "rows" else blank
+            named = not code or code in re.findall(r"[\w.]*\w", says)
+            what = "" if field.name.count(".") == _OWN_FIELD else f", {field.label}"
+            yield at, says if named else f"{code}{what}: {says}"
+    for says, at in elsewhere(fields, filled).items():
+        yield f"c-{criteria[at]}" if at in criteria else "", says
+
+
+def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Iterator[ScoredRow]:
+    """Yield the criteria that apply to the unit, in order, with the headings above them."""
+    lines, notes = _by_criterion(fields["lines"]), _by_criterion(fields["notes"])
+    leaves = choices.leaves
+    found: dict[str, ScoredRow] = {}
+    for criterion in choices.criteria:
+        code = criterion.code
+        leaf = leaves.get(code)
+        if leaf is None and criterion.type is not None:
+            continue  # it does not apply to the unit
+        row = lines.get(code)
+        parts = {part.name.rpartition(".")[2]: part for part in row.fields} if row else {}
+        entered = parts.get("measured") or parts.get("key")
+        found[code] = ScoredRow(
+            criterion=criterion,
+            leaf=leaf,
+            row=row,
+            points=parts.get("points"),
+            entered=None if entered is None or entered.kind == "hidden" else entered,
+            evidence=parts.get("evidence"),
+            note=next((f for f in notes[code].fields if f.name.endswith(".note")), None)
+            if code in notes
+            else None,
+            counted=_counted(code, leaf, parts, unit) if leaf else None,
+        )
+    sums = _sums(found)
+    for code, one in found.items():
+        if one.leaf is not None:
+            yield one
+        elif code in sums:  # a heading of nothing is left out
+            yield ScoredRow(criterion=one.criterion, leaf=None, counted=sums[code])
+
+
+def _by_criterion(field: FormField) -> dict[str, FormRow]:
+    """Return the rows of a list by their criterion."""
+    return {
+        part.value: row
+        for row in field.rows
+        for part in row.fields
+        if part.name.endswith(".criterion")
+    }
+
+
+def _counted(
+    criterion: str, leaf: Leaf, parts: Mapping[str, FormField], unit: str
+) -> Decimal | None:
+    """Return the points that a row gives so far; None if it is empty, or cannot be right."""
+    typed = {name: part.value.strip() for name, part in parts.items()}
+    entered = typed.get("key") or with_point(typed.get("measured", "")) or None
+    if leaf.compares:
+        return None  # it depends on what the other units achieved
+    try:
+        points = Decimal(with_point(typed["points"])) if typed.get("points") else None
+        return leaf.settled(criterion, points, Measured(unit, entered, ()))[0]
+    except (InvalidOperation, Refused):
+        return None
+
+
+def _sums(rows: Mapping[str, ScoredRow]) -> dict[str, Decimal]:
+    """Return the sum below each heading that has criteria."""
+    sums: dict[str, Decimal] = {}
+    for row in rows.values():
+        above = row.criterion.parent if row.leaf else None
+        while above is not None and above in rows:
+            sums[above] = sums.get(above, Decimal(0)) + (row.counted or 0)
+            above = rows[above].criterion.parent
+    return sums
+
+
+SHEETS[ACT] = ActSheet(_PATH, draw)

@@ -1,0 +1,1 @@
+"""The desk's pages on a cluster's working year: meetings, duties and reports."""

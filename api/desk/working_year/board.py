@@ -1,0 +1,122 @@
+"""The board (việc cần làm): the first page of a role, with what it owes and whom it may remind."""
+
+from datetime import date
+from itertools import groupby
+from operator import attrgetter
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.forms.places import about
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import CutAsked, Page, render
+from api.pages.starting.places import address_of, places
+from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_turns
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.meeting import MeetingKind
+from ledger.kernel.actors import Role
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.office.desk import letters, shared
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.present_roles import at_work, bygone_seasons
+from ledger.questions.working_year.board import LEADS, Board, WorkView, board
+from ledger.questions.working_year.reminder_letter import days_of_reminders
+from ledger.questions.working_year.turns import turns
+
+_SEES_LETTERS = frozenset({Role.ADMIN, Role.STANDING_BODY})
+"""Who can do something about a letter that was not sent."""
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/work")
+def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+    """Lead to the board of the running season."""
+    return RedirectResponse(hat.in_season("/work"), 303)
+
+
+@router.get("/seasons/{season}/work")
+def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: CutAsked) -> Response:
+    """Return what a role has to do in a season, the most urgent first."""
+    answer = board(ledger, season, hat.actor, **cut._asdict())
+    reminded = days_of_reminders(ledger, (at for work in answer.others for at in work.reminded_by))
+    names = names_in_season(ledger, season, **cut._asdict())
+    begun = shared.begun(ledger, hat.actor)
+    presented = shared.presented(ledger, begun)
+    ready = [f for f in begun if f.id in presented and presented[f.id].person != hat.actor.person]
+    waiting = turns(ledger, season, hat.actor) if cut == (None, None) else ()
+    tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
+    tasks += of_duties(hat, season, answer.own)
+    if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):
+        tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
+    bygone = bygone_seasons(ledger, ledger.today()) - {season}
+    tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
+    return render(
+        request,
+        "desk/board.html",
+        Page("Việc cần làm", *cut),
+        hat=hat,
+        names=names,
+        answer=answer,
+        agenda=agenda(tasks, answer.on, len(ready), bygone),
+        others=[list(rows) for _, rows in groupby(answer.others, key=attrgetter("due", "name"))],
+        led=_led(ledger, hat, season) if cut == (None, None) else None,
+        presented=presented,
+        ready=ready,
+        waiting=[form for form in begun if form not in ready],
+        unsent=[
+            (letter, at_work(ledger, letter.person, ledger.today()).roles)
+            for letter in (
+                letters.unsent(ledger, waiting=True) if hat.actor.role in _SEES_LETTERS else ()
+            )
+        ],
+        table=ACTIONS,
+        about_form=lambda form: about(ledger, hat.actor, form, names, season),
+        reminded_on=lambda work: min((reminded[at] for at in work.reminded_by), default=None),
+        letters=[
+            (cluster, hat.link(f"/seasons/{season}/clusters/{cluster}/reminder"))
+            for cluster in _with_late_units(answer)
+            if hat.actor.role is Role.STANDING_BODY
+        ],
+        naming_of=lambda one: hat.form_of(
+            "meeting.propose", season=season, cluster=one.cluster, kind=MeetingKind.YEAREND.value
+        ),
+        reminder_of=lambda work: _reminder(hat, season, work, answer.on),
+    )
+
+
+def _led(ledger: Ledger, hat: Hat, season: str) -> str | None:
+    """Return the cluster that a role leads in a season, as its head or deputy."""
+    by = hat.actor
+    if by.role not in LEADS:
+        return None
+    roles = at_work(ledger, by.person, ledger.today(), season).roles
+    return next((one.cluster for one in roles if (one.body, one.role) == (by.body, by.role)), None)
+
+
+def _left_in(ledger: Ledger, hat: Hat, seasons: frozenset[str]) -> list[Task]:
+    """Return what still waits for a role in some other seasons."""
+    by = hat.actor
+    found = places(ledger, at_work(ledger, by.person, ledger.today()), by.person, only=seasons)
+    own = (place for place in found if (place.role.body, place.role.role) == (by.body, by.role))
+    return [task for place in own for task in place.tasks]
+
+
+def _with_late_units(answer: Board) -> list[str]:
+    """Return the clusters whose members or heads are late, by code."""
+    owing = {Role.MEMBER.viet, Role.HEAD.viet}
+    return sorted({w.cluster for w in answer.others if w.cluster and w.owed_by in owing})
+
+
+def _reminder(hat: Hat, season: str, work: WorkView, on: date) -> str | None:
+    """Return the address of a reminder to all who owe a duty, filled in."""
+    if work.cluster is None:
+        return None
+    act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
+    return hat.form_of(
+        act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,
+        sent_on=on,
+    )  # fmt: skip

@@ -1,0 +1,56 @@
+"""The page on which an office types once how its papers begin and end."""
+
+from dataclasses import replace
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import Filled, drawn
+from api.desk.forms.filled import as_typed, read_as
+from api.desk.forms.sent import SentForm
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, render
+from ledger.exports.documents.office import OfficeSettings
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.office.desk import letterheads
+from ledger.questions.organising.directory import names_now
+
+router = APIRouter(
+    prefix="/desk/{hat}/letterheads", include_in_schema=False, dependencies=[Depends(reader)]
+)
+
+
+@router.get("/{office}")
+def letterhead(request: Request, ledger: Asked, hat: Worn, office: Code) -> Response:
+    """Return what the office typed last."""
+    stored = letterheads.letterhead(ledger, office)
+    return _page(request, ledger, hat, office, Filled(as_typed(stored.settings)))
+
+
+@router.post("/{office}")
+def save(request: Request, ledger: Asked, hat: Worn, office: Code, sent: SentForm) -> Response:
+    """Store a new version."""
+    filled = Filled(sent.typed)
+    settings, filled.faults = read_as(OfficeSettings, filled)
+    if settings is None:
+        return _page(request, ledger, hat, office, filled)
+    letterheads.save(ledger, office, settings, hat.actor)
+    return RedirectResponse(hat.link(f"/letterheads/{office}") + "#saved", 303)
+
+
+def _page(request: Request, ledger: Ledger, hat: Hat, office: str, filled: Filled) -> Response:
+    letterheads.expect_own(ledger, office, hat.actor)
+    return render(
+        request,
+        "desk/letterhead.html",
+        Page("Thể thức văn bản"),
+        status=422 if filled.faults else 200,
+        hat=hat,
+        names=names_now(ledger),
+        office=office,
+        stored=letterheads.letterhead(ledger, office),
+        fields=[replace(field, seldom=False) for field in drawn(OfficeSettings, filled)],
+    )

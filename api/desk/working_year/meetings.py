@@ -1,0 +1,275 @@
+"""Sheets for the preparatory meeting (họp trừ bị) and the year-end conference (tổng kết).
+
+Each shows who is invited and what the meeting is about. The head and the deputy share its draft.
+Attendance, figures, votes and nominations are recorded as one act: all of them or none.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from secrets import token_hex
+from typing import NamedTuple
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, every
+from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.hats import Hat, Worn
+from api.pages.rendering import Page, called, render
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.meeting import MeetingKind
+from ledger.kernel.actors import Actor
+from ledger.kernel.values import Code, viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.forms import SHARED_DAYS, Form, Typed
+from ledger.questions.organising.coming_season import a_year_later
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.working_year.cluster_meeting import (
+    ClusterMeeting,
+    MemberThere,
+    cluster_meeting,
+)
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+KINDS = {
+    "cluster.hold-preparatory": MeetingKind.PREPARATORY,
+    "cluster.hold-conference": MeetingKind.YEAREND,
+}
+"""The kind of meeting that each act records."""
+PREPARATORY, CONFERENCE = KINDS
+_PATHS = {
+    PREPARATORY: "/seasons/{season}/clusters/{cluster}/preparatory-meeting",
+    CONFERENCE: "/seasons/{season}/clusters/{cluster}/year-end-conference",
+}
+_ATTENDANCE = ("on", "chair", "standing_body_present", "council_observer", "guests")
+_MINUTES = ("minutes", "content", "document")
+
+
+class MemberRow(NamedTuple):
+    """A member of the cluster with the number of its row in the list of attendance."""
+
+    number: int
+    member: MemberThere
+    disputed: Mapping[str, str]
+    """The criteria on which there is an open disagreement: its code by criterion."""
+    result: int = 0
+    """The number of its row among the cards or the votes."""
+
+
+@router.get(_PATHS[PREPARATORY])
+def preparatory(
+    request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
+) -> Response:
+    """Return the sheet of the preparatory meeting, with the draft that its leaders share."""
+    return _page(request, ledger, hat, PREPARATORY, {"season": season, "cluster": cluster})
+
+
+@router.get(_PATHS[CONFERENCE])
+def conference(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
+    """Return the sheet of the year-end conference, with the draft that its leaders share."""
+    return _page(request, ledger, hat, CONFERENCE, {"season": season, "cluster": cluster})
+
+
+def _page(
+    request: Request, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]
+) -> Response:
+    form = begun(ledger, hat, act, place)
+    files = uploads.listed(ledger, form) if form.id else []
+    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+
+
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the sheet as far as it is filled in, with what is wrong."""
+    season, cluster = form.place["season"], form.place["cluster"]
+    action, kind = ACTIONS[form.act], KINDS[form.act]
+    answer = cluster_meeting(ledger, season, cluster, kind)
+    names = names_in_season(ledger, season, None, None)
+    rows = _rows(answer, filled)
+    choices = Choices(ledger, hat.actor, action, form.place)
+    fields = {f.name: _as_here(f, answer) for f in drawn(action.body, filled, choices=choices)}
+    came = sum(any(filled.typed.get(f"attendance.{row.number}.came", ())) for row in rows)
+    return render(
+        request,
+        "desk/meeting.html",
+        Page(kind.viet.capitalize()),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        answer=answer,
+        filled=filled,
+        rows=rows,
+        settled=_numbers(filled, "settled", "dispute", [one.dispute for one in answer.disputes]),
+        preparatory=form.act == PREPARATORY,
+        attendance=[fields[name] for name in _ATTENDANCE if name in fields],
+        minutes=[fields[name] for name in _MINUTES if name in fields],
+        changes=[fields[name] for name in ("lines", "reason") if name in fields],
+        parts=VIET_PART,
+        items=_items(answer),
+        levels={code: choices.rules.award_name(code) for code in choices.rules.rank},
+        nominable=choices.names("requestable-award"),
+        titles=[code for code in choices.rules.requestable if code in choices.rules.titles],
+        leaves=choices.leaves,
+        wrong=list(_wrong(filled, fields, rows, names)),
+        came=came,
+        again="again" in request.query_params or bool(form.id),
+        twice=shared.typed_twice(ledger, form) if form.id else [],
+        page_id=token_hex(8),
+        shared_days=SHARED_DAYS,
+        seen=shared.saves(ledger, form) if form.id else 0,
+    )
+
+
+def _as_here(field: FormField, answer: ClusterMeeting) -> FormField:
+    """Return a field as the sheet has it: the day is asked for openly, guests are no members."""
+    if field.name == "on":
+        return replace(field, label="Ngày họp", hint="Bỏ trống là hôm nay.", seldom=False)
+    if field.name != "guests":
+        return field
+    members = {member.unit for member in answer.members}
+    groups = tuple(
+        ChoiceGroup(group.heading, names)
+        for group in field.groups
+        if (names := {c: says for c, says in group.names.items() if c not in members})
+    )
+    guests = replace(field, label="Được mời thêm và đã dự", groups=groups)
+    return FormField("guests-of", "fold", field.label, parts=(guests,))
+
+
+def _items(answer: ClusterMeeting) -> Mapping[str, str]:
+    """Return what such a meeting may have covered, by name: first what the guidance asks for."""
+    asked = answer.agenda or ("SCORES_AGREED",)
+    return {item: VIET_ITEM[item] for item in (*asked, "OTHER")}
+
+
+def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
+    """Return the members, each with the same number as in the stored form."""
+    units = [member.unit for member in answer.members]
+    attendance = _numbers(filled, "attendance", "unit", units)
+    results = "cards" if answer.kind is MeetingKind.PREPARATORY else "elected"
+    result = _numbers(filled, results, "unit", units)
+    rows = []
+    for member in answer.members:
+        disputed = {
+            one.criterion: one.dispute
+            for one in answer.disputes
+            if one.unit == member.unit and one.criterion
+        }
+        rows.append(MemberRow(attendance[member.unit], member, disputed, result[member.unit]))
+    return rows
+
+
+def _numbers(filled: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
+    """Return the number of the row about each code: the stored one, else its place if free."""
+    stored = {code: n for n in filled.rows(rows) if (code := filled.value(f"{rows}.{n}.{subject}"))}
+    free = count(max((len(codes), *stored.values())) + 1)
+    return {
+        code: stored.get(code, next(free) if place in stored.values() else place)
+        for place, code in enumerate(codes)
+    }
+
+
+def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
+    """Return a new form: everybody invited came, and what was reviewed is agreed.
+
+    Open disagreements stay open for the council. No vote and no award is chosen beforehand.
+    """
+    answer = cluster_meeting(ledger, place["season"], place["cluster"], KINDS[act])
+    choices = Choices(ledger, by, ACTIONS[act], place)
+    typed = [("meeting", answer.planned or choices.new_code("meeting"))]
+    day = answer.agreed_for or answer.planned_for
+    if day is not None and day < ledger.today():
+        typed.append(("on", viet_day(day)))
+    if answer.head:
+        typed.append(("chair", answer.head))
+    typed += [("guests", guest) for guest in answer.guests]
+    rows = _rows(answer, Filled())
+    for row in rows:
+        typed += _attended(row)
+    typed += _agreed(answer, rows) if act == PREPARATORY else _elected(answer, rows, choices.rules)
+    return typed
+
+
+def _attended(row: MemberRow) -> Iterator[tuple[str, str]]:
+    name = f"attendance.{row.number}."
+    yield f"{name}{GIVEN}", "unit"
+    yield f"{name}unit", row.member.unit
+    yield from ((f"{name}came", part) for part in row.member.sends or ("LEADER",))
+
+
+def _agreed(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
+    for row in rows:
+        if row.member.is_ready:
+            name = f"cards.{row.number}."
+            yield f"{name}unit", row.member.unit
+            if row.member.total is not None:
+                yield f"{name}seen", str(row.member.total)
+            yield from ((f"{name}unsettled", criterion) for criterion in row.disputed)
+    for n, one in enumerate(answer.disputes):
+        yield f"settled.{n}.{GIVEN}", "dispute"
+        yield f"settled.{n}.dispute", one.dispute
+
+
+def _elected(
+    answer: ClusterMeeting, rows: list[MemberRow], rules: Regulation
+) -> Iterator[tuple[str, str]]:
+    """Yield what a conference covers; next year's leaders only count if some are introduced."""
+    yield from (("items", item) for item in answer.agenda if item != "LEADERSHIP_INTRODUCED")
+    for row in rows:
+        yield f"elected.{row.number}.{GIVEN}", "unit"
+        yield f"elected.{row.number}.unit", row.member.unit
+        placed = [code for code in row.member.by_place if code in rules.requestable]
+        if placed and not row.member.nominated:
+            level, *titles = sorted(placed, key=lambda code: code in rules.titles)
+            yield f"elected.{row.number}.level", level
+            yield from ((f"elected.{row.number}.titles", title) for title in titles)
+    for n, role in enumerate(("HEAD", "DEPUTY")):
+        yield f"introduced.{n}.{GIVEN}", "role"
+        yield f"introduced.{n}.role", role
+    if later := a_year_later(answer.season):
+        yield "for_season", later
+
+
+def cleaned(typed: Typed) -> Typed:
+    """Leave out what is said about cards that are not ticked."""
+    ticked = {name.rpartition(".")[0] for name, value in typed if name.endswith(".unit") and value}
+    return [
+        (name, value)
+        for name, value in typed
+        if not name.startswith("cards.") or name.rpartition(".")[0] in ticked
+    ]
+
+
+def _wrong(
+    filled: Filled,
+    fields: Mapping[str, FormField],
+    rows: list[MemberRow],
+    names: Mapping[str, str],
+) -> Iterator[tuple[str, str]]:
+    """Yield everything that is wrong, each with the place on the page where it can be put right."""
+    units = {
+        f"{of}.{n}": called(row.member.unit, names)
+        for row in rows
+        for of, n in (("attendance", row.number), ("cards", row.result), ("elected", row.result))
+    }
+    labels = {field.name: field.label for field in every([*fields.values()])}
+    for name, messages in filled.faults.items():
+        line = ".".join(name.split(".")[:2])
+        unit = units.get(line)
+        at = name if name in labels or not unit else line
+        for says in messages:
+            where = unit or labels.get(name, "")
+            yield at, f"{where}: {says}" if where else says
+
+
+for _act, _path in _PATHS.items():
+    SHEETS[_act] = ActSheet(_path, draw, cleaned, partial(begin, _act))

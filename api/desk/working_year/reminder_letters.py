@@ -1,0 +1,59 @@
+"""A reminder (thư nhắc) for one cluster: who has not done what, to print, to copy and to record."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.desk.forms.fields import Filled, drawn
+from api.desk.forms.sheets import action_for
+from api.desk.hats import Worn
+from api.pages.rendering import Page, called, clause_said, render
+from ledger.kernel.values import Code, counted, viet_day
+from ledger.office.desk.choices import Choices
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.plain_words import with_titles
+from ledger.questions.working_year.reminder_letter import Overdue, reminder_letter
+
+router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+
+ACT = "year.remind-all"
+
+
+@router.get("/seasons/{season}/clusters/{cluster}/reminder")
+def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
+    """Return the letter, and the form that records that it was sent."""
+    action = action_for(hat, ACT)
+    place = {"season": season, "cluster": cluster}
+    names = names_in_season(ledger, season, None, None)
+    answer = reminder_letter(ledger, season, cluster)
+    rules = rules_at_hand(ledger, season)
+
+    def said(one: Overdue) -> str:
+        whom = f", của {', '.join(called(unit, names) for unit in one.units)}" if one.units else ""
+        under = f" ({clause_said(one.clause, rules)})" if one.clause else ""
+        return f"{one.name}{whom}: hạn {viet_day(one.due)}, quá {counted(one.days)} ngày{under}"
+
+    owed = [(called(unit, names), [said(one) for one in of]) for unit, of in answer.by_unit]
+    if answer.by_head:
+        title = with_titles(ledger, "cụm, khối trưởng", [cluster])
+        head = f"{called(answer.head, names)} ({title})" if answer.head else answer.name
+        owed.insert(0, (head, [said(one) for one in answer.by_head]))
+    return render(
+        request,
+        "desk/reminder.html",
+        Page("Thư nhắc"),
+        hat=hat,
+        names=names,
+        answer=answer,
+        place=place,
+        owed=owed,
+        act=ACT,
+        fields=drawn(
+            action.body,
+            Filled([("sent_on", viet_day(answer.on))]),
+            choices=Choices(ledger, hat.actor, action, place),
+            only=("sent_on", "document"),
+        ),
+    )

@@ -1,0 +1,30 @@
+"""The page of the awards that rest on a figure which has changed since."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.pages.rendering import CutAsked, Page, render
+from ledger.kernel.values import Code
+from ledger.questions.awarding.changed_awards import changed_awards
+from ledger.questions.organising.directory import names_in_season, season_listed
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/seasons/{season}/awards/changed")
+def changed_awards_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return each such award with the figure then and now, and what changed it."""
+    listed = season_listed(ledger, season)
+    title = "Khen thưởng dựa trên số điểm đã thay đổi"
+    at = f"/seasons/{season}"
+    trail = (("Sổ khen thưởng", f"{at}/awards"), (title, f"{at}/awards/changed"))
+    return render(
+        request,
+        "changed_awards.html",
+        Page(f"{title}: {listed.name}", *cut, trail=trail),
+        answer=changed_awards(ledger, season, **cut._asdict()),
+        season=listed,
+        names=names_in_season(ledger, season, **cut._asdict()),
+    )

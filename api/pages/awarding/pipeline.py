@@ -1,0 +1,134 @@
+"""The way of a season's awards as a chart: a column for each award, a row for each step."""
+
+from collections.abc import Sequence
+from itertools import groupby
+from typing import Literal, NamedTuple
+
+from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, asks_for_files
+from ledger.rulebook.regulation import Regulation
+
+Mark = Literal["done", "needless", "fault", "todo"]
+_ORDER: tuple[Mark, ...] = ("done", "needless", "fault", "todo")
+
+STEPS = {
+    "NOMINATED": "Suy tôn",
+    "CONDITIONS": "Điều kiện, chỉ tiêu",
+    "FILE": "Nhận hồ sơ",
+    "STANDARDS": "Xét tiêu chuẩn",
+    "PUBLISHED": "Công khai",
+    "BALLOT": "Bỏ phiếu",
+    "PROPOSED": "Trình khen",
+    "GRANTED": "Đã tặng",
+}
+_STEP_OF = {
+    "NOT_NOMINATED": "NOMINATED", "CLUSTER_BALLOT_UNMET": "NOMINATED",
+    "NO_FILE": "FILE", "FILE_INCOMPLETE": "FILE", "FILE_RETURNED": "FILE", "FILE_LATE": "FILE",
+    "NO_STANDARDS": "STANDARDS", "STANDARDS_UNMET": "STANDARDS", "NOT_PUBLISHED": "PUBLISHED",
+    "NO_BALLOT": "BALLOT", "BALLOT_UNMET": "BALLOT", "NOT_PROPOSED": "PROPOSED",
+}  # fmt: skip
+"""The step that a contradiction is about. Any other is about conditions and places."""
+_COLUMNS = 48
+"""Beyond so many awards, those that went the same way share a column."""
+
+
+class AwardColumn(NamedTuple):
+    """Awards with the same marks; `x` and `width` are in per cent."""
+
+    x: float
+    width: float
+    awards: tuple[AwardProgress, ...]
+    marks: dict[str, Mark]
+
+
+class PipelineRow(NamedTuple):
+    """A step, and for how many awards it is done, at fault, or still to come."""
+
+    step: str
+    name: str
+    done: int
+    fault: int
+    todo: int
+
+
+class Pipeline(NamedTuple):
+    """The chart; `merged` if a column may stand for several awards."""
+
+    columns: tuple[AwardColumn, ...]
+    rows: tuple[PipelineRow, ...]
+    merged: bool
+
+    def past(self, step: str) -> list[AwardProgress]:
+        """Return the awards for which a step is done."""
+        return [a for column in self.columns if column.marks[step] == "done" for a in column.awards]
+
+
+def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[str, Mark]:
+    """Return the mark of each step of an award. `files`: dossiers are asked for."""
+    granted, proposed = award.status == "GRANTED", bool(award.proposed_by)
+    met = {
+        "NOMINATED": award.nominated or None,
+        "CONDITIONS": award.nominated or proposed or granted or None,
+        "FILE": award.file == "COMPLETE" if award.file else None,
+        "STANDARDS": award.standards_met,
+        "PUBLISHED": True if award.published_from else None,
+        "BALLOT": award.ballot_met,
+        "PROPOSED": proposed or None,
+        "GRANTED": granted or None,
+    }
+    faults = {_STEP_OF.get(c.code, "CONDITIONS") for c in award.contradictions}
+    if award.review_flagged:
+        faults.add("CONDITIONS")
+    rule = rules.award(award.level)
+    ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
+    if files:
+        ahead.add("FILE")
+    if award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
+        ahead = set()
+    elif proposed:
+        ahead.discard("NOMINATED")
+
+    def mark(step: str) -> Mark:
+        if step in faults or met[step] is False:
+            return "fault"
+        return "done" if met[step] else "todo" if step in ahead else "needless"
+
+    return {step: mark(step) for step in STEPS}
+
+
+def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
+    """Return the chart of a register's awards, the furthest first, without steps that none has."""
+    files = asks_for_files(register, rules)
+    marked = [(award, marks_of(award, rules, files=files)) for award in register.awards]
+    rows = []
+    for step, name in STEPS.items():
+        marks = [of[step] for _, of in marked]
+        row = PipelineRow(
+            step, name, marks.count("done"), marks.count("fault"), marks.count("todo")
+        )
+        if row.done or row.fault or row.todo:
+            rows.append(row)
+    return Pipeline(_columns(marked), tuple(rows), len(marked) > _COLUMNS)
+
+
+def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
+    """Return the columns; a single award among hundreds keeps the width that a cross needs."""
+
+    def way(pair: tuple[AwardProgress, dict[str, Mark]]) -> tuple[int, ...]:
+        marks = [*pair[1].values()]
+        return (marks.count("todo"), marks.count("fault"), *map(_ORDER.index, reversed(marks)))
+
+    ordered = sorted(marked, key=way)
+    if len(marked) > _COLUMNS:
+        groups = [[*same] for _, same in groupby(ordered, way)]
+    else:
+        groups = [[pair] for pair in ordered]
+    weights = [max(len(group), len(marked) / _COLUMNS) for group in groups]
+    whole = max(sum(weights), 4)
+    gap = min(weights, default=0) * 22 / whole
+    columns, x = [], 0.0
+    for group, weight in zip(groups, weights, strict=True):
+        width = weight * 100 / whole
+        awards = tuple(award for award, _ in group)
+        columns.append(AwardColumn(round(x, 2), round(width - gap, 2), awards, group[0][1]))
+        x += width
+    return tuple(columns)

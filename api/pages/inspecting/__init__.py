@@ -1,0 +1,1 @@
+"""Pages on inspections of the ledger: history, documents, questions and proofs."""

@@ -1,0 +1,292 @@
+"""Pages of the list of events: what is asked stands in the address, so every state is a link."""
+
+import re
+from calendar import monthrange
+from collections.abc import Mapping
+from datetime import date
+from typing import Any, NamedTuple
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Depends
+from pydantic import ValidationError
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.downloads import download
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
+from ledger.exports.workbooks.events import sheet_of_events
+from ledger.exports.workbooks.sheet import CSV, XLSX, Tab, csv_text, workbook
+from ledger.kernel.actors import Role
+from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.questions.answer import CutView
+from ledger.questions.inspecting.event_list import (
+    CHANGES,
+    KINDS,
+    ORDERS,
+    Sorting,
+    Wanted,
+    event_list,
+    whole_list,
+)
+from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.organising.directory import (
+    NamesView,
+    SeasonListed,
+    names_in_season,
+    people,
+    season_listed,
+    units_in_season,
+)
+from ledger.questions.organising.officials import with_official
+from ledger.questions.plain_words import role_at
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+_VIET_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
+_ISO_DAY = re.compile(r"(\d{4})-(\d\d)-(\d\d)")
+_MONTH = re.compile(r"(\d{1,2})[/.-](\d{4})")
+_NO_DAY = "hãy ghi một ngày có thật như 05/12/2024, hoặc cả tháng như 12/2024"
+FIELDS = {
+    "cluster": "Cụm, khối",
+    "unit": "Đơn vị",
+    "person": "Người ghi",
+    "role": "Với tư cách",
+    "kind": "Loại việc",
+    "change": "Điểm",
+    "criterion": "Tiêu chí",
+    "paper": "Văn bản",
+    "since": "Từ ngày",
+    "until": "Đến hết ngày",
+    "late": "Ghi vào sổ sau ngày của việc",
+    "after_notice": "Làm đổi điểm sau khi đã thông báo kết quả cho đơn vị",
+    "own_unit": "Làm cho chính đơn vị của người ghi",
+    "unexplained": "Làm đổi điểm mà không ghi lý do hay văn bản",
+}
+"""The filters, in the order of the form, by the names of `Wanted`."""
+
+
+_ROWS = 25
+_TICKS = ("late", "after_notice", "own_unit", "unexplained")
+
+
+class ListAsked(NamedTuple):
+    """What an address asks of the list: as typed, as read, and what could not be read."""
+
+    typed: Mapping[str, str]
+    wanted: Wanted
+    sorting: Sorting
+    page: int
+    faults: Mapping[str, str]
+
+
+def asked_in(query: Mapping[str, str]) -> ListAsked:
+    """Read an address. Empty fields ask for nothing; a month such as 12/2024 is all its days.
+
+    With a month as the first day and no last day, the list ends with that month.
+    """
+    typed = {name: query[name].strip() for name in FIELDS if query.get(name, "").strip()}
+    since = typed.get("since", "")
+    if _MONTH.fullmatch(since) and isinstance(_read("since", since), date):
+        typed.setdefault("until", since)
+    given: dict[str, Any] = {name: _read(name, value) for name, value in typed.items()}
+    faults = {}
+    try:
+        wanted = Wanted.model_validate(given)
+    except ValidationError as error:
+        faults = {str(d["loc"][0]): in_vietnamese(dict(d)) for d in error.errors()}
+        faults |= dict.fromkeys(faults.keys() & {"since", "until"}, _NO_DAY)
+        wanted = Wanted()
+    by = query.get("sort", "")
+    sorting = Sorting(by if by in ORDERS else "RECORDED", query.get("order") != "asc")  # type: ignore[arg-type]
+    page = query.get("page", "")
+    number = int(page) if re.fullmatch(r"[1-9]\d{0,5}", page) else 1
+    return ListAsked(typed, wanted, sorting, number, faults)
+
+
+def _read(name: str, value: str) -> object:
+    """Return a day as JSON has it, a tick as true, and all else as it was typed."""
+    if name in _TICKS:
+        return True
+    if name not in {"since", "until"}:
+        return value
+    if (month := _MONTH.fullmatch(value)) and (first := _day(1, int(month[1]), int(month[2]))):
+        return first if name == "since" else _last_of_month(first)
+    return day_typed(value) or value
+
+
+def day_typed(value: str) -> date | None:
+    """Return a day as people type it, 5/12/2024 or 2024-12-05; None if it is none."""
+    if viet := _VIET_DAY.fullmatch(value.strip()):
+        return _day(int(viet[1]), int(viet[2]), int(viet[3]))
+    if iso := _ISO_DAY.fullmatch(value.strip()):
+        return _day(int(iso[3]), int(iso[2]), int(iso[1]))
+    return None
+
+
+def _day(of_month: int, month: int, year: int) -> date | None:
+    try:
+        return date(year, month, of_month)
+    except ValueError:
+        return None
+
+
+def _last_of_month(first: date) -> date:
+    return first.replace(day=monthrange(first.year, first.month)[1])
+
+
+class ListLinks:
+    """Addresses of the same list, changed in one respect."""
+
+    def __init__(self, path: str, asked: ListAsked, cut: PageCut) -> None:
+        """Take what the present page was asked for."""
+        page = Page("", *cut)
+        self.path = path
+        self._now: dict[str, str] = dict(asked.typed)
+        self._now |= {"as_of": page.moment} if page.moment else {}
+        self._now |= {"valid_on": cut.valid_on.isoformat()} if cut.valid_on else {}
+        if (asked.sorting.by, asked.sorting.descending) != ("RECORDED", True):
+            self._now["sort"] = asked.sorting.by
+            self._now["order"] = "desc" if asked.sorting.descending else "asc"
+        self._sorting = asked.sorting
+
+    def to(self, leaf: str = "", **changed: str) -> str:
+        """Return the address with some values changed; an empty value is left out."""
+        query = {name: value for name, value in (self._now | changed).items() if value}
+        return address(self.path + leaf) + (f"?{urlencode(query)}" if query else "")
+
+    def sorted(self, by: str) -> str:
+        """Return the address of the list sorted by something; the other way round if it is now."""
+        descending = not self._sorting.descending if self._sorting.by == by else True
+        return self.to(sort=by, order="desc" if descending else "asc")
+
+    def direction(self, by: str) -> str | None:
+        """Return in which direction the list is sorted by something; None if it is not."""
+        if self._sorting.by != by:
+            return None
+        return "descending" if self._sorting.descending else "ascending"
+
+
+@router.get("/seasons/{season}/events")
+def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return a page of the events of a season that an address asks for."""
+    asked = asked_in(request.query_params)
+    names = names_in_season(ledger, season, **cut._asdict())
+    listed = season_listed(ledger, season)
+    answer = event_list(
+        ledger, season, asked.wanted, asked.sorting, page=asked.page, size=_ROWS, **cut._asdict()
+    )
+    path = f"/seasons/{season}/events"
+    caller = getattr(request.state, "caller", None)
+    choices = _choices(ledger, listed, names, caller.person if caller else "")
+    for name in (
+        choices.keys() & asked.typed.keys()
+    ):  # a unit that left may be asked for all the same
+        choices[name].setdefault(asked.typed[name], names.get(asked.typed[name], asked.typed[name]))
+    return render(
+        request,
+        "event_list.html",
+        Page(f"Các việc đã ghi: {listed.name}", *cut, trail=_trail(season, asked, names)),
+        status=422 if asked.faults else 200,
+        answer=answer,
+        season=listed,
+        names=names,
+        asked=asked,
+        links=ListLinks(path, asked, cut),
+        fields=FIELDS,
+        ticks=_TICKS,
+        orders=ORDERS,
+        choices=choices,
+        chosen=_chosen(asked.typed, choices),
+    )
+
+
+@router.get("/seasons/{season}/events.xlsx")
+def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return all events that an address asks for as a spreadsheet."""
+    sheet, at = _sheet(request, ledger, season, cut)
+    return download(workbook([sheet], at), XLSX, f"cac-viec-da-ghi-{season}.xlsx", at)
+
+
+@router.get("/seasons/{season}/events.csv")
+def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return all events that an address asks for as CSV."""
+    sheet, at = _sheet(request, ledger, season, cut)
+    return download(csv_text(sheet), CSV, f"cac-viec-da-ghi-{season}.csv", at)
+
+
+def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutView]:
+    asked = asked_in(request.query_params)
+    if asked.faults:
+        raise Invalid("; ".join(f"{FIELDS[name]}: {says}" for name, says in asked.faults.items()))
+    answer = whole_list(ledger, season, asked.wanted, asked.sorting, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    shipped = rules_at_hand(ledger, season).is_shipped
+    clauses = None if shipped else event_clauses(ledger, answer.events)
+    return sheet_of_events(answer, names, clauses), answer.as_of
+
+
+def _chosen(typed: Mapping[str, str], choices: Mapping[str, Mapping[str, str]]) -> list[str]:
+    """Return the filters in words, as they stand in a sentence."""
+    since, until = typed.get("since", ""), typed.get("until", "")
+    if not _MONTH.fullmatch(since) or since != until:
+        return [_one_chosen(name, value, choices) for name, value in typed.items()]
+    days = {"since", "until"}
+    others = [_one_chosen(name, typed[name], choices) for name in typed if name not in days]
+    return [*others, f"trong tháng {since}"]
+
+
+def _one_chosen(name: str, value: str, choices: Mapping[str, Mapping[str, str]]) -> str:
+    label = FIELDS[name][0].lower() + FIELDS[name][1:]
+    if name in _TICKS:
+        return label
+    if name in {"since", "until"} and _MONTH.fullmatch(value):
+        label = label.replace("ngày", "tháng")
+    said = choices.get(name, {}).get(value, value)
+    if name in {"change", "kind"}:
+        return said[0].lower() + said[1:]
+    return said if name == "cluster" else f"{label} {said}"
+
+
+def _trail(season: str, asked: ListAsked, names: NamesView) -> tuple[tuple[str, str], ...]:
+    at = f"/seasons/{season}"
+    trail = []
+    if cluster := asked.wanted.cluster:
+        trail.append((names.get(cluster, cluster), f"{at}/clusters/{cluster}/standings"))
+    if unit := asked.wanted.unit:
+        trail.append((names.get(unit, unit), f"{at}/units/{unit}/scorecard"))
+    return (*trail, ("Các việc đã ghi", f"{at}/events"))
+
+
+def _choices(
+    ledger: Ledger, season: SeasonListed, names: Mapping[str, str], reader: str
+) -> dict[str, dict[str, str]]:
+    """Return what can be chosen in each field: names by code."""
+    clusters = {c.cluster: c.name for c in season.clusters}
+    persons = {
+        p.person: "; ".join(
+            dict.fromkeys(role_at(r.role.viet, names.get(r.body, r.body)) for r in p.roles)
+        )
+        for p in people(ledger)
+    }
+    rules = rules_at_hand(ledger, season.season)
+    members = units_in_season(ledger, season.season)
+    units = {unit: names.get(unit, unit) for of in members.values() for unit in of}
+    return {
+        "cluster": clusters,
+        "unit": dict(sorted(units.items(), key=lambda unit: unit[1])),
+        "person": {
+            p: with_official(ledger, what, p, reader)
+            for p, what in sorted(persons.items(), key=lambda p: p[1])
+        },
+        "role": {
+            role.value: role.called(rules.names)
+            for role in Role
+            if rules.scoring.review or role not in {Role.HEAD, Role.DEPUTY}
+        },
+        "kind": {code: name.capitalize() for code, name in KINDS.items()},
+        "change": {code: name.capitalize() for code, name in CHANGES.items()},
+    }

@@ -1,0 +1,104 @@
+"""Pages of one event, with all its facts, and of one clause of the regulation."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, Sees, ledger_of, reader
+from api.pages.inspecting.facts import SHOWN_APART, event_of
+from api.pages.rendering import CutAsked, Page, render
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.kernel.events import viet_stream
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import LAST_POSITION, Code
+from ledger.ledger import Ledger
+from ledger.questions.answer import EventView
+from ledger.questions.inspecting.entry import entry
+from ledger.questions.inspecting.history import event
+from ledger.questions.organising.clauses import ClauseView, rules_of_clause
+from ledger.questions.organising.clauses import clause as clause_of
+from ledger.questions.organising.directory import names_over_time
+from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+_NO_COVERAGE = Coverage(needs_no_code={}, not_yet={}, carried_out={})
+
+
+@router.get("/events/{position}")
+def event_page(
+    request: Request,
+    ledger: Asked,
+    position: Annotated[int, Path(ge=1, le=LAST_POSITION)],
+    cut: CutAsked,
+    to: Sees,
+) -> Response:
+    """Return one event with all its facts, and its neighbours in the stream."""
+    answer = event(ledger, position, **cut._asdict(), to=to)
+    happened = answer.event
+    title = f"Sự kiện số {position}"
+    facts = event_of(happened.topic, answer.facts)
+    return render(
+        request,
+        "event.html",
+        Page(title, *cut, trail=((title, f"/events/{position}"),)),
+        answer=answer,
+        names=names_over_time(ledger, **cut._asdict()),
+        happened=facts,
+        moves=[m for m in lines_set(facts) if m.before is not None and m.before != m.after],
+        apart=SHOWN_APART,
+        stored=entry(ledger, position, **cut._asdict()),
+        rule=_rule(ledger, happened),
+        voids={happened.voided_by: event(ledger, happened.voided_by).event.reason}
+        if happened.voided_by
+        else {},
+        stream_name=viet_stream(happened.stream),
+        card=_card(happened.stream),
+    )
+
+
+@router.get("/clauses/{id}")
+def clause_page(
+    request: Request,
+    id: Annotated[str, Path(min_length=1, max_length=40)],  # noqa: A002 — the word that fits
+    under: Annotated[Code, Query(alias="regulation")] = DEFAULT,
+    reading: str = "",
+) -> Response:
+    """Return a clause verbatim, what the ledger does under it, and its readings of it.
+
+    `reading` is the number of one that whoever follows the link wants to see too.
+    """
+    rules = ledger_of(request).regulations.by_id(under)
+    rule = clause_of(id, rules)
+    covered = coverage(rules.id) if rules.is_shipped else _NO_COVERAGE
+    title = f"Điều khoản {id}" if rules.is_shipped else rules.cited(id)
+    return render(
+        request,
+        "clause.html",
+        Page(title, trail=((title, f"/clauses/{id}"),) if rules.is_shipped else ()),
+        rule=rule,
+        rules=rules,
+        title=rules.title,
+        carried_out=covered.carried_out.get(id),
+        no_code=covered.needs_no_code.get(id),
+        not_yet=covered.not_yet.get(id),
+        readings=readings_of(rules, id, reading),
+        reading=reading,
+    )
+
+
+def _rule(ledger: Ledger, event: EventView) -> ClauseView | None:
+    """Return the clause of an event; None if it names no known clause."""
+    rules = rules_of_clause(ledger, event)
+    try:
+        return clause_of(event.clause, rules) if event.clause and rules else None
+    except Unknown:
+        return None
+
+
+def _card(stream: str) -> str | None:
+    """Return the address of the scorecard page for a scorecard's stream; None for other streams."""
+    kind, *codes = stream.split("/")
+    return f"/seasons/{codes[0]}/units/{codes[1]}/scorecard" if kind == "scorecard" else None

@@ -1,0 +1,165 @@
+"""The fields of an event (nội dung sự kiện) as rows for its page, for every kind of event.
+
+A `DrawnValue` is a small tree that one macro of the templates draws. It holds text, a link to an
+event, a document, more rows, or a table of records.
+"""
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+from datetime import date
+from decimal import Decimal
+from enum import Enum
+from typing import Any, Literal, NamedTuple
+
+from pydantic.fields import FieldInfo
+
+from ledger.aggregates.award import AUTHORITIES
+from ledger.aggregates.award.terms import Authority
+from ledger.aggregates.award.wording import EventOnAwards
+from ledger.aggregates.reprimand import batch_named
+from ledger.aggregates.scorecard import SCORERS
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import TOPICS, Event, viet_stream
+from ledger.kernel.fields import (
+    EVENT,
+    FOR_PROGRAMS,
+    STREAM,
+    CodeOf,
+    Codes,
+    fields_with,
+    label_of,
+    marks_of,
+)
+from ledger.kernel.values import DocumentRef, Value, viet, viet_day
+from ledger.questions.awarding.award_words import RATINGS
+from ledger.rulebook.formulas import LeafType
+from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
+
+Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
+
+_TECHNICAL = re.compile(r"[0-9a-f]{64}|[\w+/]{43}=|R-\d\d")
+"""A digest, or the number of a reading."""
+
+_OPEN_NAMES = {
+    **AWARDS,
+    **RATINGS,
+    **SCORERS,
+    **AUTHORITIES,
+    **names_of(Authority),
+    **names_of(LeafType),
+}
+"""Names of codes in fields whose type has no list of codes, and of awards and party ratings."""
+
+SHOWN_APART = frozenset({"reason", "document", "documents"})
+"""Fields that the page of an event shows elsewhere."""
+
+
+class DrawnValue(NamedTuple):
+    """A value to be drawn; what `value` holds goes by `kind`."""
+
+    kind: Kind
+    value: Any
+
+
+class FactRow(NamedTuple):
+    """A field with its name as people say it."""
+
+    label: str
+    shown: DrawnValue
+
+
+class Grid(NamedTuple):
+    """A table of records of one kind, with a column for each field that any of them has."""
+
+    columns: tuple[str, ...]
+    rows: tuple[tuple[DrawnValue | None, ...], ...]
+
+
+def event_of(topic: str, facts: Mapping[str, object]) -> Event:
+    """Return the event whose facts an answer carries."""
+    return TOPICS[topic].model_validate_json(json.dumps(facts))
+
+
+def rows(
+    facts: Value, *, without: frozenset[str] = frozenset(), names: Mapping[str, str] = _OPEN_NAMES
+) -> tuple[FactRow, ...]:
+    """Return the fields that have a value, in the order of the event."""
+    if isinstance(facts, EventOnAwards) and (own := facts.wording):
+        names = {**names, **{one.code: one.name for one in (*own.bodies, *own.awards)}}
+    return tuple(
+        FactRow(label_of(type(facts), name), _field(type(facts), name, value, names))
+        for name, value in _said(facts)
+        if name not in without
+    )
+
+
+def _field(kind: type[Value], name: str, value: object, names: Mapping[str, str]) -> DrawnValue:
+    """Return the value of a field; `says` is a sentence of the ledger's own, with codes in it."""
+    if name == "says":
+        return DrawnValue("sentence", value)
+    return described(kind.model_fields[name], value, names)
+
+
+def described(field: FieldInfo, value: Any, names: Mapping[str, str] = _OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
+    """Return one value in the form in which templates draw it."""
+    match value:
+        case bool():
+            return DrawnValue("text", "có" if value else "không")
+        case int():
+            return DrawnValue("event" if EVENT in marks_of(field, type(EVENT)) else "number", value)
+        case Decimal():
+            return DrawnValue("number", viet(value))
+        case date():
+            return DrawnValue("text", viet_day(value))
+        case DocumentRef():
+            return DrawnValue("paper", value)
+        case Value():
+            return DrawnValue("rows", rows(value, names=names))
+        case tuple() if value and all(type(v) is type(value[0]) for v in value):
+            if isinstance(value[0], Value) and not isinstance(value[0], DocumentRef):
+                return DrawnValue("table", _grid(value, names))
+            return DrawnValue("list", tuple(described(field, v, names) for v in value))
+        case tuple():
+            return DrawnValue("list", tuple(described(field, v, names) for v in value))
+        case Enum():
+            return described(field, value.value)
+        case _:
+            return _text(field, str(value), names)
+
+
+def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnValue:
+    """Return a code or a stream by its name, a digest in its own type, free text as it is."""
+    if codes := next(marks_of(field, Codes), None):
+        return DrawnValue("text", codes.named(text))
+    if STREAM in marks_of(field, type(STREAM)):
+        return DrawnValue("sentence", viet_stream(text))
+    if any(of.kinds == ("season",) for of in marks_of(field, CodeOf)):
+        return DrawnValue("sentence", f"năm {text}")
+    names = names_of(field.annotation) or open_names
+    if text in SHIPPED:
+        return DrawnValue("text", regulation(text).known_as)
+    if text in names:
+        return DrawnValue("text", names[text])
+    return DrawnValue("code" if _TECHNICAL.fullmatch(text) else "text", batch_named(text))
+
+
+def _said(facts: Value) -> Iterator[tuple[str, Any]]:
+    for_programs = fields_with(type(facts), FOR_PROGRAMS)
+    for name in type(facts).model_fields:
+        value = getattr(facts, name)
+        if value is not None and value != () and name not in for_programs:
+            yield name, value
+
+
+def _grid(records: tuple[Value, ...], open_names: Mapping[str, str]) -> Grid:
+    said = [dict(_said(record)) for record in records]
+    names = [n for n in type(records[0]).model_fields if any(n in t for t in said)]
+    kind = type(records[0])
+    return Grid(
+        tuple(label_of(kind, n) for n in names),
+        tuple(
+            tuple(_field(kind, n, t[n], open_names) if n in t else None for n in names)
+            for t in said
+        ),
+    )

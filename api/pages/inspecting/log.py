@@ -1,0 +1,20 @@
+"""The page of the transparency log: its progress, and how an outsider verifies it."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.pages.rendering import Page, render
+from ledger.questions.inspecting.proof import log_state_view
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/log")
+def log_page(request: Request, ledger: Asked) -> Response:
+    """Return the page of the transparency log."""
+    title = "Nhật ký minh bạch"
+    return render(
+        request, "log.html", Page(title, trail=((title, "/log"),)), seen=log_state_view(ledger)
+    )

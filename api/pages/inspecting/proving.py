@@ -1,0 +1,146 @@
+"""Pages of proof: make an evidence bundle on a unit's score, and have a bundle checked.
+
+A bundle is checked by the same verifier that outsiders run on their own machines.
+"""
+
+import time
+from typing import NamedTuple
+
+from anyio import to_thread
+from fastapi import APIRouter, Depends
+from starlette.datastructures import UploadFile
+from starlette.formparsers import MultiPartException
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, By, Sees, reader
+from api.bodies import LimitedRequest
+from api.pages.rendering import CutAsked, Page, render
+from ledger.acts.act import ACTIONS
+from ledger.acts.policy import councils_served, held
+from ledger.acts.scope import resolve
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS, BundleFindings
+from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.kernel.actors import Actor
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.proofs.merkle.reading import TEXT_BYTES
+from ledger.questions.inspecting.bundles import bundles_made
+from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.present_roles import PresentRole, at_work
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+SENT_BYTES = 32_000_000
+"""The largest bundle that is checked here; one with a thousand events has about 5 MB."""
+_MAKE = "evidence-bundle.make"
+
+
+class Checked(NamedTuple):
+    """What the verifier found in a file; `own_policy`: by this ledger's own published policy."""
+
+    name: str
+    findings: BundleFindings
+    own_policy: bool
+
+    @property
+    def says(self) -> str:
+        """Return the verdict."""
+        return VERDICTS[self.findings.code]
+
+    @property
+    def sound(self) -> bool:
+        """Return whether all that was shown is proven."""
+        return self.findings.code in {SOUND, ERASED}
+
+
+@router.get("/seasons/{season}/units/{unit}/evidence")
+def evidence_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked, by: By, to: Sees
+) -> Response:
+    """Return how a unit's score is proven to outsiders, with the bundles made so far."""
+    answer = bundles_made(ledger, season, unit, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    whose, at = f"{names.get(unit, unit)}, năm {season}", f"/seasons/{season}/units/{unit}"
+    trail = ((whose, f"{at}/scorecard"), ("Chứng minh điểm", f"{at}/evidence"))
+    council = resolve(ledger, {"season": season}, ledger.today(), strict=False).council
+    return render(
+        request,
+        "evidence.html",
+        Page(f"Chứng minh điểm: {whose}", *cut, trail=trail),
+        answer=answer,
+        names=names,
+        makers=makers(ledger, by.person, season, unit),
+        act=_MAKE,
+        fetches=to.sees(council),
+    )
+
+
+@router.get("/evidence")
+def check_page(request: Request) -> Response:
+    """Return the form that takes a bundle to be checked."""
+    return _check_page(request)
+
+
+@router.post("/evidence")
+async def check(request: Request, ledger: Asked) -> Response:
+    """Check a bundle that was sent, and say what that proves and what it does not."""
+    sent = LimitedRequest(request, SENT_BYTES + 2 * TEXT_BYTES)
+    try:
+        async with sent.form(max_files=2, max_fields=4) as form:
+            bundle, policy = form.get("bundle"), form.get("policy")
+            if not isinstance(bundle, UploadFile) or not bundle.filename:
+                return await to_thread.run_sync(_check_page, request, None, "Chưa chọn tệp nào.")
+            data = await bundle.read()
+            trusted = await policy.read() if isinstance(policy, UploadFile) else b""
+            name = bundle.filename
+    except MultiPartException:
+        fault = "Không đọc được nội dung gửi lên; hãy chọn lại tệp rồi gửi lại."
+        return await to_thread.run_sync(_check_page, request, None, fault)
+    own = (ledger.log.policy_text() if ledger.log else None) or b""
+    asked = VerifierInput(trusted or own, now=int(time.time()))
+    findings = await to_thread.run_sync(check_bundle, data, asked)
+    checked = Checked(name, findings, own_policy=not trusted)
+    return await to_thread.run_sync(_check_page, request, checked)
+
+
+@router.get("/evidence/verify.py")
+def verifier() -> Response:
+    """Return the verifier as one file, for outsiders to run on their own machines."""
+    headers = {"Content-Disposition": 'attachment; filename="verify.py"'}
+    return Response(single_file(), media_type="text/x-python; charset=utf-8", headers=headers)
+
+
+def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentRole]:
+    """Return the roles in which a person may make a bundle on a unit's score today."""
+    today, stream = ledger.today(), RoleBinding.stream_id(person)
+    scope = resolve(ledger, {"season": season, "unit": unit}, today, strict=False)
+    binding = RoleBinding.folded(stream, ledger.journal.history(stream))
+    standing = standing_bodies(ledger, today)
+    return [
+        role
+        for role in at_work(ledger, person, today).roles
+        if held(
+            ACTIONS[_MAKE].may,
+            Actor(person=person, body=role.body, role=role.role),
+            today,
+            scope,
+            binding,
+            standing,
+            councils_served(ledger, role.body, today, standing),
+        )
+    ]
+
+
+def _check_page(request: Request, checked: Checked | None = None, fault: str = "") -> Response:
+    title = "Kiểm tra gói chứng cứ"
+    return render(
+        request,
+        "check_bundle.html",
+        Page(title, trail=((title, "/evidence"),)),
+        checked=checked,
+        fault=fault,
+        megabytes=SENT_BYTES // 1_000_000,
+    )

@@ -1,0 +1,162 @@
+"""The search page, and the pages of what has no other page: a document, a person, a body."""
+
+from collections.abc import Mapping
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, Sees, reader
+from api.pages.rendering import CutAsked, Page, render
+from ledger.aggregates.name_register import ERASED
+from ledger.kernel.actors import Role
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.questions.inspecting.document import EVENTS_SHOWN, document
+from ledger.questions.inspecting.search import Hit, search
+from ledger.questions.organising.body import body, terms_led
+from ledger.questions.organising.directory import directory, names_over_time
+from ledger.questions.organising.officials import official_called
+from ledger.questions.organising.person_record import person
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+HEADINGS = {
+    "unit": "Đơn vị",
+    "cluster": "Cụm, khối",
+    "leader": "Cụm trưởng, cụm phó, khối trưởng, khối phó",
+    "body": "Cơ quan",
+    "council": "Hội đồng",
+    "person": "Người, theo vai trò",
+    "dispute": "Ý kiến khác nhau",
+    "paper": "Văn bản",
+    "criterion": "Tiêu chí",
+}
+"""The kinds of what is found."""
+
+
+class Way(NamedTuple):
+    """A page of something that was found."""
+
+    name: str
+    path: str
+    asked: Mapping[str, str] = {}
+
+
+@router.get("/search")
+def search_page(
+    request: Request,
+    ledger: Asked,
+    cut: CutAsked,
+    to: Sees,
+    q: Annotated[str, Query(max_length=1_000)] = "",
+) -> Response:
+    """Return what was found for some words, each with where the words were found."""
+    answer = search(ledger, q.strip(), as_of=cut.as_of, to=to)
+    return render(
+        request,
+        "search.html",
+        Page(f"Tìm «{q.strip()}»" if q.strip() else "Tìm", *cut, trail=(("Tìm", "/search"),)),
+        answer=answer,
+        names=names_over_time(ledger, None, None),
+        headings=HEADINGS,
+        ways=ways,
+        total=sum(len(hits.found) for hits in answer.hits),
+    )
+
+
+def ways(hit: Hit) -> list[Way]:
+    """Return the pages of what was found, the most useful one first."""
+    season, code = f"/seasons/{hit.season}", hit.code
+    own = {
+        "person": [Way("Vai trò và việc đã ghi", f"/persons/{code}")],
+        "paper": [Way("Các việc dựa trên văn bản này", f"/documents/{code}")],
+    }
+    of_season = {
+        "unit": [
+            Way("Phiếu chấm điểm", f"{season}/units/{code}/scorecard"),
+            Way("Lịch sử", f"{season}/units/{code}/history"),
+            Way("Tên gọi, người làm việc", f"/bodies/{code}"),
+        ],
+        "cluster": [
+            Way("Bảng điểm", f"{season}/clusters/{code}/standings"),
+            Way("Lịch nghĩa vụ", f"{season}/clusters/{code}/calendar"),
+            Way("Phát hiện", f"{season}/clusters/{code}/findings"),
+        ],
+        "leader": [
+            Way("Người làm việc của đơn vị", f"/bodies/{hit.of}"),
+            Way("Bảng điểm của cụm, khối", f"{season}/clusters/{code}/standings"),
+        ],
+        "dispute": [Way("Ý kiến này", f"{season}/disputes/{code}")],
+        "criterion": [
+            Way("Các việc về tiêu chí này", f"{season}/events", {"criterion": code}),
+            Way("Bộ tiêu chí", f"/events/{hit.at}"),
+        ],
+    }
+    body = [Way("Tên gọi, người làm việc", f"/bodies/{code}")]
+    return own.get(hit.kind) or (of_season.get(hit.kind) if hit.season else None) or body
+
+
+@router.get("/documents/{code}")
+def document_page(
+    request: Request,
+    ledger: Asked,
+    code: Annotated[str, Path(pattern="^[0-9a-f]{16}$")],
+    cut: CutAsked,
+) -> Response:
+    """Return a document, with every event that names it."""
+    answer = document(ledger, code, as_of=cut.as_of)
+    title = answer.written[0].printed
+    return render(
+        request,
+        "document.html",
+        Page(title[:120], *cut, trail=((title[:60], f"/documents/{code}"),)),
+        answer=answer,
+        names=names_over_time(ledger, None, None),
+        shown=EVENTS_SHOWN,
+    )
+
+
+@router.get("/persons/{who}")
+def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: Sees) -> Response:
+    """Return a person by code, with their roles and the way to what they recorded."""
+    answer = person(ledger, who, as_of=cut.as_of, to=to)
+    caller = getattr(request.state, "caller", None)
+    called = official_called(ledger, who, caller.person if caller else "")
+    title = called or "Người không có vai trò trong sổ"
+    title = f"{title}: tên {ERASED}" if answer.name == ERASED else answer.name or title
+    return render(
+        request,
+        "person.html",
+        Page(title, *cut, trail=((title, f"/persons/{who}"),)),
+        answer=answer,
+        names=names_over_time(ledger, None, None),
+        seasons=_seasons(ledger),
+        led={
+            held.body: terms_led(ledger, held.body)
+            for held in answer.roles
+            if held.role is Role.MEMBER
+        },
+    )
+
+
+@router.get("/bodies/{code}")
+def body_page(request: Request, ledger: Asked, code: Code, cut: CutAsked) -> Response:
+    """Return a unit, office, council or cluster, with its names and its people."""
+    answer = body(ledger, code)
+    title = answer.names[-1].name
+    return render(
+        request,
+        "body.html",
+        Page(title, *cut, trail=((title, f"/bodies/{code}"),)),
+        answer=answer,
+        names=names_over_time(ledger, None, None),
+        heading=HEADINGS[answer.kind],
+        seasons=_seasons(ledger),
+    )
+
+
+def _seasons(ledger: Ledger) -> list[tuple[str, str]]:
+    """Return the codes and names of all seasons, the latest first."""
+    return [(season.season, season.name) for season in directory(ledger).seasons]

@@ -1,0 +1,203 @@
+"""Pages of suppositions (giả định): what would follow from another decision. Nothing is recorded.
+
+They answer what follows if a disagreement is upheld, from any figure, and under another regulation.
+"""
+
+from collections.abc import Mapping
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.pages.rendering import CutAsked, Page, PageCut, render
+from ledger.kernel.refusals import Invalid, Refused
+from ledger.kernel.values import Code, Points, points, viet
+from ledger.ledger import Ledger
+from ledger.office.desk.adoptions import regulations_named
+from ledger.questions.answer import unknown_season
+from ledger.questions.disagreements.dispute import dispute as dispute_of
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import directory, names_in_season
+from ledger.questions.scoring.card_page import awards_on_card
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.supposing.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
+from ledger.questions.supposing.what_if import Supposition, UnitSupposed, what_if
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+class AwardSupposed(NamedTuple):
+    """What a unit may get when an award is asked for, as it is and as it would be.
+
+    `requested` is the award's name, or the heading of the unit's grade or place.
+    """
+
+    requested: str
+    now: str
+    then: str
+
+
+class SupposedOutcome(NamedTuple):
+    """A unit's total, place and awards, as they are and as they would be."""
+
+    of: UnitSupposed
+    rank_now: int | None
+    rank_then: int | None
+    awards: tuple[AwardSupposed, ...]
+
+    @property
+    def moved(self) -> bool:
+        """Return whether anything would be different for the unit."""
+        return self.of.changed or self.rank_now != self.rank_then
+
+    @property
+    def reads_otherwise(self) -> bool:
+        """Return whether its place or a conclusion would differ, not only the clauses cited."""
+        return self.rank_now != self.rank_then or any(a.now != a.then for a in self.awards)
+
+
+class SupposedPoints(NamedTuple):
+    """What is supposed: the criterion, its present points, and what was typed instead."""
+
+    criterion: str
+    name: str
+    now: Points | None
+    typed: str
+    fault: str = ""
+
+
+@router.get("/seasons/{season}/disputes/{dispute}/what-if")
+def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: CutAsked) -> Response:
+    """Return what would follow if the council gave a unit the points that it claims."""
+    about = dispute_of(ledger, season, dispute, **cut._asdict())
+    unit, criterion = about.matter.unit, about.matter.criterion
+    if unit is None or criterion is None or about.claimed is None:
+        raise Refused(f"ý kiến {dispute} không đề nghị một số điểm cụ thể nên không tính thử được")
+    decision = UpholdDisagreement(kind="UPHOLD_DISAGREEMENT", disagreement=dispute)
+    answer = _supposed(ledger, season, decision, cut)
+    title = f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận"
+    question = _question(ledger, season, unit, criterion, cut, viet(about.claimed))
+    path = f"/seasons/{season}/disputes/{dispute}/what-if"
+    return _page(request, ledger, (title, path), unit, cut, question, answer)
+
+
+@router.get("/seasons/{season}/units/{unit}/what-if")
+def other_points(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    unit: Code,
+    cut: CutAsked,
+    criterion: Code,
+    typed: Annotated[str, Query(alias="points", max_length=40)] = "",
+) -> Response:
+    """Return what would follow if the council determined other points of a criterion."""
+    question = _question(ledger, season, unit, criterion, cut, typed.strip())
+    answer = None
+    if question.typed:
+        try:
+            line = SetLine(
+                kind="SET_LINE", unit=unit, criterion=criterion, points=points(question.typed)
+            )
+            answer = _supposed(ledger, season, line, cut)
+        except (Invalid, Refused) as fault:
+            question = question._replace(fault=fault.says)
+    title = f"Nếu tiêu chí {criterion} được điểm khác"
+    path = f"/seasons/{season}/units/{unit}/what-if"
+    return _page(request, ledger, (title, path), unit, cut, question, answer)
+
+
+@router.get("/seasons/{season}/what-if")
+def other_regulation(
+    request: Request, ledger: Asked, season: Code, cut: CutAsked, regulation: Code | None = None
+) -> Response:
+    """Return what would follow for a season's units under another regulation."""
+    listed = next((one for one in directory(ledger).seasons if one.season == season), None)
+    if listed is None:
+        raise unknown_season(ledger, season)
+    rules = rules_at_hand(ledger, season, cut.valid_on or listed.ends_on)
+    scenario = Scenario(season=season, regulation=regulation, **cut._asdict())
+    answer = what_if(ledger, scenario) if regulation else None
+    title, at = "Nếu xét theo quy định khác", f"/seasons/{season}"
+    return render(
+        request,
+        "what_if.html",
+        Page(f"{title}: {listed.name}", *cut, trail=((listed.name, at), (title, f"{at}/what-if"))),
+        title=title,
+        season=season,
+        question=None,
+        rules=rules,
+        other=ledger.regulations.by_id(regulation) if regulation else None,
+        offered=regulations_named(ledger, season),
+        answer=answer,
+        others=[one for one in outcomes(answer) if one.reads_otherwise] if answer else [],
+        names=names_in_season(ledger, season, **cut._asdict()),
+    )
+
+
+def outcomes(answer: Supposition) -> tuple[SupposedOutcome, ...]:
+    """Return the units of a supposition for which something would be different."""
+    now, then = _ranks(answer, "before"), _ranks(answer, "after")
+    found = (
+        SupposedOutcome(
+            one,
+            now.get(one.unit),
+            then.get(one.unit),
+            tuple(AwardSupposed(*words) for words in one.in_words()),
+        )
+        for one in answer.units
+    )
+    return tuple(outcome for outcome in found if outcome.moved)
+
+
+def _ranks(answer: Supposition, when: str) -> Mapping[str, int | None]:
+    return {row.unit: row.rank for cluster in answer.clusters for row in getattr(cluster, when)}
+
+
+def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
+    return what_if(ledger, Scenario(season=season, decisions=(decision,), **cut._asdict()))
+
+
+def _question(
+    ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed: str
+) -> SupposedPoints:
+    """Return the criterion asked about with its present points."""
+    card = scorecard(ledger, season, unit, **cut._asdict())
+    line = next((n for n in card.lines if n.criterion == criterion and not n.heading), None)
+    if line is None:
+        raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
+    layers = (line.council, line.agreed, line.review, line.own)
+    now = next((figure for figure in layers if figure is not None), None)
+    return SupposedPoints(criterion, line.name, now, typed)
+
+
+def _page(
+    request: Request,
+    ledger: Ledger,
+    here: tuple[str, str],
+    unit: str,
+    cut: PageCut,
+    question: SupposedPoints,
+    answer: Supposition | None,
+) -> Response:
+    season = here[1].split("/")[2]
+    names = names_in_season(ledger, season, **cut._asdict())
+    card = f"/seasons/{season}/units/{unit}/scorecard"
+    whose = f"{names.get(unit, unit)}, năm {season}"
+    found = outcomes(answer) if answer else ()
+    return render(
+        request,
+        "what_if.html",
+        Page(f"{here[0]}: {whose}", *cut, trail=((whose, card), here)),
+        title=here[0],
+        season=season,
+        unit=unit,
+        question=question,
+        answer=answer,
+        own=next((o for o in found if o.of.unit == unit), None),
+        others=[o for o in found if o.of.unit != unit],
+        awards=awards_on_card(ledger, season, unit, **cut._asdict()),
+        names=names,
+    )

@@ -1,0 +1,1 @@
+"""Pages on criteria, scorecards, reviews and reprimands."""

@@ -1,0 +1,299 @@
+"""The chart of a season's totals: a row per cluster, a dot per unit, a tail to its self-score.
+
+Horizontal places are in per cent of the axis and vertical ones in pixels, so that type keeps its
+size at any width. Cards with different scales are drawn in per cent of their own scale.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
+from typing import NamedTuple
+
+from api.pages.awarding.place_words import is_tied
+from api.pages.short_names import short_names
+from ledger.kernel.values import SCALE, viet
+from ledger.questions.scoring.season_overview import is_past
+from ledger.questions.scoring.standings import Standing
+from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
+
+MANY = 12
+"""With more clusters than this, rows are drawn closer and without names beside the dots."""
+_WIDE, _NARROW = 540, 250
+"""The least width of the axis in pixels on a desk and on a telephone."""
+_LETTER = 6.8
+"""The width of a letter in pixels, on average."""
+_MOST_NAMED = 16
+_MOST_LANES = 7
+"""More equal totals than this are drawn over each other."""
+
+
+class BarScale(NamedTuple):
+    """Where an axis of totals begins and ends."""
+
+    low: Decimal
+    high: Decimal
+
+    @property
+    def cropped(self) -> bool:
+        """Return whether the axis begins above zero."""
+        return self.low > 0
+
+    def place(self, points: Decimal) -> Decimal:
+        """Return where a figure lies, in per cent of the axis."""
+        share = (points - self.low) * 100 / (self.high - self.low)
+        return share.quantize(Decimal("0.01"))
+
+    def round_figures(self, least: Decimal = Decimal(0)) -> Iterator[Decimal]:
+        """Yield at most six round figures of the axis, none below `least` or at its very end."""
+        span = self.high - self.low
+        step = next(
+            s for n in range(-1, 9) for m in (1, 2, 5) if (s := m * Decimal(10) ** n) * 6 > span
+        )
+        value = (max(self.low, least) / step).to_integral_value(ROUND_CEILING) * step + 0
+        while value < self.high - span / 24:
+            yield value
+            value += step
+
+
+class Threshold(NamedTuple):
+    """The least total of some awards or grades, and what they are called."""
+
+    value: Decimal
+    name: str
+
+
+class AxisLine(NamedTuple):
+    """A vertical line: a threshold if it has a name.
+
+    `named`: `ALWAYS`, `ROOMY` where only a wide axis has room for its name, or `NEVER`.
+    """
+
+    x: Decimal
+    says: str
+    name: str = ""
+    named: str = "NEVER"
+
+
+class Dot(NamedTuple):
+    """A unit. `tail` is where its self-score lies, if elsewhere; `fell`: below a threshold.
+
+    `label` is the name beside it, `before` if that stands to the left, and `roomy` if a telephone
+    has no room for it.
+    """
+
+    row: Standing
+    says: str
+    x: Decimal
+    tail: Decimal | None
+    fell: bool
+    final: bool
+    y: int = 0
+    label: str = ""
+    before: bool = True
+    roomy: bool = False
+
+    @property
+    def placed(self) -> bool:
+        """Whether the unit's place in its cluster gives it an award."""
+        return bool(self.row.place and self.row.place.awards)
+
+    @property
+    def tied(self) -> bool:
+        """Whether it has no award yet, and one waits for a tie to be broken."""
+        return bool(self.row.place and not self.placed and is_tied(self.row.place.says))
+
+
+class DotRow(NamedTuple):
+    """A cluster's dots; `leaders` are the short names of those ranked first."""
+
+    cluster: str
+    height: int
+    dots: tuple[Dot, ...]
+    leaders: tuple[str, ...]
+
+
+class DotChart(NamedTuple):
+    """All rows on one axis. `unit` is «điểm» or «%»; `reached` are at or above `top`."""
+
+    rows: tuple[DotRow, ...]
+    lines: tuple[AxisLine, ...]
+    top: AxisLine | None
+    unit: str
+    reached: int
+
+    @property
+    def dots(self) -> list[Dot]:
+        """The dots of all rows."""
+        return [dot for row in self.rows for dot in row.dots]
+
+
+def dot_chart(
+    clusters: Mapping[str, Sequence[Standing]],
+    rules: Regulation,
+    names: Mapping[str, str],
+    *,
+    named: bool = False,
+) -> DotChart | None:
+    """Return the chart of the ranked units of some clusters; None if there is no such unit.
+
+    `named`: every dot has a line of its own and its name, not only those that fell.
+    """
+    ranked = {code: [row for row in rows if row.rank] for code, rows in clusters.items()}
+    scales = {row.out_of or SCALE for rows in ranked.values() for row in rows}
+    if not scales:
+        return None
+    scale = min(scales) if len(scales) == 1 else None
+    limits = thresholds(rules, scale)
+
+    def drawn(row: Standing, points: Decimal | None) -> Decimal:
+        points = (row.figure or Decimal(0)) if points is None else points
+        return points if scale else points * 100 / (row.out_of or SCALE)
+
+    totals = [drawn(row, None) for rows in ranked.values() for row in rows]
+    claims = [drawn(row, row.own) for rows in ranked.values() for row in rows]
+    axis = scale_of([*totals, *claims, *(t.value for t in limits)], scale or Decimal(100))
+    assert axis is not None  # noqa: S101 — there are totals
+    found = []
+    for code, rows in ranked.items():
+        short = short_names([row.unit for row in clusters[code]], names)
+        dots = []
+        for row in rows:
+            now, own = drawn(row, None), drawn(row, row.own)
+            dots.append(
+                Dot(
+                    row,
+                    brief(now) + ("" if scale else " %"),
+                    axis.place(now),
+                    None if own == now else axis.place(own),
+                    fell=any(now < limit.value <= own for limit in limits),
+                    final=is_past(row, "COUNCIL"),
+                )
+            )
+        height, laid = _in_lanes(
+            dots, short, close=len(clusters) > MANY, all_named=named and len(dots) <= _MOST_NAMED
+        )
+        found.append(DotRow(code, height, laid, tuple(short[r.unit] for r in rows if r.rank == 1)))
+    lines = _lines(axis, limits)
+    return DotChart(
+        tuple(found),
+        lines,
+        top=lines[len(limits) - 1] if limits else None,
+        unit="điểm" if scale else "%",
+        reached=sum(total >= limits[-1].value for total in totals) if limits else 0,
+    )
+
+
+def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:
+    """Return a regulation's thresholds on a scale, the lowest first; for None in per cent.
+
+    Several awards with one threshold are called by the words with which they all begin, else by the
+    lowest of them, and without who grants them. Points hold in proportion on any other scale.
+    """
+    whole = scale or Decimal(100)
+    total = rules.scale.total if isinstance(rules.scale.total, Decimal) else scale
+    called: dict[Decimal, list[str]] = {}
+    asking: list[AwardRule | GradeRule] = [*rules.awards, *rules.grades]
+    for rule in asking:
+        least = [rule.threshold * whole / total] if rule.threshold and total else []
+        least += [rule.threshold_percent * whole / 100] if rule.threshold_percent else []
+        if least:
+            name = rule.short or rule.name if isinstance(rule, AwardRule) else rule.name
+            called.setdefault(max(least), []).append(name)
+    found = []
+    for value, names in sorted(called.items()):
+        words = names[-1].split()
+        while words and not all(name.split()[: len(words)] == words for name in names):
+            words.pop()
+        found.append(Threshold(value, " ".join(words) if len(words) > 1 else names[-1]))
+    short = [limit._replace(name=limit.name.partition(" của")[0]) for limit in found]
+    return short if len({limit.name for limit in short}) == len(short) else found
+
+
+def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | None:
+    """Return the axis that shows these totals apart; None when there are none.
+
+    `whole` are the points in all of the cards; a total may exceed them.
+
+    >>> scale_of([Decimal("938.50"), Decimal("871.25")])
+    BarScale(low=Decimal('860'), high=Decimal('950'))
+    """
+    if not figures:
+        return None
+    step = (whole / 100).to_integral_value() or Decimal(1)
+    margin = max((max(figures) - min(figures)) / 25, step / 2)
+    low = ((min(figures) - margin) / step).to_integral_value(ROUND_FLOOR) * step
+    high = ((max(figures) + margin) / step).to_integral_value(ROUND_CEILING) * step
+    return BarScale(low, high)
+
+
+def brief(figure: Decimal) -> str:
+    """Return a figure with two decimals or none, and never rounded up to a threshold.
+
+    >>> brief(Decimal("899.999")), brief(Decimal("968.50")), brief(Decimal("1000.00"))
+    ('899,99', '968,50', '1.000')
+    """
+    return viet(figure.quantize(Decimal("0.01"), ROUND_FLOOR)).removesuffix(",00")
+
+
+def _lines(axis: BarScale, limits: Sequence[Threshold]) -> tuple[AxisLine, ...]:
+    """Return the thresholds, then round figures where no threshold's label stands."""
+    lines, taken = [], []
+    places = [axis.place(limit.value) for limit in limits]
+    for limit, x, end in zip(limits, places, [*places[1:], Decimal(100)], strict=False):
+        says, has = brief(limit.value), float(end - x) / 100
+        needs = len(f"{says} {limit.name}") * 6.2 + 8
+        named = "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
+        lines.append(AxisLine(x, says, limit.name, named))
+        taken.append((float(x) - 7, float(x) + (8 if named == "NEVER" else needs * 100 / _WIDE)))
+    for value in axis.round_figures():
+        x = axis.place(value)
+        if not any(first <= x <= last for first, last in taken):
+            lines.append(AxisLine(x, brief(value)))
+    return tuple(lines)
+
+
+def _in_lanes(
+    dots: Sequence[Dot], short: Mapping[str, str], *, close: bool, all_named: bool
+) -> tuple[int, tuple[Dot, ...]]:
+    """Return a row's height, and its dots so that none hides another; named ones are on top."""
+    edge, pitch = (
+        (6, 7) if close else (15, 17 if any(dot.placed or dot.tied for dot in dots) else 12)
+    )
+    most = _MOST_LANES // 2 if close else _MOST_LANES
+    named: list[list[tuple[float, float]]] = []
+    plain: list[list[tuple[float, float]]] = []
+    above, below = [], []
+    for dot in dots:
+        first, last = sorted((float(dot.x), float(dot.x if dot.tail is None else dot.tail)))
+        if close:  # tails may cross
+            first = last = float(dot.x)
+        if close or not (dot.fell or all_named):
+            below.append((dot, free_lane(plain, first - (2 if dot.fell else 1), last + 1) % most))
+            continue
+        needs = (len(short[dot.row.unit]) + (len(dot.says) + 2 if dot.fell else 0)) * _LETTER + 16
+        before = first * _NARROW / 100 > needs or first > 100 - last
+        has = (first if before else 100 - last) / 100
+        label = short[dot.row.unit] if needs < has * _WIDE else ""
+        takes = needs * 100 / _NARROW
+        stretch = (first - takes, last + 3) if before else (first - 5, last + takes)
+        lane = free_lane(named, *((0, 100) if all_named else stretch))
+        roomy = needs > has * _NARROW
+        above.append(dot._replace(y=edge + 17 * lane, label=label, before=before, roomy=roomy))
+    lanes = min(len(plain), most)
+    used = 17 * len(named) + pitch * (lanes - 1) if lanes else 17 * (len(named) - 1)
+    height = max(used + 2 * edge, 26 if close else 52)
+    top = (height - used) // 2
+    middle = top + 17 * len(named) + pitch * ((lanes - 1) // 2)
+    # The first lane is in the middle; the others follow below and above it in turn.
+    laid = [d._replace(y=middle + pitch * ((n + 1) // 2 if n % 2 else -n // 2)) for d, n in below]
+    laid += [dot._replace(y=dot.y - edge + top) for dot in above]
+    return height, tuple(sorted(laid, key=lambda dot: (dot.row.rank or 0, dot.row.unit)))
+
+
+def free_lane(lanes: list[list[tuple[float, float]]], first: float, last: float) -> int:
+    """Take a stretch in the first lane where it is free, and return that lane's number."""
+    for number, lane in enumerate(lanes):
+        if all(last <= begins or ends <= first for begins, ends in lane):
+            lane.append((first, last))
+            return number
+    lanes.append([(first, last)])
+    return len(lanes) - 1

@@ -1,0 +1,228 @@
+"""What a season's page says in words: its heading, and the things that need attention."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from api.pages.awarding.place_words import is_tied
+from api.pages.scoring.dots import brief
+from api.pages.short_names import short_names
+from api.pages.working_year.harm import kind_of, serious
+from ledger.kernel.values import counted, viet_count, viet_day
+from ledger.questions.awarding.award_register import AwardProgress
+from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.organising.directory import NamesView
+from ledger.questions.plain_words import for_officials
+from ledger.questions.scoring.season_overview import ClusterOverview, progress
+from ledger.questions.scoring.standings import Standing
+from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.season_duties import DutyOfMany
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import layers_under
+
+MOST_URGENT = 3
+_MOST_NAMED = 4
+
+
+class ScoringStep(NamedTuple):
+    """A layer of scoring: its heading, and what is said of units before and after it."""
+
+    layer: str
+    name: str
+    done: str
+    awaited: str
+
+
+_STEPS = (
+    ScoringStep("SELF", "Tự chấm", "đã gửi điểm tự chấm", "chưa gửi điểm tự chấm"),
+    ScoringStep("REVIEW", "Rà soát", "đã được rà soát", "chờ rà soát"),
+    ScoringStep("AGREED", "Thống nhất", "đã thống nhất điểm", "chờ thống nhất điểm"),
+    ScoringStep("COUNCIL", "Thẩm định", "đã được thẩm định", "chờ thẩm định"),
+)
+
+
+class Urgent(NamedTuple):
+    """A thing that needs attention; its act leads to `path`, below the season's address."""
+
+    says: str
+    why: str
+    act: str
+    path: str
+    asked: tuple[tuple[str, str], ...] = ()
+
+
+def steps_of(rules: Regulation) -> list[ScoringStep]:
+    """Return the steps that every card takes under a regulation."""
+    layers = layers_under(rules.scoring, reviewed=False)
+    return [step for step in _STEPS if step.layer in layers]
+
+
+def step_reached(rows: Sequence[Standing], steps: Sequence[ScoringStep]) -> ScoringStep | None:
+    """Return the first step that some unit has not taken; None once all have a result."""
+    return next((s for s in steps if len({*progress(rows, s.layer)}) > 1), None)
+
+
+def slowest_first(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
+) -> list[ClusterOverview]:
+    """Return clusters by how many units lack each step, the earliest step first."""
+
+    def lacking(cluster: ClusterOverview) -> list[int]:
+        return [of - done for done, of in (progress(cluster.rows, step.layer) for step in steps)]
+
+    return sorted(clusters, key=lacking, reverse=True)
+
+
+def heading(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], *, closed: bool = False
+) -> str:
+    """Return in one sentence how far the scoring of a season has come."""
+    rows = [row for cluster in clusters for row in cluster.rows]
+    scored = [cluster for cluster in clusters if progress(cluster.rows, "COUNCIL")[1]]
+    if not scored:
+        return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
+    done = [cluster for cluster in scored if not step_reached(cluster.rows, steps)]
+    verified, of = progress(rows, "COUNCIL")
+    step = step_reached(rows, steps)
+    if step is None:
+        who = _counted(done) if len(done) > 1 else f"{of} đơn vị"
+        return f"Cả {who} đã có kết quả"
+    if closed:
+        return f"Năm thi đua đã kết thúc; {of - verified} đơn vị chưa được thẩm định"
+    if done:
+        rest = step.awaited if step is steps[-1] else "đang chấm điểm"
+        return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
+    return _at_step(rows, steps, step)
+
+
+def _at_step(rows: Sequence[Standing], steps: Sequence[ScoringStep], step: ScoringStep) -> str:
+    """Return how many units have taken the first step that is not complete."""
+    behind, of = progress(rows, step.layer)
+    if behind:
+        return f"{behind} trong {of} đơn vị {step.done}"
+    if step is steps[0]:
+        return f"{of} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
+    return f"{of} đơn vị {steps[steps.index(step) - 1].done}, đang {step.awaited}"
+
+
+def _counted(clusters: Sequence[ClusterOverview]) -> str:
+    kinds = sorted({"khối" if cluster.kind == "KHOI" else "cụm" for cluster in clusters})
+    return f"{viet_count(len(clusters))} {', '.join(kinds)}"
+
+
+def most_urgent(breaches: Sequence[Urgent], waiting: Sequence[Urgent]) -> list[Urgent]:
+    """Return the worst breaches first; the last place is for what waits, if anything does."""
+    return [*breaches[: MOST_URGENT - 1], *waiting, *breaches[MOST_URGENT - 1 :]][:MOST_URGENT]
+
+
+def breaches(
+    findings: Sequence[FindingView], awards: Sequence[AwardProgress], names: NamesView
+) -> Iterator[Urgent]:
+    """Yield the worst open finding of each unit that bears on an award or a score, worst first."""
+    told: set[str | None] = set()
+    for finding in serious(findings):
+        if (about := finding.unit or finding.cluster) in told:
+            continue
+        told.add(about)
+        name, kind = _unbroken(names.get(about or "", "")), kind_of(finding)
+        own = [award for award in awards if award.unit == finding.unit]
+        moved = next((award for award in own if award.review_flagged), None)
+        faulty = next((a for a in own for c in a.contradictions if c.code == finding.finding), None)
+        if finding.finding == "MOVED_AFTER_AWARD" and moved:
+            says = f"{moved.level_name} của {name} cần xét lại"
+            then, now = moved.points_then, moved.points
+            if then is not None and now is not None and then != now:
+                way = "xuống" if now < then else "lên"
+                why = f"Sau khi tặng, điểm từ {brief(then)} {way}\u00a0{brief(now)}."
+                yield Urgent(says, why, "Xem điểm đã đổi", "/awards/changed")
+                continue
+            why = "Căn cứ đã thay đổi sau khi tặng."
+            yield Urgent(says, why, "Xem hồ sơ", f"/units/{moved.unit}/scorecard")
+        elif faulty:
+            first, *more = sorted(faulty.contradictions, key=lambda c: c.code != finding.finding)
+            why = for_officials(first.says, names) + (
+                f"; thêm {len(more)} sai sót khác." if more else "."
+            )
+            says = f"{faulty.level_name} của {name} chưa đúng quy định"
+            yield Urgent(says, why, "Xem hồ sơ", "/awards", (("against", "1"),))
+        else:
+            if not finding.unit and about:
+                name = short_names([about], names)[about]
+            says = f"{name}: {kind.name.lower()}" if name else kind.name
+            if finding.finding == "OVER_QUOTA" and not finding.unit:
+                says = f"{name} vượt số lượng khen thưởng"
+            if finding.finding == "GRADE_AGAINST_RULES":
+                says = f"{name} được xếp loại trái quy định"
+            why = for_officials(finding.says, names, about=[about] if about else []) + "."
+            yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
+
+
+def _unbroken(name: str) -> str:
+    """Return a name whose last word, often a number, cannot stand alone on a line."""
+    return "\u00a0".join(name.rsplit(" ", 1))
+
+
+def waiting(
+    clusters: Sequence[ClusterOverview],
+    steps: Sequence[ScoringStep],
+    disputes: Sequence[DisputeRow],
+    names: Mapping[str, str],
+) -> Iterator[Urgent]:
+    """Yield open disagreements, ties among final totals, and the units at each step of scoring."""
+    for unresolved, state in ((True, "chưa giải quyết"), (False, "đã quyết định, chờ thông báo")):
+        if rows := [row for row in disputes if row.turn and row.is_unresolved == unresolved]:
+            since = min(row.waiting_since or row.raised_on for row in rows)
+            says = f"{len(rows)} ý kiến khác nhau {state}"
+            yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
+    short = short_names([cluster.cluster for cluster in clusters], names)
+    final = [cluster for cluster in clusters if not step_reached(cluster.rows, steps)]
+    if tied := [c.cluster for c in final if any(r.place and is_tied(r.place.says) for r in c.rows)]:
+        more = f" và {len(tied) - 1} cụm, khối khác" if len(tied) > 1 else ""
+        yield Urgent(
+            "Các đơn vị ngang nhau chưa được phân định",
+            f"{names.get(tied[0], '')}{more}.",
+            "Xem xếp hạng",
+            f"/clusters/{tied[0]}/standings",
+        )
+    begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
+    for step in steps if begun else ():
+        there = [cluster for cluster in clusters if step_reached(cluster.rows, steps) is step]
+        if not there:
+            continue
+        counts = {cluster.cluster: progress(cluster.rows, step.layer) for cluster in there}
+        left = Counter({code: of - done for code, (done, of) in counts.items()})
+        where = "; ".join(
+            f"{short[code]} còn\u00a0{n}" for code, n in left.most_common(_MOST_NAMED)
+        )
+        if len(there) > _MOST_NAMED:
+            where += f"; và {len(there) - _MOST_NAMED} cụm, khối khác"
+        elif len(there) == 1:
+            where = names.get(there[0].cluster, "")
+        path = f"/clusters/{there[0].cluster}/standings" if len(there) == 1 else "/units"
+        yield Urgent(f"{left.total()} đơn vị {step.awaited}", f"{where}.", "Xem đơn vị", path)
+
+
+def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
+    """Yield the duties that are overdue, then the next deadline."""
+    if missing := [duty for duty in duties if duty.lateness == "MISSING"]:
+        first = min(missing, key=lambda duty: duty.due)
+        why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
+        count = counted(sum(len(duty.units) or 1 for duty in missing))
+        yield Urgent(f"{count} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
+    if coming := [duty for duty in duties if duty.lateness == "COMING"]:
+        first = min(coming, key=lambda duty: duty.due)
+        day = viet_day(first.due)
+        asked = (("before", first.due.isoformat()),)
+        yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", asked)
+
+
+def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
+    """Return who leads a cluster, and with how many points."""
+    first = [row for row in rows if row.rank == 1]
+    if not first or first[0].figure is None:
+        return "Chưa đơn vị nào có điểm"
+    row = first[0]
+    who = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
+    leads = "dẫn đầu" if len({*progress(rows, "COUNCIL")}) == 1 else "tạm dẫn đầu"
+    figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
+    return f"{who} {leads} với {figure}"

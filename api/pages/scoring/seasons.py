@@ -1,0 +1,181 @@
+"""Pages of a season: how far it has come, its units, and the standings of each cluster.
+
+Each asks all its questions for one point in time.
+"""
+
+from collections import Counter
+from collections.abc import Callable
+from itertools import islice
+from typing import Annotated, NamedTuple, TypeVar
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, reader
+from api.pages.awarding.pipeline import Pipeline, pipeline_of
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
+from api.pages.scoring import season_summary as summary
+from api.pages.scoring.dots import MANY, DotChart, dot_chart
+from api.pages.starting.places import next_season_link
+from ledger.journal.journal import Cut
+from ledger.kernel.values import Code
+from ledger.ledger import Ledger
+from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.awarding.eligibility import eligibilities_at
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.event_list import Wanted, event_list
+from ledger.questions.organising.directory import NamesView, names_in_season
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.scoring.season_overview import (
+    SeasonOverview,
+    is_left_out,
+    progress,
+    season_overview,
+)
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import dossiers_of_season, duties_in, findings_in
+from ledger.questions.working_year.season_duties import not_in_time
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+T = TypeVar("T")
+
+
+class _Glance(NamedTuple):
+    """What the page of a season shows, whoever reads it."""
+
+    answer: SeasonOverview
+    names: NamesView
+    steps: list[summary.ScoringStep]
+    heading: str
+    chart: DotChart | None
+    urgent: list[summary.Urgent]
+    awards: tuple[AwardProgress, ...]
+    way: Pipeline
+    after_notice: int
+
+
+@router.get("/cut")
+def cut(
+    season: Code, cluster: Code, as_of: Annotated[str, Query()] = "", valid_on: str = ""
+) -> Response:
+    """Redirect from the form of the start page to a cluster's standings at a point in time."""
+    asked = {k: v for k, v in {"as_of": as_of, "valid_on": valid_on}.items() if v}
+    path = address(f"/seasons/{season}/clusters/{cluster}/standings")
+    return RedirectResponse(path + (f"?{urlencode(asked)}" if asked else ""), 303)
+
+
+@router.get("/seasons/{season}")
+def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return a season at a glance."""
+    glance = _kept(ledger, _glance, season, cut)
+    caller = getattr(request.state, "caller", None) if cut == (None, None) else None
+    roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
+    return render(
+        request,
+        "season.html",
+        Page(glance.answer.name, *cut),
+        **glance._asdict(),
+        onward=[link for role in roles if (link := next_season_link(ledger, role, season))],
+        today=cut.valid_on or ledger.today(),
+        many=len(glance.answer.clusters) > MANY,
+        progress=progress,
+        step_reached=summary.step_reached,
+        is_left_out=is_left_out,
+        slowest_first=summary.slowest_first,
+    )
+
+
+def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
+    answer = _overview(ledger, season, cut)
+    at, on = answer.as_of.position, cut.valid_on
+    names = names_in_season(ledger, season, *cut)
+    rules = ledger.regulations.by_id(answer.regulation)
+    steps = summary.steps_of(rules)
+    register = award_register(ledger, season, as_of=at, valid_on=on)
+    day = on or ledger.today()
+    years = list(dossiers_of_season(ledger, season, Cut(at, on), day))
+    findings = findings_in(years, of_duties=False)
+    disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
+    changed = event_list(ledger, season, Wanted(after_notice=True), size=1, as_of=at, valid_on=on)
+    breaches = islice(summary.breaches(findings, register.awards, names), summary.MOST_URGENT)
+    waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
+    urgent = summary.most_urgent([*breaches], [*waiting])
+    if len(urgent) < summary.MOST_URGENT and answer.clusters and not answer.closed:
+        owed = {of.cluster.code(1): duties_in(of) for of in years}
+        duties = not_in_time(owed, day, max(answer.ends_on, day))
+        urgent = [*urgent, *summary.due(duties)][: summary.MOST_URGENT]
+    return _Glance(
+        answer,
+        names,
+        steps,
+        summary.heading(answer.clusters, steps, closed=answer.closed),
+        dot_chart({cluster.cluster: cluster.rows for cluster in answer.clusters}, rules, names),
+        urgent,
+        register.awards,
+        pipeline_of(register, rules),
+        changed.total,
+    )
+
+
+def _overview(ledger: Ledger, season: str, cut: PageCut) -> SeasonOverview:
+    return season_overview(ledger, season, **cut._asdict())
+
+
+def _kept(ledger: Ledger, ask: Callable[[Ledger, str, PageCut], T], season: str, cut: PageCut) -> T:
+    """Return an answer about a whole season; that of the present is kept until the next event."""
+    if cut.as_of is not None or cut.valid_on:
+        return ask(ledger, season, cut)
+    key = (ask, season, ledger.today())
+    return ledger.kept.until_any_event(key, lambda: ask(ledger, season, cut))
+
+
+@router.get("/seasons/{season}/units")
+def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+    """Return all units of a season by cluster, each with its rank and total."""
+    answer = _kept(ledger, _overview, season, cut)
+    return render(
+        request,
+        "season_units.html",
+        Page(f"Các đơn vị, năm {season}", *cut),
+        answer=answer,
+        names=names_in_season(ledger, season, *cut),
+        steps=summary.steps_of(ledger.regulations.by_id(answer.regulation)),
+        many=len(answer.clusters) > MANY,
+        progress=progress,
+        step_reached=summary.step_reached,
+    )
+
+
+@router.get("/seasons/{season}/clusters/{cluster}/standings")
+def standings_page(
+    request: Request, ledger: Asked, season: Code, cluster: Code, cut: CutAsked
+) -> Response:
+    """Return the standings of a cluster."""
+    answer = standings(ledger, season, cluster, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    name = names.get(cluster, cluster)
+    path = f"/seasons/{season}/clusters/{cluster}/standings"
+    units = [row.unit for row in answer.rows]
+    at = answer.as_of.position
+    rules = ledger.regulations.by_id(answer.regulation)
+    awards = [award.code for award in rules.awards if not (award.lowered_only or award.by_place)]
+    verdicts = eligibilities_at(ledger, season, units, at, **cut._asdict()) if awards else []
+    stages = Counter(row.stage for row in answer.rows if row.left_on is None)
+    return render(
+        request,
+        "standings.html",
+        Page(f"{name}, năm {season}", *cut, trail=((name, path),)),
+        answer=answer,
+        names=names,
+        heading=summary.cluster_heading(answer.rows, names),
+        chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
+        usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
+        awards=awards,
+        graded=bool(rules.grades),
+        verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
+        lowered={e.unit: e.lowered for e in verdicts},
+        ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
+    )

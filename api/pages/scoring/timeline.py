@@ -1,0 +1,253 @@
+"""Timeline (diễn biến): a unit's season by month and by day, the changes of its total first.
+
+Routine events are counted. What is shown is limited, so that every unit's page is short.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Container, Iterable, Iterator, Sequence
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+
+from api.pages.scoring.moves import Move, moves_of
+from ledger.aggregates.meeting import MeetingKind
+from ledger.questions.answer import EventView
+from ledger.questions.inspecting.history import HistoryEntry
+from ledger.questions.scoring.explanation import Explanation
+
+MOST_CHANGES, MOST_MARKS, MOST_DAYS = 5, 3, 10
+"""How many changes and other events stand unfolded, and how many days the chart has."""
+
+
+class Milestone(NamedTuple):
+    """How a kind of event is marked on its day. `listed`: it also has a row in its month."""
+
+    icon: str
+    label: str
+    listed: bool = True
+
+
+_MILESTONES = {
+    "award.cancelled": Milestone("warning", "Hủy khen thưởng"),
+    "award.review-flagged": Milestone("warning", "Xem lại"),
+    "award.decided": Milestone("star", "Khen thưởng"),
+    "grade.decided": Milestone("star", "Xếp loại"),
+    "dispute.disagreement-raised": Milestone("speech", "Nêu ý kiến"),
+    "dispute.disagreement-reopened": Milestone("speech", "Xét lại ý kiến"),
+    "complaint.received": Milestone("speech", "Khiếu nại"),
+    "complaint.decided": Milestone("paper", "Giải quyết khiếu nại"),
+    "conduct.discipline-recorded": Milestone("warning", "Kỷ luật"),
+    "conduct.prosecution-recorded": Milestone("warning", "Khởi tố"),
+    "conduct.inspection-opened": Milestone("warning", "Thanh tra"),
+    "conduct.inspection-concluded": Milestone("paper", "Kết luận"),
+    "conduct.shortcoming-found": Milestone("warning", "Hạn chế"),
+    "scorecard.self-score-missing": Milestone("missing", "Không tự chấm"),
+    "scorecard.returned": Milestone("missing", "Trả lại phiếu"),
+    "fact.entered-in-error": Milestone("missing", "Ghi nhầm"),
+    "party-rating.revised": Milestone("paper", "Xếp loại đảng"),
+    "party-rating.cancelled": Milestone("paper", "Xếp loại đảng"),
+    "party-rating.recorded": Milestone("paper", "Xếp loại đảng", listed=False),
+    "dispute.council-decision-issued": Milestone("people", "Hội đồng", listed=False),
+    "meeting.held": Milestone("people", "Cuộc họp", listed=False),
+    "scorecard.result-notified": Milestone("paper", "Thông báo", listed=False),
+}
+"""By topic without its version; the first gives its name to a day that has several."""
+_ORDER = {topic: n for n, topic in enumerate(_MILESTONES)}
+_CHANGES = {
+    "scorecard.self-score-submitted": Milestone("pen", "Gửi lại"),
+    "scorecard.criterion-scored": Milestone("pen", "Chấm điểm"),
+    "scorecard.criterion-adjusted": Milestone("pen", "Điều chỉnh"),
+    "scorecard.line-recomputed": Milestone("pen", "Tính lại"),
+    "scorecard.reprimand-applied": Milestone("paper", "Phê bình"),
+    "scorecard.reprimand-reversed": Milestone("paper", "Trả lại điểm"),
+    "scorecard.council-score-determined": Milestone("people", "Hội đồng"),
+}
+_ANY_CHANGE, _ANY_GROUND = Milestone("pen", "Đổi điểm"), Milestone("warning", "Căn cứ xét")
+_MEETINGS = {
+    MeetingKind.PREPARATORY: "Họp trừ bị",
+    MeetingKind.YEAREND: "Tổng kết",
+    MeetingKind.COUNCIL: "Hội đồng họp",
+}
+_DETAILS = re.compile(r"(?:, theo |, tính đến |, thay mức |: hiện |; ).*")
+_NUMBERED = re.compile(r".*? số \S+")
+
+
+class TimelineRow(NamedTuple):
+    """An event that is not routine. The first score and every change have the `total` after it."""
+
+    event: EventView
+    mark: Milestone
+    total: Decimal | None = None
+    move: Move | None = None
+
+
+class TimelineMonth(NamedTuple):
+    """A month, or several in a row that had routine only; the latest row first.
+
+    `smaller` are the changes and marked events that are folded, `events` all in recorded order.
+    """
+
+    first: date
+    last: date
+    rows: tuple[TimelineRow, ...]
+    smaller: tuple[TimelineRow, ...]
+    events: tuple[HistoryEntry, ...]
+
+    @property
+    def routine(self) -> int:
+        """Return how many of its events have no row."""
+        listed = {row.event.position for row in (*self.rows, *self.smaller)}
+        return sum(event.position not in listed for event in self.events)
+
+
+class TimelineDay(NamedTuple):
+    """A day of the chart, and the total at its end; None for a day after the one asked for.
+
+    `position` is the last event that set the total, and `delta` the change since the day before it.
+    """
+
+    on: date
+    mark: Milestone
+    total: Decimal | None = None
+    delta: Decimal = Decimal(0)
+    position: int = 0
+
+
+def rows_of(
+    card: Explanation | None, events: Sequence[HistoryEntry], grounds: Container[int], begun: str
+) -> list[TimelineRow]:
+    """Return what is not routine, by day.
+
+    `grounds` are the events that stand against an award; `begun` names the first score.
+    """
+    rows: list[TimelineRow] = []
+    if card and card.way:
+        start = card.way[0]
+        first = next(s for n in card.lines for s in n.steps if s.position == start.position)
+        total = start.total
+        rows.append(TimelineRow(first, Milestone("pen", begun), total))
+        for move in sorted(moves_of(card), key=lambda move: move.event.on):
+            total += move.total.delta
+            mark = _CHANGES.get(_kind(move.event), _ANY_CHANGE)
+            rows.append(TimelineRow(move.event, mark, total, move))
+    scored = {row.event.position for row in rows}
+    for event in events:
+        if event.position in scored or event.voided_by:
+            continue
+        if event.position in grounds:
+            rows.append(TimelineRow(event, (_mark(event) or _ANY_GROUND)._replace(listed=True)))
+        elif marked := _mark(event):
+            rows.append(TimelineRow(event, marked))
+    return sorted(rows, key=lambda row: (row.event.on, row.event.position))
+
+
+def months_of(
+    rows: Sequence[TimelineRow], events: Sequence[HistoryEntry], grounds: Container[int] = ()
+) -> list[TimelineMonth]:
+    """Return the months, the latest first. The largest changes and the gravest events are shown."""
+    listed = [row for row in reversed(rows) if row.mark.listed]
+    changes = [(-abs(row.move.total.delta), n) for n, row in enumerate(listed) if row.move]
+    marks = [
+        (-1 if row.event.position in grounds else _ORDER[_kind(row.event)], n)
+        for n, row in enumerate(listed)
+        if row.total is None
+    ]
+    folded = {n for _, n in sorted(changes)[MOST_CHANGES:]}
+    folded |= {n for _, n in sorted(marks)[MOST_MARKS:]}
+    by_month: defaultdict[date, list[HistoryEntry]] = defaultdict(list)
+    for event in events:
+        by_month[event.on.replace(day=1)].append(event)
+    months: list[TimelineMonth] = []
+    for month in sorted(
+        {*by_month, *(row.event.on.replace(day=1) for row in listed)}, reverse=True
+    ):
+        own = [(n, row) for n, row in enumerate(listed) if row.event.on.replace(day=1) == month]
+        shown = tuple(row for n, row in own if n not in folded)
+        smaller = tuple(row for n, row in own if n in folded)
+        one = TimelineMonth(month, month, shown, smaller, tuple(by_month[month]))
+        if not shown and months and not months[-1].rows:
+            later = months.pop()
+            one = TimelineMonth(
+                month, later.last, (), later.smaller + smaller, one.events + later.events
+            )
+        months.append(one)
+    return months
+
+
+def days_of(
+    rows: Sequence[TimelineRow], later: Iterable[HistoryEntry] = (), keep: Container[date] = ()
+) -> list[TimelineDay]:
+    """Return the days of the chart from the first score on; none before there is one.
+
+    `later` are the events after the day asked for, whose days can be chosen too. Where there are
+    too many days, the quietest go, and the next day shown carries their change.
+    """
+    days: dict[date, TimelineDay] = {}
+    weights: dict[date, tuple[Decimal, int]] = {}
+    begun = next((row.event.on for row in rows if row.total is not None), None)
+    if begun is None:
+        return []
+
+    def note(day: TimelineDay, moved: Decimal, order: int) -> None:
+        weight = (moved, -order)
+        if day.on in weights and weights[day.on] >= weight:
+            day, weight = day._replace(mark=days[day.on].mark), weights[day.on]
+        days[day.on], weights[day.on] = day, weight
+
+    total, position = None, 0
+    for row in rows:
+        moved = Decimal(0)
+        if row.total is not None:
+            total, position = row.total, row.event.position
+            moved = abs(row.move.total.delta) if row.move else Decimal("Infinity")
+        if row.event.on >= begun:
+            day = TimelineDay(row.event.on, row.mark, total, position=position)
+            note(day, moved, _ORDER.get(_kind(row.event), 0))
+    for event in later:
+        moved = abs(event.after - event.before) if event.after and event.before else Decimal(0)
+        mark = _CHANGES.get(_kind(event)) if moved else _mark(event)
+        if mark and not event.voided_by:
+            note(TimelineDay(event.on, mark), moved, _ORDER.get(_kind(event), 0))
+    ends = {begun, rows[-1].event.on, max(days)}
+    ranked = sorted(days, key=lambda on: (on in ends, on in keep, weights[on]), reverse=True)
+    chosen = [days[on] for on in sorted(ranked[:MOST_DAYS])]
+    before = next(row.total for row in rows if row.total is not None)
+    return list(_with_changes(chosen, before))
+
+
+def _with_changes(days: Iterable[TimelineDay], before: Decimal) -> Iterator[TimelineDay]:
+    for day in days:
+        yield day if day.total is None else day._replace(delta=day.total - before)
+        before = before if day.total is None else day.total
+
+
+def gist(sentence: str) -> str:
+    """Return the sentence about an event without its documents and details.
+
+    >>> gist("Quyết định tặng Bằng khen, theo Quyết định số 12; trái quy định")
+    'Quyết định tặng Bằng khen'
+    """
+    return _DETAILS.sub("", sentence)
+
+
+def paper_number(printed: str) -> str:
+    """Return a document's name up to its number.
+
+    >>> paper_number("Quyết định số 30/QĐ ngày 23/12/2024")
+    'Quyết định số 30/QĐ'
+    """
+    return numbered[0].rstrip(",") if (numbered := _NUMBERED.match(printed)) else printed
+
+
+def _kind(event: EventView) -> str:
+    return event.topic.rpartition(".")[0]
+
+
+def _mark(event: EventView) -> Milestone | None:
+    mark = _MILESTONES.get(_kind(event))
+    if mark and _kind(event) == "meeting.held":
+        says = event.says.lower()
+        named = (label for kind, label in _MEETINGS.items() if kind.viet.lower() in says)
+        return mark._replace(label=next(named, mark.label))
+    return mark

@@ -1,0 +1,203 @@
+"""A unit's course (diễn biến của đơn vị): the head, the chart and the months of its pages.
+
+Each answer is cached until something that it rests on is recorded.
+"""
+
+from collections.abc import Callable, Hashable, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import cache
+from typing import NamedTuple, TypeVar
+
+from api.pages.rendering import PageCut
+from api.pages.scoring.dots import thresholds
+from api.pages.scoring.step_chart import Claim, StepChart, step_chart
+from api.pages.scoring.timeline import (
+    TimelineDay,
+    TimelineMonth,
+    TimelineRow,
+    days_of,
+    months_of,
+    rows_of,
+)
+from ledger.aggregates import KINDS
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.journal import Cut
+from ledger.kernel.values import SCALE
+from ledger.ledger import Ledger
+from ledger.questions.awarding.eligibility import Eligibility, VerdictView
+from ledger.questions.inspecting.history import HistoryEntry, history_entries
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.scoring.card_page import CardPage, verdicts_on_card
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.own_card import OwnDisagreement, own_disagreements
+from ledger.questions.scoring.standings import standings
+from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import layer_names
+
+T = TypeVar("T")
+
+_BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
+Drawn = Callable[[str, Callable[[], str]], str]
+
+_MOST_PARTS = 64
+_AGAINST = frozenset({"EXCLUDES", "UNMET", "DEFERS", "LOWERS"})
+
+
+class Rank(NamedTuple):
+    """A unit's rank among the ranked units of its cluster."""
+
+    rank: int
+    of: int
+    shared: bool
+
+
+class UnitCourse(NamedTuple):
+    """A unit's season. `top` is the verdict on the highest award, and `ground` what limits it."""
+
+    months: list[TimelineMonth]
+    days: list[TimelineDay]
+    chart: StepChart | None = None
+    rank: Rank | None = None
+    verdicts: Eligibility | None = None
+    top: VerdictView | None = None
+    ground: TimelineRow | None = None
+    disagreements: tuple[OwnDisagreement, ...] = ()
+
+
+def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
+    """Return an answer about a unit that no other unit's card changes."""
+    rests_on = (*_BUT_CARDS, Scorecard.stream_id(card.season, card.unit))
+    asked = (key, card.season, card.unit, card.valid_on, ledger.today())
+    return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
+
+
+def drawn_once(
+    ledger: Ledger, card: Explanation, reader: Hashable, cut: PageCut, around: object = ()
+) -> Drawn:
+    """Return what a template calls to draw a named part of a unit's page once for like readers.
+
+    Most of such a page is folded, and drawing it takes longer than reading the card. Only parts
+    about the present are kept, until an event that is not a card's, or until the card or what is
+    `around` it reads otherwise: what was removed behind the ledger's back must not be shown.
+    """
+    read = (card.lines, card.way, card.other, around)
+    parts: dict[Hashable, tuple[object, str]] = {}
+    if cut == (None, None):
+        parts = ledger.kept.answer(_BUT_CARDS, "drawn parts", dict, at=card.as_of.position)
+
+    def part(name: str, caller: Callable[[], str]) -> str:
+        key = (name, card.season, card.unit, reader, ledger.today())
+        source, drawn = parts.get(key, (None, ""))
+        if source != read:
+            if len(parts) >= _MOST_PARTS:
+                parts.clear()
+            drawn = caller()
+            parts[key] = read, drawn
+        return drawn
+
+    return part
+
+
+def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:
+    """Return the course of a unit that has no scorecard."""
+    return UnitCourse(months_of(rows_of(None, events, (), ""), events), [])
+
+
+def course_of(
+    ledger: Ledger, whole: CardPage, cut: PageCut, events: tuple[HistoryEntry, ...] | None = None
+) -> UnitCourse:
+    """Return the course of a unit with a card; `events` are its history, where that is at hand."""
+    card, valid_on = whole.explained, cut.valid_on
+    season, unit, at = card.season, card.unit, card.as_of.position
+
+    def until(day: date | None) -> tuple[HistoryEntry, ...]:
+        return kept_for(
+            ledger, card, ("history", day),
+            lambda: history_entries(ledger, season, unit, Cut(at, day), read=whole.history),
+        )  # fmt: skip
+
+    events = until(valid_on) if events is None else events
+    later = [event for event in until(None) if event.on > valid_on] if valid_on else []
+    rules = rules_at_hand(ledger, season, valid_on)
+    verdicts = verdicts_on_card(ledger, card, **cut._asdict())
+    top = highest(ledger, verdicts)
+    found = (*(top.findings if top else ()), *(verdicts.grade_findings if verdicts else ()))
+    grounds = {
+        p for f in found if f.effect in _AGAINST and f.ground != "SCORE" for p in f.positions
+    }
+    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"])
+    against = [row for row in rows if row.total is None and row.event.position in grounds]
+    ground = against[-1] if against else None
+    disagreements: tuple[OwnDisagreement, ...] = ()
+    if any(Dispute.owns(event.stream) for event in events):
+        disagreements = kept_for(
+            ledger, card, "disagreements",
+            lambda: own_disagreements(ledger, season, unit, as_of=at, valid_on=valid_on),
+        )  # fmt: skip
+    day_of = {event.position: event.on for event in events}
+    claims = [
+        Claim(
+            row.raised_on,
+            row.decided_on or (None if row.turn else day_of.get(row.position)),
+            row.in_dispute,
+            _total_when_raised(row.dispute, events, rows),
+        )
+        for row in (one.row for one in disagreements)
+        if row.in_dispute and row.unit == unit
+    ]
+    keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
+    days = days_of(rows, later, keep)
+    out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
+    limits = dict(thresholds(rules, out_of))
+    telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
+    chart = step_chart(days, limits, out_of, claims) if telling else None
+    months = months_of(rows, events, grounds)
+    return UnitCourse(
+        months, days, chart, _rank(ledger, card, cut, rules), verdicts, top, ground, disagreements
+    )
+
+
+def _total_when_raised(
+    dispute: str, events: Sequence[HistoryEntry], rows: Sequence[TimelineRow]
+) -> Decimal | None:
+    """Return the total before a disagreement's first event; it may change later that day."""
+    of_it = (e for e in events if Dispute.owns(e.stream))
+    raised = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
+    if raised is None:
+        return None
+    before = (
+        row for row in rows if (row.event.on, row.event.position) < (raised.on, raised.position)
+    )
+    return next((row.total for row in reversed([*before]) if row.total is not None), None)
+
+
+def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictView | None:
+    """Return the verdict on the highest award that can be requested; None where there is none."""
+    if verdicts is None:
+        return None
+    rules = ledger.regulations.by_id(verdicts.regulation)
+    on = {verdict.requested: verdict for verdict in verdicts.verdicts}
+    return next((on[code] for code in rules.in_order(on) if code not in rules.titles), None)
+
+
+def _rank(ledger: Ledger, card: Explanation, cut: PageCut, rules: Regulation) -> Rank | None:
+    if (cluster := card.cluster) is None:
+        return None
+    season, at = card.season, card.as_of.position
+
+    @cache
+    def ask() -> dict[str, int | None]:
+        rows = standings(ledger, season, cluster, **cut._asdict()).rows
+        return {row.unit: row.rank for row in rows}
+
+    asked = (season, cluster, cut.valid_on)
+    members = ledger.kept.answer(_BUT_CARDS, ("members", *asked), ask, at=at)
+    cards = ["scorecard"]  # a place may depend on earlier years too
+    if not depends_on_cluster(rules):
+        cards = [Scorecard.stream_id(season, unit) for unit in members]
+    ranks = ledger.kept.answer((*_BUT_CARDS, *cards), ("ranks", *asked), ask, at=at)
+    given, own = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
+    return Rank(own, len(given), given.count(own) > 1) if own else None

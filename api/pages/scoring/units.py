@@ -1,0 +1,321 @@
+"""Pages of a unit in a season: its scorecard, its eligibility and its history.
+
+Each calls the same queries as its address under /v1, all for one point in time.
+"""
+
+from collections.abc import Container, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cached_property, lru_cache
+from typing import NamedTuple
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Depends
+from markupsafe import Markup, escape
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, Sees, caller_of, reader
+from api.pages.menu import desk
+from api.pages.rendering import CutAsked, Page, PageCut, address, escaped, render
+from api.pages.scoring.unit_course import (
+    UnitCourse,
+    course_of,
+    course_without_card,
+    drawn_once,
+    highest,
+)
+from ledger.aggregates.scorecard import OPEN_FOR_HEAD, Scorecard
+from ledger.kernel.actors import Role
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code, viet
+from ledger.ledger import Ledger
+from ledger.questions.awarding.eligibility import Eligibility, eligibility
+from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.inspecting.history import History, history
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.scoring.card_page import CardPage, card_page
+from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
+from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_explain, own_lines
+from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints
+from ledger.rulebook.regulation import ScoringSteps
+from ledger.rulebook.steps import layer_names, layers_under
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+Cell = tuple[Decimal | None, int | None, bool]
+"""A line's figure in one layer, the event that gave it, and whether it is another than before."""
+
+
+class LineShown(NamedTuple):
+    """A line of the card as the table draws it.
+
+    `changed`: it has another figure than the unit gave itself, or had one for a time, or is to get
+    one. A line whose scorer confirmed the unit's figure is unchanged.
+    """
+
+    cells: tuple[Cell, ...]
+    changed: bool
+    comment: str
+    surplus: bool = False
+    """Whether a figure is above the line's maximum."""
+
+
+@dataclass(frozen=True)
+class OwnDesk:
+    """The desk of somebody who works for the unit shown, and what they can answer on its card."""
+
+    role: PresentRole
+    card: Scorecard
+    disagreements: Sequence[DisputeRow]
+
+    @cached_property
+    def lines(self) -> Mapping[str, OwnLine]:
+        """The lines that have points, by criterion."""
+        lines = own_lines(self.card, self.disagreements, {})
+        return {line.criterion: line for line in lines if line.now is not None}
+
+    @property
+    def asked(self) -> Sequence[AskedToExplain]:
+        """The explanations that the unit owes."""
+        return asked_to_explain(self.card)
+
+    def form(self, act: str, **given: object) -> str:
+        """Return the address of an act's form, with what is known filled in."""
+        known = {"season": self.card.code(1)} | {n: value for n, value in given.items() if value}
+        return f"{address(desk(self.role))}/acts/{act}?{urlencode(known)}"
+
+    @cached_property
+    def disagreeing(self) -> str:
+        """The form of a disagreement about the unit's points."""
+        return self.form(
+            "dispute.raise", cluster=self.role.cluster, unit=self.role.body, kind="SCORE"
+        )
+
+    @cached_property
+    def explaining(self) -> str:
+        """The form of an explanation."""
+        return self.form("scorecard.explain", unit=self.role.body)
+
+    def answers(self, criterion: str, position: int | None = None) -> Markup:
+        """Return the links by which the unit answers a line; with an event, if that set it last.
+
+        A disagreement on a changed line claims the unit's own points.
+        """
+        line = self.lines.get(criterion)
+        if line is None or position not in {None, line.changed and line.changed.position}:
+            return Markup()
+        links, about = [], f"&criterion={address(criterion)}"
+        if line.dispute:
+            links.append('<a href="#disagreements">Đã nêu ý kiến</a>')
+        elif self.role.cluster:
+            claims = line.own is not None and line.own != line.now
+            claim = f"&{urlencode({'claimed': viet(line.own)})}" if claims else ""
+            links.append(_answer(self.disagreeing + about + claim, "Nêu ý kiến khác", criterion))
+        if self.card.stage in OPEN_FOR_HEAD:
+            links.append(_answer(self.explaining + about, "Giải trình", criterion))
+        return Markup(f'<span class="own-acts">{" ".join(links)}</span>')  # noqa: S704 — escaped
+
+
+def _answer(path: str, says: str, criterion: str) -> str:
+    label = f"{says} về {escaped(criterion)}"
+    return f'<a class="to" href="{escape(path)}" aria-label="{label}">{says}</a>'
+
+
+@router.get("/seasons/{season}/units/{unit}/scorecard")
+def scorecard_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
+) -> Response:
+    """Return a unit's card with the course of its total, the way of each line, and its verdicts."""
+    whole = card_page(ledger, season, unit, **cut._asdict())
+    explained, names = whole.explained, whole.names
+    totals = _by_layer(explained.totals)
+    scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
+    layers = _layers(explained, scoring)
+    drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
+    page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
+    given = {at for line in drawn.values() for _, at, _ in line.cells if at}
+    course = course_of(ledger, whole, cut)
+    around = (course._replace(rank=None), whole.papers, whole.charged)
+    own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
+    return render(
+        request,
+        "scorecard.html",
+        page,
+        answer=explained,
+        explained=explained,
+        names=names,
+        totals=totals,
+        layers=layers,
+        whole=next((layer for layer in reversed(totals) if totals[layer] is not None), None),
+        sums=_by_layer(explained.sums) if explained.sums else None,
+        uncut=_by_layer(explained.uncut) if explained.uncut else None,
+        drawn=drawn,
+        events={position: escape(page.link(f"/events/{position}")) for position in given},
+        line_begun=line_begun,
+        changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
+        common=named_for_most(explained.lines),
+        course=course,
+        own=own,
+        once=drawn_once(ledger, explained, (own is not None, _roles(request, ledger)), cut, around),
+        voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
+        papers=whole.papers,
+        charged=whole.charged,
+        disagreements=whole.disagreements,
+        awards=whole.awards,
+    )
+
+
+@router.get("/seasons/{season}/units/{unit}/eligibility")
+def eligibility_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
+) -> Response:
+    """Return what a unit can be proposed for, and why."""
+    answer = eligibility(ledger, season, unit, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
+    return render(
+        request, "eligibility.html", page, answer=answer, names=names, top=highest(ledger, answer)
+    )
+
+
+@router.get("/seasons/{season}/units/{unit}/history")
+def history_page(
+    request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked, to: Sees
+) -> Response:
+    """Return everything recorded of a unit in a season."""
+    try:
+        whole = card_page(ledger, season, unit, **cut._asdict())
+    except Unknown:
+        whole = None
+    as_of = whole.explained.as_of.position if whole else cut.as_of
+    answer = history(ledger, season, unit, as_of=as_of, valid_on=cut.valid_on, to=to)
+    names = whole.names if whole else names_in_season(ledger, season, **cut._asdict())
+    page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
+    events = answer.entries
+    course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
+    around = course._replace(rank=None)
+    once = (
+        drawn_once(ledger, whole.explained, (to, _roles(request, ledger)), cut, around)
+        if whole
+        else None
+    )
+    return render(
+        request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
+        whole=whole, course=course, once=once or (lambda _, caller: caller()),
+    )  # fmt: skip
+
+
+def _own_desk(
+    request: Request, ledger: Ledger, whole: CardPage, course: UnitCourse
+) -> OwnDesk | None:
+    """Return what the reader can do for the unit; None unless they work for it."""
+    season, unit = whole.explained.season, whole.explained.unit
+    caller = getattr(request.state, "caller", None)
+    roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
+    role = next((r for r in roles if r.role is Role.MEMBER and r.body == unit), None)
+    if role is None:
+        return None
+    card = Scorecard.folded(Scorecard.stream_id(season, unit), whole.history)
+    return OwnDesk(role, card, [one.row for one in course.disagreements])
+
+
+def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
+    """Return the layers that a card's page shows: the regulation's, and any that has been used."""
+    exist = layers_under(scoring, reviewed=card.layer == "REVIEW")
+    if len(exist) == len(LAYER_FIELDS):
+        return exist
+    used = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
+    return {code: name for code, name in layer_names(scoring).items() if code in {*exist, *used}}
+
+
+def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
+    """Return a line with each layer's figure, the event that gave it, and the last reason."""
+    cells: list[Cell] = []
+    giver: int | None = None
+    before: Decimal | None = None
+    last = {step.layer: step.position for step in line.steps if step.voided_by is None}
+    for layer, name in LAYER_FIELDS.items():
+        points: Decimal | None = getattr(line, name)
+        given = last.get(layer)
+        giver = given or giver
+        moved = given is not None and layer != "SELF" and points != before
+        if layer in layers:
+            cells.append((points, giver if points is not None else None, moved))
+        before = points
+    surplus = any(p and line.max is not None and p > line.max for p, _, _ in cells)
+    later = [step for step in line.steps if step.layer != "SELF"]
+    if not later:
+        return LineShown(tuple(cells), line.due is not None, "", surplus)
+    valid = [step for step in later if step.voided_by is None]
+    reasons = [step.reason for step in valid if step.reason]
+    voided = "Ghi nhầm, đã vô hiệu." if not valid else ""
+    changed = line.due is not None or any(step.before != step.after for step in later)
+    return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided, surplus)
+
+
+def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup]) -> Markup:
+    """Return a line's table row up to its last figure, each figure with the link to its event.
+
+    A card has hundreds of cells, which a template draws slowly.
+    """
+    parts: list[str] = [_row_head(line.criterion, line.name, viet(line.max), drawn.changed)]
+    for points, position, moved in drawn.cells:
+        if points is None and not moved:
+            parts.append(_NO_FIGURE)
+            continue
+        text = viet(points)
+        if position:
+            text = f'<a class="event" href="{links[position]}">{text}</a>'
+        parts.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
+    return Markup("\n".join(parts))  # noqa: S704 — numbers, and texts that are escaped
+
+
+@lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
+def _row_head(criterion: str, name: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
+    marked = Markup(' class="changed"') if changed else ""
+    return _ROW_HEAD.format(criterion, marked, f"{criterion}. {name}" if name else criterion, most)
+
+
+_NO_FIGURE = f'<td class="figure">{viet(None)}</td>'
+_ROW_HEAD = Markup('<tr id="{}"{}>\n<th scope="row">{}</th>\n<td class="figure">{}</td>')
+
+
+def void_reasons(happened: History) -> Mapping[int, str | None]:
+    """Return why facts were declared entered in error, by the declaration's position."""
+    return {e.position: e.reason for e in happened.entries if e.topic == EnteredInError.topic}
+
+
+def _by_layer(points: LayerPoints) -> dict[str, Decimal | None]:
+    return {layer: getattr(points, name) for layer, name in LAYER_FIELDS.items()}
+
+
+def _page_of(
+    what: str,
+    answer: Explanation | Eligibility | History,
+    names: Mapping[str, str],
+    cut: PageCut,
+    leaf: str,
+    *,
+    card: bool = True,
+) -> Page:
+    season, unit = answer.season, answer.unit
+    name = names.get(unit, unit)
+    at = f"/seasons/{season}/units/{unit}"
+    cluster = getattr(answer, "cluster", None)
+    trail = [(f"{name}, năm {season}", f"{at}/scorecard" if card else f"/bodies/{unit}")]
+    if cluster:
+        above = (names.get(cluster, cluster), f"/seasons/{season}/clusters/{cluster}/standings")
+        trail.insert(0, above)
+    if leaf != "scorecard":
+        trail.append((what, f"{at}/{leaf}"))
+    return Page(f"{what}: {name}, năm {season}", *cut, trail=tuple(trail))
+
+
+def _roles(request: Request, ledger: Ledger) -> tuple[PresentRole, ...]:
+    """Return the reader's roles, on which it depends what a page offers to correct."""
+    return at_work(ledger, caller_of(request).person, ledger.today()).roles

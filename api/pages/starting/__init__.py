@@ -1,0 +1,1 @@
+"""Pages on where to begin: the start page, the guide and the tours."""

@@ -1,0 +1,222 @@
+"""What somebody needs first on the start page, for each role: what waits for it, and its pages."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from datetime import date
+from typing import NamedTuple
+from urllib.parse import urlencode
+
+from api.pages.hat import Hat
+from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
+from api.pages.rendering import address
+from api.pages.starting.guide import TITLE as GUIDE
+from api.pages.starting.guide import guide_for
+from api.pages.starting.tasks import FIRST, Task, of_duties, of_turns
+from api.pages.working_year.narrowing import WAITING
+from ledger.acts.act import ACTIONS
+from ledger.acts.scope import Scope
+from ledger.acts.steps import rights_among, scopes_of
+from ledger.aggregates.scorecard import Scorecard
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.office.case_files.cases import INSPECTING
+from ledger.projections.eligibility import known_now
+from ledger.questions.organising.coming_season import awaits_next
+from ledger.questions.organising.present_roles import AtWork, PresentRole, at_work, seasons_of
+from ledger.questions.working_year.board import SOON, act_for, board
+from ledger.questions.working_year.calendar import DutyView, duties_of_cluster
+from ledger.questions.working_year.turns import Turn, turns
+
+SHOWN = FIRST
+"""How many tasks the start page shows before the rest is folded."""
+
+_OPEN_NEXT = "season.open-next"
+_ON_DISAGREEMENTS = frozenset({Role.COUNCIL, Role.STANDING_BODY, Role.INSPECTOR})
+_ON_TIME = frozenset({Role.STANDING_BODY, Role.INSPECTOR, Role.DISTRICT})
+"""Who looks after disagreements, and after what is late, beyond one cluster."""
+
+
+class DutyOfUnits(NamedTuple):
+    """A duty that a role has to carry out for each of these units; none if it is for no unit."""
+
+    duty: DutyView
+    units: tuple[str, ...]
+
+
+class RoleOverview(NamedTuple):
+    """A role of somebody, its duties that are near, how many more it has, and its pages."""
+
+    role: PresentRole
+    turns: Sequence[tuple[Turn, str]]
+    """What waits for the role without a day by which it is due, each with its address."""
+    duties: Sequence[DutyOfUnits]
+    more: int
+    links: Sequence[MenuLink]
+    calendar: str
+    """The address of the calendar of a unit's cluster; empty for others."""
+    forms: Mapping[str, str]
+    """The addresses of the forms that meet the duties, by duty."""
+    season: str | None = None
+    """The season that all of this is about."""
+    rooms: Sequence[tuple[str, str]] = ()
+    """The pages on which the role does most of its work: name and address."""
+    tasks: Sequence[Task] = ()
+    """All that waits for the role."""
+
+
+def places(
+    ledger: Ledger, at: AtWork, person: str, only: Collection[str] | None = None
+) -> tuple[RoleOverview, ...]:
+    """Return what each role of a person needs first in each of its seasons, the running first.
+
+    `only` names the seasons to look at.
+    """
+    seasons = dict.fromkeys([at.season, *(s for role in at.roles for s in role.seasons)])
+    working = [
+        (role, season)
+        for season in seasons
+        if only is None or season in only
+        for role in at_work(ledger, person, ledger.today(), season).roles
+        if season in role.seasons
+    ]
+    idle = [(role, None) for role in at.roles if not role.seasons]
+    known: dict[tuple[str | None, str | None], Sequence[DutyView]] = {}
+    found = []
+    for role, season in (*working, *idle):
+        if role.cluster and season and (season, role.cluster) not in known:
+            known[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
+        mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
+        calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
+        links = _links(ledger, role, season, board_of(role, at.roles, season))
+        near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
+        by = Actor(person=person, body=role.body, role=role.role)
+        scopes = scopes_of(ledger, by, [season] if season else ())
+        forms = {d.duty: form for d, _ in near if (form := _form(role, scopes, d))}
+        waiting = _turns(ledger, season, person, role)
+        place = RoleOverview(
+            role, waiting, near, len(mine) - len(near), links, calendar, forms, season
+        )
+        if role.role not in READERS:
+            seasons_worked = seasons_of(at.roles, role.body, role.role)
+            hat = Hat(by, role.title, seasons_worked, scopes=scopes).about(season)
+            rooms = (*hat.rooms, ("Việc khác", hat.acts))
+            place = place._replace(rooms=rooms, tasks=_tasks(ledger, place, hat))
+        found.append(place)
+    return tuple(found)
+
+
+def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
+    """Return what waits for a role; for a unit only its own cluster's calendar was read."""
+    season, cluster = place.season, place.role.cluster
+    if season is None:
+        return []
+    tasks = of_turns(place.turns, season)
+    if not cluster and place.role.role is not Role.ADMIN:
+        tasks += of_duties(hat, season, board(ledger, season, hat.actor).own)
+    return tasks + [
+        Task(
+            duty.name, place.forms.get(duty.duty), season, cluster, units, act_for(duty.duty),
+            duty.due, duty.days if duty.state == "MISSING" else 0, clause=duty.clause,
+        )
+        for duty, units in place.duties
+    ]  # fmt: skip
+
+
+def address_of(turn: Turn, season: str, at: str) -> str:
+    """Return the address at which something that waits for a role is done, from its desk."""
+    if turn.reviews:
+        return address(f"/seasons/{season}/awards")
+    if turn.own_card:
+        return address(f"{at}/seasons/{season}/own-card")
+    if turn.act is None:
+        return address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")
+    asked = {"season": season, "cluster": turn.cluster, **turn.asked}
+    known = urlencode({name: value for name, value in asked.items() if value})
+    return f"{address(f'{at}/acts/{turn.act}')}?{known}"
+
+
+def _turns(
+    ledger: Ledger, season: str | None, person: str, role: PresentRole
+) -> list[tuple[Turn, str]]:
+    """Return what waits for a role in a season, each with its address."""
+    if season is None or role.role in READERS:
+        return []
+    by = Actor(person=person, body=role.body, role=role.role)
+    key = ("turns", season, by, ledger.today())
+    waiting = ledger.kept.until_any_event(key, lambda: turns(ledger, season, by))
+    return [(turn, address_of(turn, season, desk(role))) for turn in waiting]
+
+
+def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:
+    """Return the duties, the earliest due first, with those that only differ by unit as one."""
+    found: dict[tuple[str, date, str], list[DutyView]] = {}
+    for duty in duties:
+        found.setdefault((duty.name, duty.due or date.max, duty.state), []).append(duty)
+    alike = sorted(found.items(), key=lambda one: one[0][1])
+    return [DutyOfUnits(same[0], tuple(d.unit for d in same if d.unit)) for _, same in alike]
+
+
+def waits_for(duty: DutyView, role: PresentRole) -> bool:
+    """Return whether it is a role's turn to carry out a duty."""
+    owed = duty.owed_by
+    if role.role is Role.DEPUTY and owed.role == Role.HEAD:  # who shares what the head owes
+        return duty.state in WAITING
+    return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
+
+
+def _form(role: PresentRole, scopes: Sequence[Scope], duty: DutyView) -> str:
+    """Return the address of the form that meets a duty; empty if the role has no such act."""
+    act = act_for(duty.duty)
+    if act is None or not any(right.role is role.role for right in rights_among(scopes, act)):
+        return ""
+    known = urlencode({"season": scopes[0].season, "cluster": role.cluster})
+    return f"{address(f'{desk(role)}/acts/{act}')}?{known}"
+
+
+def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:
+    """Return where a role opens the season after one; None if it may not, or is not to now."""
+    if role.role is not Role.STANDING_BODY or season not in role.seasons:
+        return None
+    path = desk(role) + NEXT_SEASON.format(season=season)
+    return MenuLink(ACTIONS[_OPEN_NEXT].says, path) if awaits_next(ledger, season) else None
+
+
+def _links(ledger: Ledger, role: PresentRole, season: str | None, work: str) -> list[MenuLink]:
+    """Return the pages of a role: its desk, then what it reads most."""
+    pages = [] if role.role in READERS else [("Việc cần làm", work)]
+    if role.role in INSPECTING:
+        pages.append(CASES)
+    if season:
+        pages += _of_unit(ledger, season, role) if role.role is Role.MEMBER else ()
+        pages += _pages(role, f"/seasons/{season}")
+    if role.role in {Role.STANDING_BODY, Role.ADMIN}:
+        pages.append(("Quy định", "/regulations"))
+    pages.append((GUIDE, guide_for(role.role)))
+    onward = next_season_link(ledger, role, season) if season else None
+    return [*(MenuLink(name, path) for name, path in pages), *([onward] if onward else ())]
+
+
+def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[str, str]]:
+    """Yield the pages of a unit, as far as the season has something to show on them."""
+    unit = role.body
+    card = Scorecard.stream_id(season, unit)
+    has_card = card in ledger.journal.streams(card)
+    if has_card:
+        yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
+    with ledger.glancing() as connection:
+        is_known = has_card or unit in known_now(connection, season, [unit]).known
+    if is_known:
+        yield "Điều kiện xét khen thưởng", f"/seasons/{season}/units/{unit}/eligibility"
+
+
+def _pages(role: PresentRole, season: str) -> Iterable[tuple[str, str]]:
+    of_cluster = f"{season}/clusters/{role.cluster}"
+    if role.cluster:
+        yield "Bảng điểm của cụm, khối", f"{of_cluster}/standings"
+        yield "Lịch của cụm, khối", f"{of_cluster}/calendar"
+        return
+    yield "Các cụm, khối", season
+    if role.role in _ON_DISAGREEMENTS:
+        yield "Ý kiến khác nhau", f"{season}/disputes"
+    if role.role in _ON_TIME:
+        yield "Việc muộn, việc còn thiếu", f"{season}/duties"
+    yield "Khen thưởng", f"{season}/awards"

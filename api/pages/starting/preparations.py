@@ -1,0 +1,116 @@
+"""The checklist on the start page (việc chuẩn bị): each line with the place where it is done."""
+
+from collections.abc import Mapping, Sequence
+from datetime import date, timedelta
+from typing import NamedTuple
+from urllib.parse import urlencode
+
+from api.pages.menu import desk
+from api.pages.rendering import address
+from ledger.acts.steps import rights_among, scopes_of
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.operations.first_start.checklist import Checklist, Preparation, checklist
+from ledger.questions.organising.accounts import started_by_page
+from ledger.questions.organising.present_roles import PresentRole
+
+_NAMES: Mapping[Preparation, str] = {
+    "rules": "Ghi quy chế",
+    "season": "Mở năm thi đua",
+    "units": "Nạp danh sách đơn vị",
+    "criteria": "Nạp bảng tiêu chí",
+    "people": "Mời người của các đơn vị",
+    "letterhead": "Ghi thể thức văn bản",
+    "backup": "Sao lưu",
+}
+
+
+class ChecklistLine(NamedTuple):
+    """A preparation, what is missing of it, and where this reader does it, if anywhere yet."""
+
+    code: Preparation
+    name: str
+    missing: str
+    path: str | None
+
+
+def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[ChecklistLine]:
+    """Return the checklist for those who prepare an office's ledger; nothing once all is done."""
+    own = {role.role: role for role in roles}
+    admin, standing = own.get(Role.ADMIN), own.get(Role.STANDING_BODY)
+    if not (admin or standing) or not started_by_page(ledger):
+        return []
+    answer = checklist(ledger)
+    if not any(answer.missing.values()):
+        return []
+    paths: dict[Preparation, str] = {}
+    if admin:
+        paths = {"rules": _at(admin, "/regulations"), "people": _at(admin, "/people")}
+        paths["backup"] = _at(admin, "/backup")
+    if standing:
+        paths |= _of_standing_body(ledger, person, standing, answer)
+    for head in roles:
+        if head.role is Role.HEAD and answer.season and head.cluster in answer.without_criteria:
+            where = {"season": answer.season.season, "cluster": head.cluster}
+            paths["criteria"] = _at(head, "/loads/criteria.issue", **where)
+    lines = []
+    for code, missing in answer.missing.items():
+        leads_on = not missing or code in paths
+        says = missing if leads_on else f"{missing} {_whose(code, answer, standing)}"
+        lines.append(ChecklistLine(code, _NAMES[code], says, paths.get(code)))
+    return lines
+
+
+def _of_standing_body(
+    ledger: Ledger, person: str, role: PresentRole, answer: Checklist
+) -> dict[Preparation, str]:
+    """Return the places of the preparations that the standing body can do now."""
+    paths: dict[Preparation, str] = {
+        "rules": _at(role, "/regulations"),
+        "letterhead": _at(role, f"/letterheads/{answer.council.code(1)}"),
+    }
+    if answer.season is None:
+        year = _first_year(answer.council.from_day or ledger.today())
+        paths["season"] = _at(role, "/acts/season.open", regulation=answer.regulation, **year)
+        return paths
+    season = answer.season.season
+    adopting = {"season": season, "regulation": answer.regulation}
+    paths["season"] = _at(role, "/acts/season.adopt-regulation", **adopting)
+    paths["units"] = _at(role, "/unit-list", season=season)
+    scopes = scopes_of(ledger, Actor(person=person, body=role.body, role=role.role), [season])
+    issues = any(right.role is role.role for right in rights_among(scopes, "criteria.issue"))
+    if issues and answer.without_criteria:
+        cluster = answer.without_criteria[0]
+        paths["criteria"] = _at(role, "/loads/criteria.issue", season=season, cluster=cluster)
+    return paths
+
+
+def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -> str:
+    """Return why a reader cannot do a preparation now."""
+    if code in {"people", "backup"}:
+        return "Việc của người quản trị."
+    if standing is None:
+        return "Việc của Thường trực Hội đồng: hãy mời một người giữ vai trò đó."
+    if answer.season is None:
+        return "Làm sau khi mở năm thi đua."
+    if answer.missing["units"]:
+        return "Làm sau khi có danh sách đơn vị."
+    return "Theo quy chế, người của đơn vị cụm trưởng, khối trưởng ban hành."
+
+
+def _first_year(first: date) -> dict[str, str]:
+    """Return the fields of the season that begins on a day; not on New Year, it is a school's."""
+    last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
+    one_year = first.year == last.year
+    return {
+        "name": f"Năm {first.year}" if one_year else f"Năm học {first.year}-{last.year}",
+        "kind": "CALENDAR" if one_year else "SCHOOL",
+        "starts_on": viet_day(first),
+        "ends_on": viet_day(last),
+    }
+
+
+def _at(role: PresentRole, path: str, **given: str | None) -> str:
+    query = urlencode({name: value for name, value in given.items() if value})
+    return address(f"{desk(role)}{path}") + (f"?{query}" if query else "")

@@ -1,0 +1,100 @@
+"""The demo's first page: one card as an example, and a door with a small chart for each tour."""
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from itertools import pairwise
+from typing import NamedTuple
+
+from api.pages.starting.tours import RESTS_ON, TOURS, Cast, Tour, cast_for, steps_of
+from ledger.ledger import Ledger
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.organising.directory import SeasonListed, directory, people
+from ledger.questions.scoring.explanation import Explanation, FigureStep, explanation
+from ledger.questions.scoring.own_card import own_disagreements
+
+_TOP, _DEPTH = 26, 30
+"""Pixels: where the highest total is drawn, and how far below it the lowest."""
+
+
+class Level(NamedTuple):
+    """A total in a small step chart: from and to in per cent, its height in pixels."""
+
+    total: Decimal
+    begin: int
+    end: int
+    y: int
+
+
+class Door(NamedTuple):
+    """A tour as the first page offers it; `figures` are what its chart shows."""
+
+    name: str
+    tour: Tour
+    person: str
+    path: str
+    cast: Cast
+    figures: Sequence[Decimal]
+
+    @property
+    def levels(self) -> list[Level]:
+        """Return the figures as the steps of a chart."""
+        high, count = max(self.figures), len(self.figures)
+        span = high - min(self.figures) or 1
+        edges = pairwise(1 + 98 * n // count for n in range(count + 1))
+        return [
+            Level(total, begin, end, _TOP + round((high - total) / span * _DEPTH))
+            for total, (begin, end) in zip(self.figures, edges, strict=True)
+        ]
+
+
+class Showcase(NamedTuple):
+    """The first season, a card of it with the events that moved its total, and the doors."""
+
+    season: SeasonListed
+    card: Explanation
+    events: dict[int, tuple[str, FigureStep]]
+    """By position: the name of the criterion, and what happened to it."""
+    doors: Sequence[Door]
+
+
+def showcase(ledger: Ledger) -> Showcase | None:
+    """Return what the first page shows; None while the council has decided on no card."""
+    return ledger.kept.answer(RESTS_ON, ("showcase", ledger.today()), lambda: _showcase(ledger))
+
+
+def _showcase(ledger: Ledger) -> Showcase | None:
+    for season in directory(ledger).seasons[-1:]:
+        for row in sorted(disputes(ledger, season.season).disputes, key=lambda row: row.raised_on):
+            if row.unit and row.decided is not None:
+                card = explanation(ledger, season.season, row.unit)
+                events = {s.position: (line.name, s) for line in card.lines for s in line.steps}
+                return Showcase(season, card, events, tuple(_doors(ledger)))
+    return None
+
+
+def _doors(ledger: Ledger) -> Iterator[Door]:
+    """Yield the tours that have something to show; a unit's is of one that has disagreed least."""
+    listed = people(ledger)
+    for name, tour in TOURS.items():
+        holders = (one.person for one in listed if any(r.role is tour.role for r in one.roles))
+        casts = [(person, cast) for person in holders if (cast := cast_for(ledger, name, person))]
+        if casts:
+            person, cast = min(casts, key=lambda one: _disagreed(ledger, one[1]))
+            path = steps_of(name, cast)[0].path
+            yield Door(name, tour, person, path, cast, _figures(ledger, cast))
+
+
+def _disagreed(ledger: Ledger, cast: Cast) -> int:
+    return len(own_disagreements(ledger, cast["season"], cast["unit"])) if "unit" in cast else 0
+
+
+def _figures(ledger: Ledger, cast: Cast) -> list[Decimal]:
+    """Return both sides' points, a move and the threshold that it crossed, or a card's totals."""
+    season = cast["season"]
+    if "dispute" in cast:
+        (row,) = disputes(ledger, season, code=cast["dispute"]).disputes
+        return sorted(points for points in (row.figure, row.claimed) if points is not None)
+    if "event" in cast:
+        return [Decimal(cast[part]) for part in ("before", "after", "mark") if part in cast]
+    first, *moves = explanation(ledger, season, cast["unit"]).way
+    return [first.total, *(move.total for move in moves if move.delta)]

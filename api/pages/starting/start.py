@@ -1,0 +1,255 @@
+"""The start page: what waits for a person in each role, the clusters, and how to sign in.
+
+In the demo a visitor chooses a person here and gets a session. Elsewhere people sign in with the
+office's own service, and this page says so or names the missing setting.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Form
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, ledger_of, reader
+from api.bodies import Route
+from api.pages.rendering import Page, address, render
+from api.pages.scrutiny.overview import kept_signals, signals_said, still_open
+from api.pages.starting.places import places
+from api.pages.starting.preparations import preparations
+from api.pages.starting.showcase import showcase
+from api.pages.starting.tasks import agenda, of_inquiries
+from api.pages.starting.tours import COOKIE, TOURS
+from api.problems import NotServed
+from api.sign_in import entrance
+from api.sign_in.identity import Caller, Identity
+from ledger.acts.act import ACTIONS
+from ledger.acts.scope import Scope
+from ledger.acts.steps import rights_in
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.office.case_files.cases import INSPECTING
+from ledger.office.case_files.reading import concluded_signals
+from ledger.office.desk import shared
+from ledger.operations.backup.last_backup import last_backup
+from ledger.operations.first_start.address import is_awaited
+from ledger.questions.organising.accounts import ever_linked
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import (
+    Directory,
+    PersonListed,
+    RoleListed,
+    directory,
+    names_now,
+    people,
+)
+from ledger.questions.organising.present_roles import NOWHERE, PresentRole, at_work, bygone_seasons
+from ledger.questions.scoring.own_card import own_disagreements
+from ledger.rulebook.regulation import Regulation
+
+router = APIRouter(include_in_schema=False, route_class=Route)
+
+
+class Seat(NamedTuple):
+    """A demo person in one role: what to put on the button, and what the role may do."""
+
+    person: str
+    role: Role
+    body: str
+    leads: str
+    """Which cluster the unit leads, and as what; empty when it leads none."""
+
+
+class SeatGroup(NamedTuple):
+    """Seats under one heading: those of the offices, then those of each cluster."""
+
+    title: str
+    seats: tuple[Seat, ...]
+
+
+class WaitingForm(NamedTuple):
+    """A form that somebody has begun: the act, its address, and when it was last changed."""
+
+    name: str
+    path: str
+    changed: datetime
+    presented: datetime | None = None
+    """When a colleague presented it to this person, to be checked and sent."""
+
+
+@router.get("/")
+def start(request: Request, ledger: Asked) -> Response:
+    """Return the start page; it lists seasons only to people who may read, and in the demo."""
+    identity = _identity(request)
+    closed = identity.no_choice(request, ledger)
+    demo = not closed
+    caller: Caller | None = getattr(request.state, "caller", None)
+    at = at_work(ledger, caller.person, ledger.today()) if caller else NOWHERE
+    known = directory(ledger) if at.roles or demo else None
+    listed = people(ledger) if demo else ()
+    names = names_now(ledger) if known else {}
+    fictional = demo and identity.choosing.demo_only(ledger)
+    seats = groups(listed, known, names) if demo and known else ()
+    if fictional and not caller and (shown := showcase(ledger)):
+        page = Page("Trang đầu")
+        return render(
+            request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
+        )
+    everywhere = places(ledger, at, caller.person) if caller else ()
+    bygone = bygone_seasons(ledger, ledger.today())
+    own = [place for place in everywhere if place.season not in bygone] or everywhere
+    tasks = [task for place in everywhere for task in place.tasks]
+    for unit in dict.fromkeys(role.body for role in at.roles if role.role is Role.MEMBER):
+        tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
+    waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
+    inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
+    signals = kept_signals(ledger, inspected).signals if inspected else ()
+    concluded = (
+        concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
+    )
+    presented = sum(form.presented is not None for form in waiting)
+    return render(
+        request,
+        "start.html",
+        Page("Trang đầu"),
+        answer=known,
+        names=names,
+        demo=demo,
+        fictional=fictional,
+        closed="" if identity.demo is None or ever_linked(ledger) else closed,
+        reads=bool(at.roles),
+        unknown=getattr(request.state, "unknown", ""),
+        groups=seats,
+        backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
+        preparations=preparations(ledger, caller.person, at.roles) if caller else (),
+        unfounded=caller is None and is_awaited(ledger, identity.data),
+        places=own,
+        inspected=inspected,
+        signals=signals,
+        open_signals=still_open(signals, concluded),
+        concluded=concluded,
+        signals_said=signals_said(signals, concluded),
+        agenda=agenda(tasks, ledger.today(), presented, bygone),
+        waiting=waiting,
+        disagreements=[
+            (place.season, place.role.body, one)
+            for place in own
+            if place.season and place.role.role is Role.MEMBER
+            for one in own_disagreements(ledger, place.season, place.role.body)
+        ],
+    )
+
+
+@router.get("/who-may", dependencies=[Depends(reader)])
+def who_may(request: Request) -> Response:
+    """Return the page that says which acts each role may record."""
+    title = "Ai được làm việc gì"
+    page, rules = Page(title, trail=((title, "/who-may"),)), rules_at_hand(ledger_of(request))
+    return render(request, "who_may.html", page, duties=duties(rules))
+
+
+@router.post("/")
+def enter(
+    request: Request,
+    ledger: Asked,
+    person: Annotated[str, Form(max_length=64)] = "",
+    leave: Annotated[str, Form(max_length=1)] = "",
+    to: Annotated[str, Form(max_length=8000)] = "/",
+    tour: Annotated[str, Form(max_length=16)] = "",
+) -> Response:
+    """Begin a session as a demo person, or end the present one; the guard checks the origin.
+
+    A tour begins with the session, and ends with it or when it is named without a person.
+    """
+    if leave:
+        answer = entrance.leave(request)
+    elif tour and not person:
+        answer = RedirectResponse(entrance.own_path(to), 303)
+    else:
+        answer = _chosen(request, ledger, person, to)
+    if person and not leave and tour in TOURS:
+        answer.set_cookie(COOKIE, tour, httponly=True, samesite="lax")
+    elif COOKIE in request.cookies:
+        answer.delete_cookie(COOKIE, httponly=True, samesite="lax")
+    return answer
+
+
+def _chosen(request: Request, ledger: Ledger, person: str, to: str) -> Response:
+    """Begin the session of a person who was chosen without credentials."""
+    if closed := _identity(request).no_choice(request, ledger):
+        raise NotServed(403, closed)
+    if person not in {p.person for p in people(ledger)}:
+        raise NotServed(422, "không có người này trong sổ cái; hãy chọn một người trong danh sách")
+    return entrance.enter(request, person, to, chosen=True)
+
+
+def _waiting(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[WaitingForm]:
+    """Return the forms that are begun and not recorded: a person's own, and those they share."""
+    hats = [Actor(person=person, body=role.body, role=role.role) for role in roles]
+    found = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
+    marks = shared.presented(ledger, [form for _, form in found.values()])
+    several = len({season for role in roles for season in role.seasons}) > 1
+    ready = {form: mark.at for form, mark in marks.items() if mark.person != person}
+    return [
+        WaitingForm(
+            ACTIONS[form.act].says
+            + (f", năm {form.place['season']}" if several and "season" in form.place else ""),
+            address(f"/desk/{hat.body}:{hat.role.value}/forms/{form.id}") + "?edit",
+            form.changed,
+            ready.get(form.id),
+        )
+        for hat, form in sorted(found.values(), key=lambda one: one[1].changed, reverse=True)
+        if form.act in ACTIONS
+    ]
+
+
+def groups(
+    listed: Iterable[PersonListed], known: Directory, names: Mapping[str, str]
+) -> tuple[SeatGroup, ...]:
+    """Return all persons who can be chosen: offices first, then the members of each cluster."""
+    leads = {
+        (code, title): f"{noun} {title} {cluster.name}"
+        for season in known.seasons
+        for cluster in season.clusters
+        for noun in ["khối" if cluster.kind == "KHOI" else "cụm"]
+        for code, title in ((cluster.head, "trưởng"), (cluster.deputy, "phó"))
+        if code
+    }
+    offices: list[Seat] = []
+    members: list[Seat] = []
+    for person in listed:
+        for role in _standing(person.roles):
+            member = role.role is Role.MEMBER
+            title = ", ".join(
+                text for (code, _), text in leads.items() if member and code == role.body
+            )
+            seat = Seat(person.person, role.role, names.get(role.body, role.body), title)
+            (members if member else offices).append(seat)
+    members.sort(key=lambda seat: (not seat.leads, seat.body))
+    found = (
+        SeatGroup("Hội đồng và các cơ quan", tuple(offices)),
+        SeatGroup("Các đơn vị", tuple(members)),
+    )
+    return tuple(group for group in found if group.seats)
+
+
+def duties(rules: Regulation | None = None) -> Mapping[Role, Sequence[str]]:
+    """Return the names of the acts that each role may record, by default as shipped."""
+    scope = Scope(rules=rules) if rules else Scope()
+    found: dict[Role, list[str]] = {}
+    for action in ACTIONS.values():
+        for right in rights_in(scope, action.name):
+            if right.role is not None and action.says not in found.setdefault(right.role, []):
+                found[right.role].append(action.says)
+    return found
+
+
+def _standing(roles: Sequence[RoleListed]) -> list[RoleListed]:
+    """Return the roles that have not ended, each once."""
+    return list({(r.body, r.role): r for r in roles if r.to_day is None}.values())
+
+
+def _identity(request: Request) -> Identity:
+    identity: Identity = request.app.state.identity
+    return identity

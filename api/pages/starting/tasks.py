@@ -1,0 +1,145 @@
+"""What waits for somebody (việc đang chờ), ranked alike on the start page and on the board."""
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from api.pages.hat import Hat
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.inquiry import days_late
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import viet_count
+from ledger.ledger import Ledger
+from ledger.questions.inspecting.inquiries import unanswered
+from ledger.questions.organising.directory import season_in_words
+from ledger.questions.organising.present_roles import STALE
+from ledger.questions.working_year.board import WorkView
+from ledger.questions.working_year.turns import Turn
+
+FIRST = 3
+"""How many tasks are shown before the rest is folded."""
+PRESSING = timedelta(days=7)
+"""What is due within this time comes before what has no day."""
+
+
+class Task(NamedTuple):
+    """One thing to do, and where; `path` is None if no act of the role does it."""
+
+    says: str
+    path: str | None
+    season: str
+    cluster: str | None = None
+    units: tuple[str, ...] = ()
+    act: str | None = None
+    due: date | None = None
+    late: int = 0
+    """By how many days it is overdue."""
+    at_latest: bool = False
+    clause: str | None = None
+    lasting: bool = False
+    """Whether it stays among the present tasks, however old it or its season is."""
+
+
+class Agenda(NamedTuple):
+    """Tasks in the order in which to do them, and how many presented forms come before them."""
+
+    first: Sequence[Task]
+    later: Sequence[Task]
+    stale: Sequence[Task]
+    presented: int = 0
+    left: Sequence[tuple[str, Sequence[Task]]] = ()
+    """What each bygone season still lacks."""
+
+    @property
+    def answer(self) -> str:
+        """Return the heading: how much waits.
+
+        >>> Agenda((), (), (), presented=3).answer
+        'Ba việc đang chờ anh/chị'
+        """
+        if count := len(self.first) + len(self.later) + self.presented:
+            return f"{viet_count(count).capitalize()} việc đang chờ anh/chị"
+        if self.stale:
+            return f"Không có việc mới; còn {len(self.stale)} việc quá hạn đã lâu"
+        return "Không có việc mới" if self.left else "Không có việc nào đang chờ anh/chị"
+
+
+def agenda(
+    tasks: Sequence[Task], on: date, presented: int = 0, bygone: Collection[str] = ()
+) -> Agenda:
+    """Return tasks ranked: late or due soon, then without a day, then the others.
+
+    An act that waits both with a day and without one is listed once: with its day, unless stale.
+    The tasks of bygone seasons are kept apart.
+    """
+
+    def of(found: Iterable[Task]) -> set[tuple[str, str | None, str]]:
+        return {(task.season, task.cluster, task.act) for task in found if task.act}
+
+    def rank(task: Task) -> tuple[int, date]:
+        return (1, on) if task.due is None else (0 if task.due <= on + PRESSING else 2, task.due)
+
+    def is_stale(task: Task) -> bool:
+        return task.late > STALE.days and not task.lasting
+
+    def is_bygone(task: Task) -> bool:
+        return task.season in bygone and not task.lasting
+
+    dated = [task for task in tasks if task.due and not is_stale(task)]
+    timely = of(dated)
+    dayless = [task for task in tasks if not task.due and not of([task]) & timely]
+    waiting = of(dayless)
+    stale = [task for task in tasks if is_stale(task) and not of([task]) & waiting]
+    ranked = [*sorted([*dated, *dayless], key=rank), *sorted(stale, key=rank)]
+    now = [task for task in ranked if not is_bygone(task)]
+    live, shown = [task for task in now if not is_stale(task)], max(FIRST - presented, 0)
+    over = dict.fromkeys(task.season for task in tasks if is_bygone(task))
+    left = [(season, [t for t in ranked if t.season == season and is_bygone(t)]) for season in over]
+    return Agenda(live[:shown], live[shown:], now[len(live) :], presented, left)
+
+
+def of_turns(turns: Iterable[tuple[Turn, str]], season: str) -> list[Task]:
+    """Return the tasks that have no day."""
+    return [Task(t.says, path, season, t.cluster, t.units, t.act) for t, path in turns]
+
+
+def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
+    """Return the questions of inspectors that a unit has not answered, as a unit or as a head."""
+    hat = Hat(Actor(person=person, body=unit, role=Role.MEMBER))  # a head's term may be over
+    return [
+        Task(
+            f"Trả lời yêu cầu số {one.position} của thanh tra, "
+            + season_in_words(ledger, one.season, "năm"),
+            hat.form_of("inquiry.answer", season=one.season, unit=unit, inquiry=one.position),
+            one.season, units=(one.about,), due=one.due, late=days_late(one.due, ledger.today()),
+            lasting=True,
+        )
+        for one in unanswered(ledger, unit)
+    ]  # fmt: skip
+
+
+def of_duties(hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:
+    """Return what a role owes, each with the address of its form; what one form meets is one."""
+    found: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
+    for work in own:
+        form = _form(hat, season, work)
+        key = (form, work.name, work.due) if form else (work,)
+        first, _ = found.get(key, (work, form))
+        units = tuple(dict.fromkeys((*first.units, *work.units)))
+        cluster = first.cluster if first.cluster == work.cluster else None
+        found[key] = replace(first, cluster=cluster, units=units), form
+    return [
+        Task(w.name, form, season, w.cluster, w.units, w.act, w.due, w.days, w.at_latest, w.clause)
+        for w, form in found.values()
+    ]
+
+
+def _form(hat: Hat, season: str, work: WorkView) -> str | None:
+    """Return the address of the form that meets a duty; None if the role has no such act."""
+    if work.act is None or not hat.may(work.act):
+        return None
+    given = {"season": season, "cluster": work.cluster, "batch": work.batch}
+    action = ACTIONS[work.act]
+    asked = {*action.parameters, *action.body.model_fields}
+    return hat.form_of(work.act, **{name: given[name] for name in given if name in asked})

@@ -1,0 +1,203 @@
+"""The demo's tours (lộ trình): a few steps through the real pages, told by a strip above them.
+
+A cookie names the tour, and the page that is shown tells the step. Whom and what a tour is about
+comes from the ledger, so it stays true while visitors record things.
+"""
+
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
+from urllib.parse import urlencode
+
+from starlette.requests import Request
+
+from ledger.audit.signals.query import signals
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.organising.directory import directory, names_now
+from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.scoring.explanation import Explanation, TotalStep, explanation
+from ledger.questions.working_year.turns import turns
+
+COOKIE = "thidua_tour"
+RESTS_ON = frozenset(
+    {"scorecard", "criteria", "dispute", "award", "role", "season", "cluster", "unit", "reprimand"}
+)
+"""The kinds of streams from which it follows what the tours are about."""
+
+Cast = Mapping[str, str]
+"""What a tour is about: the values of the names in braces in its steps."""
+
+
+class TourStep(NamedTuple):
+    """A step: its name, what to look at or do, and its page.
+
+    A page that only an act leads to has no `path`, and is known by its `template`.
+    """
+
+    name: str
+    says: str
+    path: str = ""
+    template: str = ""
+
+
+class Tour(NamedTuple):
+    """A guided entrance: for which role, its question, and its steps; the last is the result."""
+
+    who: str
+    role: Role
+    question: str
+    cast: Callable[[Ledger, Actor, PresentRole], Cast | None]
+    steps: tuple[TourStep, ...]
+
+
+class Strip(NamedTuple):
+    """Where a visitor is on a tour: `at` counts from 1, and is 0 on a page off its way."""
+
+    name: str
+    at: int
+    steps: tuple[TourStep, ...]
+
+
+def _last_loss(card: Explanation) -> TotalStep | None:
+    return next((step for step in reversed(card.way[1:]) if step.delta < 0), None)
+
+
+def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
+    """Return the latest season's first signal about a unit's total, with its figures by part."""
+    for season in directory(ledger).seasons:
+        for signal in signals(ledger, season.season).signals:
+            parts = {figure.part.lower(): str(figure.value) for figure in signal.figures}
+            if {"before", "after"} <= parts.keys() and parts["before"] != parts["after"]:
+                return parts | {
+                    "season": season.season, "cluster": signal.cluster, "title": signal.title,
+                    "name": names_now(ledger)[signal.units[0]], "event": str(signal.positions[-1]),
+                }  # fmt: skip
+    return None
+
+
+def _waiting_matter(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None:
+    """Return the disagreement that has waited longest for the council, or else its latest."""
+    for season in role.seasons:
+        rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
+        rows.sort(key=lambda row: not (row.turn and row.turn.role == Role.COUNCIL))
+        if rows:
+            return {"season": season, "body": by.body, "dispute": rows[0].dispute}
+    return None
+
+
+def _lowered_line(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None:
+    """Return the criterion on which a unit last lost points, while it can still disagree."""
+    for season in role.seasons:
+        if not any(turn.own_card for turn in turns(ledger, season, by)):
+            continue
+        card = explanation(ledger, season, by.body)
+        loss = _last_loss(card)
+        for line in (one for one in card.lines if loss and one.criterion == loss.criterion):
+            asked = {
+                "season": season, "cluster": card.cluster, "kind": "SCORE", "unit": by.body,
+                "criterion": line.criterion, "claimed": viet(line.own) if line.own else "",
+            }  # fmt: skip
+            told = {"season": season, "unit": by.body, "criterion": line.criterion}
+            return {**told, "asked": urlencode(asked)}
+    return None
+
+
+_CHECK = TourStep(
+    "Kiểm tra rồi ghi vào sổ", "Đọc lại điều sẽ ghi, rồi bấm «Ghi vào sổ».", template="check.html"
+)
+TOURS: Mapping[str, Tour] = {
+    "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _first_signal, (
+        TourStep(
+            "Xem các dấu hiệu", "Sổ xếp lên đầu những điều đáng xem nhất, như ở {name}.",
+            "/seasons/{season}/signals",
+        ),
+        TourStep(
+            "Lần đến sự kiện", "Một lần đổi điểm của {name}: ai ghi, ngày nào, theo văn bản nào?",
+            "/events/{event}",
+        ),
+        TourStep(
+            "Ghim dấu hiệu", "Bấm «Ghim vào hồ sơ» ở dấu hiệu «{title}» của {name}.",
+            "/seasons/{season}/signals?cluster={cluster}",
+        ),
+        TourStep(
+            "Ghi hồ sơ, lập báo cáo",
+            "Ở đây viết ghi chú, yêu cầu giải trình và kết luận. Xong thì bấm «Báo cáo».",
+            template="case.html",
+        ),
+        TourStep(
+            "Nhận báo cáo", "Tải bản Word hoặc PDF; bộ chứng cứ chứng minh từng số liệu đã ghi.",
+            template="case_report.html",
+        ),
+    )),
+    "council": Tour("Hội đồng", Role.COUNCIL, "Quyết định mức điểm nào?", _waiting_matter, (
+        TourStep(
+            "Xem chương trình phiên họp", "Đây là những việc chờ Hội đồng quyết định.",
+            "/desk/{body}:COUNCIL/seasons/{season}/session",
+        ),
+        TourStep(
+            "Nghe hai bên, biểu quyết",
+            "So hệ quả của từng mức điểm, ghi ý kiến các thành viên rồi bấm kiểm tra.",
+            "/seasons/{season}/disputes/{dispute}/hearing", "hearing.html",
+        ),
+        _CHECK,
+        TourStep("Đã ghi", "Ý kiến của Hội đồng đã vào sổ, không ai sửa được.", "", "receipt.html"),
+    )),
+    "unit": Tour("Đơn vị", Role.MEMBER, "Vì sao điểm thay đổi?", _lowered_line, (
+        TourStep(
+            "Xem lý do bị trừ điểm", "Tiêu chí {criterion} bị trừ điểm: ai trừ, vì sao?",
+            "/seasons/{season}/units/{unit}/scorecard",
+        ),
+        TourStep(
+            "Nêu ý kiến nếu chưa nhất trí", "Ghi lý do của đơn vị rồi bấm «Kiểm tra».",
+            "/desk/{unit}:MEMBER/acts/dispute.raise?{asked}", "slip.html",
+        ),
+        _CHECK,
+        TourStep(
+            "Đã ghi", "Ý kiến đã vào sổ. Trang đầu sẽ báo kết quả giải quyết.", "", "receipt.html"
+        ),
+    )),
+}  # fmt: skip
+_ACTS = "dispute."
+"""How the names of the acts begin that are recorded on a tour."""
+
+
+def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
+    """Return what a tour is about for a person; None if it has nothing to show them."""
+    tour, today = TOURS[name], ledger.today()
+
+    def ask() -> Cast | None:
+        for role in at_work(ledger, person, today).roles:
+            if role.role is tour.role:
+                return tour.cast(ledger, Actor(person=person, body=role.body, role=role.role), role)
+        return None
+
+    return ledger.kept.answer(RESTS_ON, ("tour", name, person, today), ask)
+
+
+def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:
+    """Return the steps of a tour with their words and addresses filled in."""
+    return tuple(
+        step._replace(says=step.says.format_map(cast), path=step.path.format_map(cast))
+        for step in TOURS[name].steps
+    )
+
+
+def strip(request: Request, template: str, form: object) -> Strip | None:
+    """Return where the reader of a page is on their tour; None if they are on none."""
+    name = request.cookies.get(COOKIE, "")
+    person = request.state.caller.person
+    cast = cast_for(request.app.state.ledger, name, person) if name in TOURS else None
+    if cast is None:
+        return None
+    steps, ours = steps_of(name, cast), getattr(form, "act", _ACTS).startswith(_ACTS)
+    path, query = request.scope["path"], request.scope["query_string"].decode("latin-1")
+    here = [
+        at
+        for at, step in enumerate(steps, 1)
+        if step.path.partition("?")[0] == path
+        or (ours and step.template == template.rpartition("/")[2])
+    ]
+    exactly = [at for at in here if steps[at - 1].path == f"{path}?{query}"]
+    return Strip(name, next(iter(exactly or here), 0), steps)

@@ -1,0 +1,1 @@
+"""Pages on a cluster's working year: meetings, duties and reports."""

@@ -1,0 +1,97 @@
+"""Pages of a cluster's working year: the calendar of its duties, and the findings."""
+
+from collections import Counter
+from collections.abc import Mapping
+from functools import partial
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.pages.rendering import CutAsked, Page, PageCut, called, render
+from api.pages.working_year.duty_grid import by_month
+from api.pages.working_year.harm import first_to_see, kind_of, serious, spread, topic_name
+from api.pages.working_year.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
+from ledger.kernel.values import Code
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.working_year.calendar import (
+    FindingsView,
+    calendar,
+    findings_of_cluster,
+    findings_of_season,
+)
+from ledger.questions.working_year.findings.kinds import KINDS
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/seasons/{season}/clusters/{cluster}/calendar")
+def calendar_page(
+    request: Request, ledger: Asked, season: Code, cluster: Code, cut: CutAsked, asked: NarrowedTo
+) -> Response:
+    """Return the duties of a cluster's year, as of a day."""
+    answer = calendar(ledger, season, cluster, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    shown, routine = duties_shown(answer.duties, asked, answer.on, partial(called, names=names))
+    page = _page("Lịch nghĩa vụ", answer.name or cluster, season, cluster, cut, "calendar")
+    return render(
+        request, "calendar.html", page, answer=answer, names=names, shown=shown, routine=routine,
+        months=by_month(answer.duties),
+    )  # fmt: skip
+
+
+@router.get("/seasons/{season}/clusters/{cluster}/findings")
+def findings_page(
+    request: Request, ledger: Asked, season: Code, cluster: Code, cut: CutAsked, asked: NarrowedTo
+) -> Response:
+    """Return what was not done as the guidance asks in a cluster's year."""
+    answer = findings_of_cluster(ledger, season, cluster, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    name = names.get(cluster, cluster)
+    page = _page("Phát hiện", name, season, cluster, cut, "findings")
+    return _findings(request, page, answer, names, asked)
+
+
+@router.get("/seasons/{season}/findings")
+def findings_of_season_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    *,
+    cluster: Annotated[str, Query(max_length=64)] = "",
+) -> Response:
+    """Return what was not done as the guidance asks in all clusters of a season."""
+    answer = findings_of_season(ledger, season, **cut._asdict())
+    names = names_in_season(ledger, season, **cut._asdict())
+    title = f"Phát hiện: tất cả cụm, khối, năm {season}"
+    page = Page(title, *cut, trail=(("Phát hiện", f"/seasons/{season}/findings"),))
+    return _findings(request, page, answer, names, asked._replace(cluster=cluster))
+
+
+def _findings(
+    request: Request, page: Page, answer: FindingsView, names: Mapping[str, str], asked: Narrowed
+) -> Response:
+    counts = Counter(kind_of(finding).code for finding in answer.findings)
+    return render(
+        request,
+        "findings.html",
+        page,
+        answer=answer,
+        names=names,
+        shown=findings_shown(answer.findings, asked, answer.on, partial(called, names=names)),
+        kinds=[(kind, counts[kind.code]) for kind in KINDS if counts[kind.code]],
+        serious=len(serious(answer.findings)),
+        topics=first_to_see(answer.findings),
+        spread=spread(answer.findings, by_unit=bool(answer.cluster)),
+        topic_name=topic_name,
+    )
+
+
+def _page(what: str, name: str, season: str, cluster: str, cut: PageCut, leaf: str) -> Page:
+    at = f"/seasons/{season}/clusters/{cluster}"
+    trail = ((name, f"{at}/standings"), (what, f"{at}/{leaf}"))
+    return Page(f"{what}: {name}, năm {season}", *cut, trail=trail)

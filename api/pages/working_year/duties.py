@@ -1,0 +1,81 @@
+"""The page of a season's late and missing duties, over all clusters."""
+
+from fastapi import APIRouter, Depends
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, reader
+from api.downloads import download
+from api.pages.inspecting.event_list import day_typed
+from api.pages.rendering import CutAsked, Page, render
+from api.pages.working_year.duty_grid import by_cluster
+from api.pages.working_year.narrowing import (
+    NarrowedTo,
+    disputes_asked_for,
+    duties_asked_for,
+    duties_of_many_shown,
+)
+from ledger.exports.workbooks.duties import sheet_of_duties
+from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.kernel.values import Code
+from ledger.questions.organising.directory import names_in_season, season_listed
+from ledger.questions.working_year.season_duties import LATENESS, season_duties
+
+router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+
+
+@router.get("/seasons/{season}/duties")
+def duties_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    before: str = "",
+    cluster: str = "",
+) -> Response:
+    """Return who was late and by how much, or what is missing before a day."""
+    day = day_typed(before)
+    fault = bool(before.strip()) and day is None
+    listed = season_listed(ledger, season)
+    answer = season_duties(ledger, season, day, **cut._asdict())
+    asked = asked._replace(cluster=cluster)
+    return render(
+        request,
+        "duties.html",
+        Page(
+            f"Việc muộn, việc còn thiếu: {listed.name}",
+            *cut,
+            trail=(("Việc muộn, việc còn thiếu", f"/seasons/{season}/duties"),),
+        ),
+        status=422 if fault else 200,
+        answer=answer,
+        shown=duties_of_many_shown(answer.duties, asked, answer.on, answer.disputes),
+        grid=by_cluster(duties_asked_for(answer.duties, asked, answer.on)),
+        disputes=disputes_asked_for(answer.disputes, asked, answer.on),
+        season=listed,
+        names=names_in_season(ledger, season, **cut._asdict()),
+        typed=before,
+        asked=day,
+        fault=fault,
+        lateness=LATENESS,
+    )
+
+
+@router.get("/seasons/{season}/duties.xlsx")
+def duties_as_workbook(
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    asked: NarrowedTo,
+    before: str = "",
+    cluster: str = "",
+) -> Response:
+    """Return the same duties, with the same filters, as a spreadsheet."""
+    answer = season_duties(ledger, season, day_typed(before), **cut._asdict())
+    duties = duties_asked_for(answer.duties, asked._replace(cluster=cluster), answer.on)
+    disputes = disputes_asked_for(answer.disputes, asked._replace(cluster=cluster), answer.on)
+    answer = answer.model_copy(update={"duties": duties, "disputes": disputes})
+    names = names_in_season(ledger, season, **cut._asdict())
+    sheet = sheet_of_duties(answer, names, ledger.regulations.by_id(answer.regulation))
+    return download(workbook([sheet], answer.as_of), XLSX, f"viec-muon-{season}.xlsx", answer.as_of)

@@ -1,0 +1,62 @@
+"""Findings by the harm they do: the order in which to look at them."""
+
+from collections import Counter
+from collections.abc import Iterable
+from itertools import islice
+
+from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.findings.kinds import KINDS, TITLES, FindingKind, kind_by_code
+
+_PLACES = 8
+_RANK = {code: rank for rank, code in enumerate(TITLES)}
+
+
+def kind_of(finding: FindingView) -> FindingKind:
+    """Return the kind of a finding."""
+    return kind_by_code(finding.finding)
+
+
+def by_harm(findings: Iterable[FindingView]) -> list[FindingView]:
+    """Return findings with the worst first, and those that were mended after all others."""
+    return sorted(
+        findings,
+        key=lambda f: (f.cured_on is not None, _RANK.get(f.finding, len(_RANK)), f.arose_on),
+    )
+
+
+def serious(findings: Iterable[FindingView]) -> list[FindingView]:
+    """Return what bears on an award, a grade or a score and is not mended, the worst first."""
+    return by_harm(f for f in findings if f.cured_on is None and kind_of(f).serious)
+
+
+def topic_of(finding: FindingView) -> str:
+    """Return the code under which like findings stand together: its own, or its kind's."""
+    return finding.finding if finding.finding in TITLES else kind_of(finding).code
+
+
+def topic_name(code: str) -> str | None:
+    """Return the name of a kind, or of a finding's code; None if it is neither."""
+    return TITLES.get(code) or next((kind.name for kind in KINDS if kind.code == code), None)
+
+
+def spread(findings: Iterable[FindingView], *, by_unit: bool) -> dict[str, Counter[str]]:
+    """Return how many findings of each kind the worst hit clusters have, in the order of codes.
+
+    By unit, only those count that a unit has still to mend.
+    """
+    places: dict[str, Counter[str]] = {}
+    for finding in by_harm(findings):
+        place = (not finding.cured_on and finding.unit) if by_unit else finding.cluster
+        if place:
+            places.setdefault(place, Counter())[kind_of(finding).code] += 1
+    return dict(sorted(islice(places.items(), _PLACES)))
+
+
+def first_to_see(findings: Iterable[FindingView]) -> dict[str, list[FindingView]]:
+    """Return by topic what is serious; failing that what is not mended; failing that the rest."""
+    known = list(findings)
+    still = [f for f in known if f.cured_on is None] or known
+    topics: dict[str, list[FindingView]] = {}
+    for finding in serious(still) or by_harm(still):
+        topics.setdefault(topic_of(finding), []).append(finding)
+    return topics

@@ -1,0 +1,192 @@
+"""Filters on lists of duties, findings and awards: what is late, of this month, or whose turn.
+
+They stand in the address, so that a filtered list is a link.
+"""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import date
+from typing import Annotated, Generic, NamedTuple, TypeVar
+
+from fastapi import Depends, Query
+
+from api.pages.working_year.duty_grid import subject_of
+from api.pages.working_year.harm import by_harm, kind_of
+from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.working_year.calendar import DutyView, FindingView
+from ledger.questions.working_year.season_duties import DutyOfMany
+
+T = TypeVar("T")
+
+ROWS = 20
+"""So many rows a page shows at most."""
+WAITING = frozenset({"MISSING", "NOT_YET_DUE", "OPEN"})
+"""The states of duties that somebody still has to carry out."""
+SETTLED = frozenset({"IN_TIME", "DONE", "BEFORE_LEDGER"})
+"""The states of duties of which there is nothing to say."""
+_LATE = ("MISSING", "LATE")
+
+
+class Narrowed(NamedTuple):
+    """What an address asks for of a list."""
+
+    late: bool
+    month: bool
+    turn: str
+    """Whose turn it is, as a code of the choices; empty for everybody."""
+    first: int
+    """The number of the first row to show, from 1."""
+    cluster: str = ""
+    """The code of the only cluster to show, in a list of all clusters; empty for all."""
+    kind: str = ""
+    """The only kind of findings, or the only duty, to show; empty for all."""
+    paged: bool = False
+    """Whether the address names a row, and so asks for the list and not for the overview."""
+
+    @property
+    def narrows(self) -> bool:
+        """Whether anything is left out."""
+        return bool(self.late or self.month or self.turn or self.cluster or self.kind)
+
+
+async def _narrowed(
+    late: str = "",
+    month: str = "",
+    turn: Annotated[str, Query(max_length=200)] = "",
+    row: str = "",
+    kind: Annotated[str, Query(max_length=400)] = "",
+) -> Narrowed:
+    first = int(row) if row.isascii() and row.isdecimal() and len(row) < _DIGITS else 1
+    return Narrowed(bool(late), bool(month), turn, max(first, 1), kind=kind, paged=bool(row))
+
+
+_DIGITS = 8
+WHOLE = Narrowed(late=False, month=False, turn="", first=1)
+NarrowedTo = Annotated[Narrowed, Depends(_narrowed)]
+
+
+class PageOfRows(NamedTuple, Generic[T]):
+    """The rows of a page, how many there are in all, and where the next and previous ones begin."""
+
+    rows: Sequence[T]
+    of: int
+    asked: Narrowed
+    turns: Mapping[str, str]
+    """Everybody whose turn it is for anything: what is shown, by code."""
+    size: int = ROWS
+
+    @property
+    def next(self) -> int | None:
+        """Return the number of the first row of the next page."""
+        after = self.asked.first + self.size
+        return after if after <= self.of else None
+
+    @property
+    def previous(self) -> int | None:
+        """Return the number of the first row of the page before."""
+        return max(self.asked.first - self.size, 1) if self.asked.first > 1 else None
+
+
+def duties_shown(
+    duties: Iterable[DutyView], asked: Narrowed, on: date, called: Callable[[str], str]
+) -> tuple[PageOfRows[list[DutyView]], list[list[DutyView]]]:
+    """Return the duties that are asked for: a page of those that need a look, and the routine.
+
+    Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
+    """
+    known = list(duties)
+    turns = {_owed(duty): _owed_said(duty, called) for duty in known if duty.state in WAITING}
+    alike: dict[object, list[DutyView]] = {}
+    for duty in known:
+        if (
+            (not asked.late or duty.state in _LATE)
+            and (not asked.month or _same_month(duty.due, on))
+            and (not asked.turn or (duty.state in WAITING and _owed(duty) == asked.turn))
+        ):
+            key = (duty.name, duty.due, duty.state_name, duty.owed_by.role, duty.note)
+            alike.setdefault(key, []).append(duty)
+    routine = [same for same in alike.values() if same[0].state in SETTLED]
+    rows = [same for same in alike.values() if same[0].state not in SETTLED]
+    rows.sort(key=lambda same: (same[0].state != "MISSING", same[0].state not in WAITING))
+    return page_of(rows, asked, turns), routine
+
+
+def duties_of_many_shown(
+    duties: Iterable[DutyOfMany], asked: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
+) -> PageOfRows[DutyOfMany]:
+    """Return a page of the duties that are asked for; `disputes` add whose turn it can be."""
+    known = list(duties)
+    turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
+    turns |= {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
+    rows = sorted(duties_asked_for(known, asked, on), key=lambda d: d.lateness != "MISSING")
+    return page_of(rows, asked, turns)
+
+
+def duties_asked_for(
+    duties: Iterable[DutyOfMany], asked: Narrowed, on: date
+) -> tuple[DutyOfMany, ...]:
+    """Return the duties of all clusters that are asked for; a turn is that of a role.
+
+    A duty that all clusters have in common is also one of each cluster.
+    """
+    return tuple(
+        duty
+        for duty in duties
+        if (not asked.month or _same_month(duty.due, on))
+        and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
+        and (not asked.cluster or duty.cluster in {None, asked.cluster})
+        and (not asked.kind or subject_of(duty) == asked.kind)
+    )
+
+
+def disputes_asked_for(
+    disputes: Iterable[DisputeRow], asked: Narrowed, on: date
+) -> tuple[DisputeRow, ...]:
+    """Return the open disagreements that are asked for, by the same filters as duties."""
+    return tuple(
+        row
+        for row in disputes
+        if not asked.kind
+        and (not asked.month or _same_month(row.due, on))
+        and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
+        and (not asked.cluster or row.cluster == asked.cluster)
+    )
+
+
+def findings_shown(
+    findings: Iterable[FindingView], asked: Narrowed, on: date, called: Callable[[str], str]
+) -> PageOfRows[FindingView]:
+    """Return the findings that are asked for, the worst first; a turn is what is not mended."""
+    known = list(findings)
+    turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
+    rows = [
+        finding
+        for finding in known
+        if (not asked.late or finding.finding.startswith(_LATE))
+        and (not asked.month or _same_month(finding.arose_on, on))
+        and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
+        and asked.cluster in {"", finding.cluster}
+        and asked.kind in {"", finding.finding, kind_of(finding).code}
+    ]
+    return page_of(by_harm(rows), asked, turns)
+
+
+def page_of(
+    rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str], size: int = ROWS
+) -> PageOfRows[T]:
+    """Return the page of rows that is asked for; the first one, if there are not so many rows."""
+    asked = asked if asked.first <= len(rows) else asked._replace(first=1)
+    by_name = dict(sorted(turns.items(), key=lambda turn: turn[1]))
+    return PageOfRows(rows[asked.first - 1 :][:size], len(rows), asked, by_name, size)
+
+
+def _owed(duty: DutyView) -> str:
+    return f"{duty.owed_by.role}:{duty.owed_by.code or ''}"
+
+
+def _owed_said(duty: DutyView, called: Callable[[str], str]) -> str:
+    code = duty.owed_by.code
+    return duty.owed_by.role_name + (f", {called(code)}" if code else "")
+
+
+def _same_month(day: date | None, on: date) -> bool:
+    return day is not None and (day.year, day.month) == (on.year, on.month)

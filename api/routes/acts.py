@@ -1,0 +1,260 @@
+"""Routes that record acts: each act has its own POST, below the thing that it concerns."""
+
+import inspect
+from collections.abc import Callable, Coroutine
+from contextlib import suppress
+from datetime import datetime
+from functools import cache
+from typing import Annotated, Any, Literal
+
+from fastapi import APIRouter, Depends, Header, Path, Query
+from fastapi.exceptions import RequestValidationError
+from pydantic import Field, ValidationError
+from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Acting, Asked, IdempotencyKey, IfMatch, acting_in, etag, ledger_of
+from api.bodies import PartlyReadError, Route
+from api.contract import errors
+from api.heavy_work import only_waiting
+from api.problems import NotServed
+from ledger.acts.act import ACTIONS, Action, put
+from ledger.acts.partly_read import refused_besides
+from ledger.journal.journal import Receipt
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.refusals import Fault, Invalid
+from ledger.kernel.values import Value
+from ledger.ledger import Ledger
+from ledger.log.view import Proven
+from ledger.office.desk.papers import with_outdated
+from ledger.proofs.signing.promises import PromisesBroken
+from ledger.questions.inspecting.proof import ProofView, awaited
+
+WAIT_SECONDS = 20
+"""How long a request may wait for the witnesses; its events are already in the journal."""
+
+Wait = Annotated[
+    Literal["witnessed"] | None,
+    Query(description="witnessed: trả lời sau khi nhân chứng đã ký, kèm bằng chứng."),
+]
+
+
+class EventRecorded(Value):
+    """An event that an act recorded."""
+
+    position: int
+    stream: str
+    version: int
+    topic: str
+    recorded_at: datetime
+    on: Annotated[str, Field(json_schema_extra={"format": "date"})]
+    says: str
+
+
+class ActAnswer(Value):
+    """What an act recorded; `again` is true if a repeated request gets its first answer back."""
+
+    events: tuple[EventRecorded, ...]
+    position: int
+    again: bool
+    notices: tuple[str, ...] = ()
+    """Notes for the author, such as events that cite one declared entered in error."""
+    proof: ProofView | None = None
+    """How far its proof has come; only given if the request had `wait`."""
+    tlog_proof: str | None = None
+    """The proof of its last event (C2SP tlog-proof), once it is witnessed and was waited for."""
+
+
+class ActRoute(Route):
+    """The route of an act. If only part of a body can be read, the rules still check that part."""
+
+    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
+        """Return the handler, extended by the errors from the readable rest of a body."""
+        handle = super().get_route_handler()
+
+        async def telling(request: Request) -> Response:
+            try:
+                return await handle(request)
+            except PartlyReadError as partly:
+                besides = await run_in_threadpool(_besides, request, str(self.operation_id), partly)
+                raise RequestValidationError([*partly.errors(), *besides]) from None
+
+        return telling
+
+
+def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[str, Any]]:
+    """Return the rules' refusals for the readable rest of a body, as errors of its fields."""
+    if (by := acting_in(request)) is None:
+        return []
+    unread = [d["loc"][1:] for d in partly.errors()]
+    path = request.path_params
+    refused = refused_besides(ledger_of(request), name, path, partly.body, unread, by=by)
+    return [
+        {"type": "invalid", "loc": ("body", *f.path), "msg": f.says, "clause": f.under}
+        for f in (refused.errors if refused else ())
+    ]
+
+
+@cache
+def routes() -> APIRouter:
+    """Return a route for every act."""
+    router = APIRouter(prefix="/v1", route_class=ActRoute)
+    for action in ACTIONS.values():
+        router.add_api_route(
+            f"/{action.path}",
+            _endpoint(action),
+            methods=["POST"],
+            operation_id=action.name,
+            summary=action.says,
+            description=action.function.__doc__,
+            tags=[action.name.partition(".")[0]],
+            dependencies=[] if action.stream else [Depends(no_precondition)],
+            status_code=201,
+            response_model=ActAnswer,
+            response_description="Đã ghi nhận",
+            responses={
+                201: {"headers": _HEADERS},
+                200: {
+                    "model": ActAnswer,
+                    "description": "Đã ghi nhận từ trước; đây là câu trả lời đầu",
+                    "headers": _HEADERS,
+                },
+                **errors(400, 403, 404, 409, 412, 413, 415, 422),
+            },
+        )
+    return router
+
+
+_HEADERS = {
+    name: {"description": says, "schema": {"type": "string"}}
+    for name, says in (
+        ("Ledger-Position", "vị trí cuối mà việc này chiếm"),
+        ("ETag", "phiên bản của chuỗi sự kiện"),
+        ("Location", "sự kiện cuối mà việc này ghi"),
+    )
+}
+
+
+def _endpoint(action: Action) -> Callable[..., ActAnswer]:
+    """Return a function with the act's own path, headers and body as its parameters."""
+
+    def endpoint(
+        ledger: Asked,
+        response: Response,
+        by: Acting,
+        idempotency_key: IdempotencyKey,
+        wait: Wait = None,
+        **given: Any,  # noqa: ANN401 — what the act's own signature says
+    ) -> ActAnswer:
+        body, version = given.pop("sent"), given.pop("if_match", None)
+        path = {name: str(value) for name, value in given.items()}
+        receipt = _put(
+            lambda: put(
+                ledger,
+                action.name,
+                path,
+                body,
+                by=by,
+                command=idempotency_key,
+                version=version,
+            )
+        )
+        receipt = with_outdated(ledger, body, receipt)
+        if receipt.again or not receipt.events:
+            response.status_code = 200
+        answer = recorded(receipt, ledger.journal.head()[0] if not receipt.events else 0)
+        if wait is not None:
+            answer = _waited(ledger, answer)
+        response.headers["Ledger-Position"] = str(answer.position)
+        if receipt.events:
+            response.headers["ETag"] = etag(_shown(action, path, receipt).version)
+            response.headers["Location"] = f"/v1/events/{answer.position}"
+        return answer
+
+    parameters = [
+        p for p in inspect.signature(endpoint).parameters.values() if p.kind is not p.VAR_KEYWORD
+    ]
+    own: dict[str, Any] = {n: Annotated[action.hints[n], Path()] for n in action.parameters}
+    own["sent"] = action.body
+    if action.stream is not None:
+        own["if_match"] = IfMatch
+    endpoint.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
+        [
+            *parameters,
+            *(
+                inspect.Parameter(
+                    name,
+                    inspect.Parameter.KEYWORD_ONLY,
+                    annotation=kind,
+                    default=None if name == "if_match" else inspect.Parameter.empty,
+                )
+                for name, kind in own.items()
+            ),
+        ]
+    )
+    return endpoint
+
+
+def recorded(receipt: Receipt, head: int) -> ActAnswer:
+    """Return what an act recorded; if it recorded nothing, the journal's last position."""
+    return ActAnswer(
+        events=tuple(
+            EventRecorded(
+                position=e.position,
+                stream=e.stream,
+                version=e.version,
+                topic=e.topic,
+                recorded_at=e.recorded_at,
+                on=e.on.isoformat(),
+                says=e.facts.words(),
+            )
+            for e in receipt.events
+        ),
+        position=receipt.position if receipt.events else head,
+        again=receipt.again,
+        notices=receipt.notices,
+    )
+
+
+def _waited(ledger: Ledger, answer: ActAnswer) -> ActAnswer:
+    """Return the answer with its proof, once the proof is witnessed or the time is up.
+
+    If the log has stopped, the answer says so; the act is recorded and has not failed.
+    """
+    with only_waiting() as may_wait:
+        seconds = WAIT_SECONDS if may_wait else 0
+        with suppress(PromisesBroken):  # the next act is refused over it, and says what to do
+            ledger.journal.wait_promised(answer.position, seconds)
+        proof = awaited(ledger, answer.position, seconds)
+    written = None
+    if proof.state is Proven.WITNESSED and ledger.log is not None:
+        found = ledger.log.proof(answer.position)
+        written = found.text() if found else None
+    return answer.model_copy(update={"proof": proof, "tlog_proof": written})
+
+
+def _put(act: Callable[[], Receipt]) -> Receipt:
+    try:
+        return act()
+    except ValidationError as error:
+        # The event that the decision made cannot be: a list is empty, a part has a wrong shape.
+        wrong = [Fault(in_vietnamese(e), path=e["loc"]) for e in error.errors(include_url=False)]
+        invalid = Invalid(wrong[0].says)
+        invalid.tell(wrong)
+        raise invalid from None
+
+
+def _shown(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorded:
+    """Return the act's last event on the stream that If-Match is about, or else its last event."""
+    stream = action.stream.format(**path) if action.stream else None
+    return next((e for e in reversed(receipt.events) if e.stream == stream), receipt.events[-1])
+
+
+async def no_precondition(
+    if_match: Annotated[str | None, Header(include_in_schema=False)] = None,
+) -> None:
+    """Refuse If-Match (412) on an act that does not concern exactly one stream."""
+    if if_match is not None:
+        raise NotServed(412, "việc này không gắn với một phiên bản nào, không dùng được If-Match")

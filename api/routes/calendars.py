@@ -1,0 +1,144 @@
+"""The working year: calendar of duties, findings, signals, and the feed at a secret address."""
+
+from email.utils import format_datetime
+from hashlib import sha256
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import READ, errors, headers
+from api.routes.units import Cluster, Season, Unit
+from ledger.acts.policy import may_read
+from ledger.aggregates.calendar_feed import SECRET_LENGTH, CalendarFeed
+from ledger.audit.signals.query import SignalsView, signals
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Code
+from ledger.questions.working_year import calendar as calendars
+from ledger.questions.working_year.calendar import Calendar, FindingsView
+from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+feed_router = APIRouter(tags=["feeds"])
+
+
+@router.get(
+    "/clusters/{cluster}/calendar",
+    operation_id="calendar",
+    summary="Lịch nghĩa vụ của cụm, khối trong năm",
+    responses=READ,
+)
+def calendar(
+    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+) -> Calendar:
+    """Return every duty of the year: its due date and state, who has it, and how it was met."""
+    answer = calendars.calendar(ledger, season, cluster, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/clusters/{cluster}/findings",
+    operation_id="findings_of_cluster",
+    summary="Những việc chưa đúng quy định của cụm, khối",
+    responses=READ,
+)
+def of_cluster(
+    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+) -> FindingsView:
+    """Return what was not done as the guidance asks, since when, and whether it is mended."""
+    answer = calendars.findings_of_cluster(ledger, season, cluster, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/units/{unit}/findings",
+    operation_id="findings_of_unit",
+    summary="Những việc chưa đúng quy định về một đơn vị",
+    responses=READ,
+)
+def of_unit(
+    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
+) -> FindingsView:
+    """Return the findings that concern a unit."""
+    answer = calendars.findings_of_unit(ledger, season, unit, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/findings",
+    operation_id="findings_of_season",
+    summary="Những việc chưa đúng quy định trong cả năm thi đua",
+    responses=READ,
+)
+def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> FindingsView:
+    """Return the findings of every cluster of a season."""
+    answer = calendars.findings_of_season(ledger, season, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/signals",
+    operation_id="signals",
+    summary="Những dấu hiệu nên kiểm tra trong năm thi đua, quan trọng nhất xếp trước",
+    responses=READ,
+)
+def signals_of_season(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cut: AskedFor,
+    cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
+) -> SignalsView:
+    """Return where an inspector should look. A signal is an observation, and proves nothing."""
+    return marked(response, signals(ledger, season, cluster=cluster, **cut._asdict()))
+
+
+@feed_router.head("/calendars/{season}/{cluster}/{secret}.ics", include_in_schema=False)
+@feed_router.get(
+    "/calendars/{season}/{cluster}/{secret}.ics",
+    operation_id="calendar_feed",
+    summary="Lịch nghĩa vụ tại địa chỉ bí mật, cho chương trình lịch",
+    response_class=Response,
+    responses={
+        200: {
+            "headers": headers(ETag="dấu của nội dung, dùng cho If-None-Match"),
+            "content": {"text/calendar": {"schema": {"type": "string"}}},
+        },
+        304: {"description": "Lịch chưa thay đổi so với bản đã tải"},
+        **errors(404, 422),
+    },
+)
+def feed(
+    ledger: Asked,
+    season: Season,
+    cluster: Cluster,
+    secret: Annotated[
+        str,
+        Path(
+            min_length=SECRET_LENGTH,
+            max_length=128,
+            pattern="^[A-Za-z0-9_-]+$",
+            description="Mã bí mật mà người được cấp địa chỉ tự tạo.",
+        ),
+    ],
+) -> Response:
+    """Return the calendar to anyone who knows its address; a wrong address gets status 404.
+
+    So does the address of a person who holds no role any more.
+    """
+    person = ledger.state(CalendarFeed, season, cluster).taken_by(secret)
+    if person is None or not may_read(ledger, person, ledger.today()):
+        raise Unknown("không có lịch nào ở địa chỉ này")
+    answer = calendars.subscribed(ledger, season, cluster)
+    body = ics(answer, ledger_mark(ledger), ledger.regulations.by_id(answer.regulation))
+    return Response(
+        body,
+        headers={
+            "Content-Type": MEDIA_TYPE,
+            "ETag": f'"{sha256(body).hexdigest()}"',
+            "Last-Modified": format_datetime(changed(answer), usegmt=True),
+        },
+    )

@@ -1,0 +1,33 @@
+"""Routes for the complaints of a season, each with its deadlines under the law."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import READ
+from api.routes.units import Season
+from ledger.kernel.values import Code
+from ledger.questions.disagreements import complaint as complaints
+from ledger.questions.disagreements.complaint import ComplaintView
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+
+Complaint = Annotated[Code, Path(description="Mã khiếu nại.", examples=["KN-01"])]
+
+
+@router.get(
+    "/complaints/{complaint}",
+    operation_id="complaint",
+    summary="Khiếu nại và các thời hạn của nó",
+    responses=READ,
+)
+def complaint(
+    ledger: Asked, response: Response, season: Season, complaint: Complaint, cut: AskedFor
+) -> ComplaintView:
+    """Return a complaint with its deadlines as of the day asked for, or today."""
+    answer = complaints.complaint(ledger, season, complaint, **cut._asdict())
+    return marked(response, answer)

@@ -1,0 +1,96 @@
+"""Disagreements of a season: every round, and the hearing file the council decided on."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import READ
+from api.routes.units import Season
+from ledger.kernel.values import Code, Points
+from ledger.questions.disagreements import dispute as disputes
+from ledger.questions.disagreements.dispute import DisputeView, HearingFileView
+from ledger.questions.disagreements.dispute_list import Disputes, StateAsked, TurnAsked
+from ledger.questions.disagreements.dispute_list import disputes as disputes_of_season
+from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+
+Dispute = Annotated[Code, Path(description="Mã ý kiến khác nhau.", examples=["YK-01"])]
+
+
+@router.get(
+    "/disputes",
+    operation_id="disputes",
+    summary="Các ý kiến khác nhau của năm thi đua: việc nào chờ, chờ ai, từ ngày nào",
+    responses=READ,
+)
+def disputes_(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cut: AskedFor,
+    state: Annotated[StateAsked | None, Query(description="Đang chờ hay đã xong.")] = None,
+    turn: Annotated[TurnAsked | None, Query(description="Đến lượt ai.")] = None,
+    cluster: Annotated[Code | None, Query(description="Mã cụm, khối.")] = None,
+) -> Disputes:
+    """Return the disagreements of a season, those that wait first."""
+    answer = disputes_of_season(
+        ledger, season, state=state, turn=turn, cluster=cluster, **cut._asdict()
+    )
+    return marked(response, answer)
+
+
+@router.get(
+    "/disputes/{dispute}",
+    operation_id="dispute",
+    summary="Ý kiến khác nhau qua từng vòng",
+    responses=READ,
+)
+def dispute(
+    ledger: Asked, response: Response, season: Season, dispute: Dispute, cut: AskedFor
+) -> DisputeView:
+    """Return a disagreement with every round."""
+    answer = disputes.dispute(ledger, season, dispute, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/disputes/{dispute}/hearing",
+    operation_id="hearing",
+    summary="Phiếu xét: hai bên, vụ tương tự, hệ quả của từng mức điểm, biểu quyết",
+    responses=READ,
+)
+def hearing(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    dispute: Dispute,
+    cut: AskedFor,
+    points: Annotated[Points | None, Query(description="Thử thêm một mức điểm.")] = None,
+) -> HearingSheet:
+    """Return all that the council needs to decide a disagreement."""
+    answer = hearing_sheet(ledger, season, dispute, tried=points, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/disputes/{dispute}/hearing-file",
+    operation_id="hearing-file",
+    summary="Hồ sơ giải quyết ý kiến khác nhau",
+    responses=READ,
+)
+def hearing_file(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    dispute: Dispute,
+    cut: AskedFor,
+    round: Annotated[int | None, Query(ge=1, le=10_000, description="Vòng nào.")] = None,  # noqa: A002
+) -> HearingFileView:
+    """Return the hearing file frozen with the report, compared with the journal."""
+    answer = disputes.hearing_file(ledger, season, dispute, round, **cut._asdict())
+    return marked(response, answer)

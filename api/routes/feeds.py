@@ -1,0 +1,303 @@
+"""Feeds for reporting systems: the read models row by row, as JSON, JSON Lines or CSV.
+
+JSON comes in pages, and its body says where the next page begins. A file cannot say that, so it is
+complete unless `limit` or `cursor` was given: nobody would notice that a spreadsheet lacks rows.
+"""
+
+from enum import StrEnum
+from functools import partial
+from typing import Annotated, Literal
+from urllib.parse import quote
+
+from fastapi import APIRouter, Depends, Header, Query
+from starlette.datastructures import QueryParams
+from starlette.requests import Request
+from starlette.responses import Response, StreamingResponse
+
+from api.asking import Asked, AsOf, link_next, marked, reader
+from api.contract import NEXT, errors, headers
+from api.problems import FieldProblem, NotServed, pointer
+from ledger.kernel.refusals import together
+from ledger.kernel.values import LAST_POSITION, Code
+from ledger.ledger import Ledger
+from ledger.questions.cuts import IsoDay
+from ledger.questions.reporting.feed_descriptions import row_schema_name
+from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
+from ledger.questions.reporting.feed_requests import (
+    SERVED,
+    FeedRequest,
+    decimals_of,
+    read_page,
+    read_whole,
+    resume_after,
+)
+from ledger.questions.reporting.feeds import LIMIT, LIMIT_MAX, FeedPage, feed
+
+router = APIRouter(prefix="/v1/feeds", tags=["feeds"], dependencies=[Depends(reader)])
+
+JSON, LINES, CSV = "application/json", "application/jsonl", "text/csv"
+OLDER_LINES = "application/x-ndjson"
+"""The name of JSON Lines that many programs ask for; they are answered under it."""
+FORMS = (JSON, LINES, CSV)
+"""What a feed is written as; the first where any will do."""
+LENIENT = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
+"""The feeds to which programs may be sending unknown parameters; the others refuse those."""
+RESUME, IGNORED = "Ledger-Resume", "Ledger-Ignored-Parameters"
+_NAME_SHOWN, _NAMES_SHOWN = 40, 10
+_HEADERS = {
+    "Link": NEXT,
+    RESUME: "mã đọc tiếp, để gửi lại trong resume; luồng findings không có",
+    IGNORED: f"các tham số lạ bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
+}
+
+
+class Format(StrEnum):
+    """The format of a feed as given in its address, for browsers that set no Accept header."""
+
+    JSON = "json"
+    JSONL = "jsonl"
+    CSV = "csv"
+
+
+_FORMS_ASKED = {
+    Format.JSON: FeedFormat(JSON),
+    Format.JSONL: FeedFormat(LINES),
+    Format.CSV: FeedFormat(CSV, for_people=True),
+}
+
+FeedName = StrEnum("FeedName", {name.upper(): name for name in SERVED})  # type: ignore[misc]
+
+
+async def _sent(request: Request) -> QueryParams:
+    return request.query_params
+
+
+@router.get(
+    "/{feed}",
+    operation_id="feed",
+    summary="Các dòng đã thay đổi sau một vị trí",
+    response_model=FeedPage,
+    responses={
+        200: {
+            "headers": headers(**_HEADERS),
+            "content": {
+                LINES: {"schema": {"type": "string"}},
+                CSV: {"schema": {"type": "string"}},
+            },
+        },
+        **errors(403, 404, 406, 409, 422),
+    },
+    openapi_extra={
+        "x-rows": {n: {"$ref": f"#/components/schemas/{row_schema_name(n)}"} for n in SERVED}
+    },
+)
+def rows(  # noqa: PLR0913 — each is a parameter of the address
+    ledger: Asked,
+    feed: FeedName,
+    accept: Annotated[str, Header(include_in_schema=False)] = "*/*",
+    format: Annotated[  # noqa: A002 — the name in the address
+        Format | None,
+        Query(
+            description="Dạng dữ liệu, thay cho tiêu đề Accept. csv là để mở bằng bảng tính: ô nào "
+            "có thể bị hiểu là công thức thì được thêm dấu nháy đơn ở đầu."
+        ),
+    ] = None,
+    after: Annotated[int, Query(ge=0, le=LAST_POSITION, description="Sau vị trí này.")] = 0,
+    limit: Annotated[
+        int | None,
+        Query(
+            ge=1,
+            le=LIMIT_MAX,
+            description=f"Số dòng mỗi trang. Để trống: JSON có {LIMIT} dòng mỗi trang, CSV và "
+            "JSON Lines có đủ mọi dòng.",
+        ),
+    ] = None,
+    cursor: Annotated[
+        str | None, Query(max_length=800, description="Do liên kết next cho.")
+    ] = None,
+    as_of: AsOf = None,
+    *,
+    season: Annotated[Code | None, Query(description="Chỉ năm thi đua này.")] = None,
+    cluster: Annotated[Code | None, Query(description="Chỉ cụm, khối này.")] = None,
+    resume: Annotated[
+        str | None,
+        Query(max_length=1_000, description="Mã đọc tiếp của lần đọc trước, thay cho after."),
+    ] = None,
+    decimal: Annotated[
+        Literal["point", "comma"] | None,
+        Query(description="comma: CSV có dấu phẩy thập phân, các ô cách nhau bằng dấu chấm phẩy."),
+    ] = None,
+    valid_on: Annotated[
+        IsoDay | None,
+        Query(description="Riêng luồng findings: tính đến hết ngày này. Để trống: hôm nay."),
+    ] = None,
+    sent: Annotated[QueryParams | None, Depends(_sent)] = None,
+) -> Response:
+    """Return the next rows in the order in which they last moved, and the cut answered for.
+
+    A page that is the last for now has no next; later changes are asked for with its `resume`.
+    What is gone comes with its key and nothing else. The pages of a cut that was asked for are all
+    of it. 409 means that the ledger no longer has what was read: read again from the beginning.
+
+    `findings` is a whole snapshot for a day. The rows of `scores` have the schema `ScoresFeedRow`,
+    and so on; `x-rows` lists them.
+    """
+    day = None if feed.value in LENIENT else valid_on
+    asked = FeedRequest(
+        feed.value, season, cluster, as_of, day, after or None, resume, cursor, limit
+    )
+    ignored = _ignored(sent or QueryParams(), asked)
+    form = _form(format, accept, comma=decimal == "comma")
+    if form.media_type != JSON and limit is None and cursor is None:
+        response = _whole(ledger, asked, form, _media(form, accept))
+    else:
+        page = read_page(ledger, asked)
+        text = _page_text(form, page)
+        response = Response(text, media_type=_media(form, accept), headers=_resuming(page.resume))
+        marked(response, page)
+        if page.next is not None:
+            kept = {
+                "cursor": page.next, "limit": limit or LIMIT,
+                "as_of": None if as_of is None else page.as_of.position,
+                "format": format, "decimal": decimal, "season": season, "cluster": cluster,
+                "resume": page.resume,
+            }  # fmt: skip
+            query = {name: value for name, value in kept.items() if value is not None}
+            link_next(response, f"/v1/feeds/{feed.value}", **query)
+    response.headers["Vary"] = "Accept"
+    if ignored:
+        names = (quote(name[:_NAME_SHOWN], safe="") for name in ignored[:_NAMES_SHOWN])
+        response.headers[IGNORED] = ", ".join(names)
+    return response
+
+
+def _ignored(query: QueryParams, asked: FeedRequest) -> list[str]:
+    """Return the parameters that a lenient feed does not know.
+
+    NotServed: another feed does not know one, or a filter is given twice (422).
+    """
+    accepted = (*asked.accepted, "format", "decimal")
+    return expect_known(query, accepted, f"luồng {asked.name}", lenient=asked.name in LENIENT)
+
+
+def expect_known(
+    query: QueryParams, accepted: tuple[str, ...], what: str, *, lenient: bool = False
+) -> list[str]:
+    """Refuse a filter given twice and, unless lenient, other parameters (422); return those."""
+    unknown = [name for name in query if name and name not in accepted]
+    refused = [] if lenient else [name[:_NAME_SHOWN] for name in unknown]
+    faults = {name: f"{what} không nhận tham số {name}" for name in refused}
+    for name in ("season", "cluster"):
+        if name in accepted and len(query.getlist(name)) > 1:
+            faults[name] = f"{name} chỉ nhận một mã"
+    if faults:
+        raise NotServed(
+            422,
+            f"{together([*faults.values()])}; các tham số được nhận: {', '.join(accepted)}",
+            errors=[FieldProblem(pointer=pointer(("query", n)), says=s) for n, s in faults.items()],
+        )
+    return unknown
+
+
+def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
+    """Return what to write. Decimal commas mean a CSV, as a spreadsheet accepts any format."""
+    if not comma:
+        return _FORMS_ASKED[named] if named else FeedFormat(chosen(accept))
+    expect_csv(named)
+    return FeedFormat(CSV, for_people=True, comma=True)
+
+
+def expect_csv(named: str | None) -> None:
+    """Refuse decimal commas together with another format than CSV (422)."""
+    if named not in {None, Format.CSV}:
+        says = "decimal=comma chỉ dùng với format=csv"
+        raise NotServed(422, says, errors=[FieldProblem(pointer="/query/decimal", says=says)])
+
+
+def _whole(ledger: Ledger, asked: FeedRequest, form: FeedFormat, media: str) -> Response:
+    """Return a whole feed as a file.
+
+    It is written to disk before the first byte leaves: a fault on the way is an error status and
+    never half a file, the length is known, and a slow client holds no database connection.
+    """
+    with read_whole(ledger, asked) as whole:
+        file = kept_file(text_of(form, whole.columns, whole.rows, decimals_of(asked.name)))
+    position = whole.at.position
+    try:
+        token = resume_after(ledger, asked, position)
+    except BaseException:
+        file.file.close()
+        raise
+    suffix = Format.CSV if form.media_type == CSV else Format.JSONL
+    return StreamingResponse(
+        file.chunks(),
+        media_type=media,
+        headers={
+            "Content-Length": str(file.length),
+            "Content-Disposition": f'attachment; filename="{asked.name}-{position}.{suffix}"',
+            "Ledger-Position": str(position),
+            **_resuming(token),
+        },
+    )
+
+
+def _resuming(token: str | None) -> dict[str, str]:
+    return {RESUME: token} if token else {}
+
+
+page_of = feed
+
+
+def _media(form: FeedFormat, accept: str) -> str:
+    """Return the media type of an answer, by the name under which it was asked for."""
+    named = accept.lower()
+    older = form.media_type == LINES and OLDER_LINES in named and LINES not in named
+    return MEDIA[form.media_type].replace(LINES, OLDER_LINES) if older else MEDIA[form.media_type]
+
+
+def chosen(accept: str) -> str:
+    """Return the format that an Accept header prefers. NotServed: it accepts none of ours (406).
+
+    >>> chosen("text/csv;q=0.9, application/*;q=0.5"), chosen("*/*")
+    ('text/csv', 'application/json')
+    """
+    liked = [_liking(form, accept.strip() or "*/*") for form in FORMS]
+    best = max(range(len(FORMS)), key=lambda n: (liked[n], -n))
+    if liked[best] <= 0:
+        raise NotServed(406, f"các dạng có được: {', '.join(FORMS)}")
+    return FORMS[best]
+
+
+def _liking(form: str, accept: str) -> float:
+    """Return the weight of a format in a header, 0 to 1; the most specific range decides."""
+    best = (-1, 0.0)
+    for given in accept.split(","):
+        kind, *parameters = (part.strip() for part in given.lower().split(";"))
+        kind = LINES if kind == OLDER_LINES else kind
+        ranges = ("*/*", form.partition("/")[0] + "/*", form)
+        exactness = ranges.index(kind) if kind in ranges else -1
+        if exactness > best[0]:
+            best = (exactness, _quality(parameters))
+    return best[1] if best[0] >= 0 else 0.0
+
+
+def _quality(parameters: list[str]) -> float:
+    for parameter in parameters:
+        name, _, value = parameter.partition("=")
+        if name.strip() == "q":
+            try:
+                return min(max(float(value), 0.0), 1.0)
+            except ValueError:
+                return 0.0
+    return 1.0
+
+
+def _page_text(form: FeedFormat, page: FeedPage) -> str:
+    if form.media_type == JSON:
+        return page.model_dump_json()
+    return "".join(text_of(form, SERVED[page.feed].columns, page.rows, decimals_of(page.feed)))
+
+
+WRITERS = {media_type: partial(_page_text, FeedFormat(media_type)) for media_type in FORMS}
+"""How a page is written in each form, for programs that import it."""
+MEDIA = {JSON: JSON, LINES: f"{LINES}; charset=utf-8", CSV: f"{CSV}; charset=utf-8; header=present"}

@@ -1,0 +1,169 @@
+"""The inspector's lists over a whole season: events, late duties, changed awards, questions."""
+
+from datetime import date
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Query
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import READ
+from api.routes.units import Season, Unit
+from ledger.kernel.actors import Role
+from ledger.kernel.values import Code, Text
+from ledger.questions.awarding import changed_awards as awards
+from ledger.questions.awarding.changed_awards import ChangedAwards
+from ledger.questions.cuts import IsoDay
+from ledger.questions.inspecting import event_list as lists
+from ledger.questions.inspecting.event_list import Change, EventList, Kind, Order, Sorting, Wanted
+from ledger.questions.inspecting.inquiries import InquiryList, inquiries
+from ledger.questions.scoring import side_by_side as cards
+from ledger.questions.scoring.side_by_side import SideBySide
+from ledger.questions.working_year import season_duties as duties
+from ledger.questions.working_year.season_duties import SeasonDuties
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+_LAST_PAGE = 1_000_000
+
+
+class PageAsked(NamedTuple):
+    """In which order the events are asked for, and which page of them."""
+
+    sorting: Sorting
+    page: int
+
+
+async def _about(
+    cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
+    unit: Annotated[Code | None, Query(description="Chỉ về đơn vị này.")] = None,
+    person: Annotated[Code | None, Query(description="Chỉ do người mang mã này ghi.")] = None,
+    role: Annotated[Role | None, Query(description="Chỉ ghi với vai trò này.")] = None,
+    kind: Annotated[Kind | None, Query(description="Loại việc.")] = None,
+    paper: Annotated[Text | None, Query(description="Một phần số, ký hiệu văn bản.")] = None,
+    criterion: Annotated[Code | None, Query(description="Chỉ về tiêu chí này.")] = None,
+) -> Wanted:
+    return Wanted(
+        cluster=cluster, unit=unit, person=person, role=role, kind=kind, paper=paper,
+        criterion=criterion,
+    )  # fmt: skip
+
+
+async def _wanted(
+    about: Annotated[Wanted, Depends(_about)],
+    since: Annotated[IsoDay | None, Query(description="Ngày của việc, từ ngày này.")] = None,
+    until: Annotated[IsoDay | None, Query(description="Ngày của việc, đến hết ngày này.")] = None,
+    change: Annotated[Change | None, Query(description="Chỉ việc làm đổi điểm.")] = None,
+    *,
+    late: Annotated[bool, Query(description="Chỉ việc ghi sau ngày của việc.")] = False,
+    after_notice: Annotated[
+        bool, Query(description="Chỉ việc làm đổi điểm sau khi đã thông báo kết quả cho đơn vị.")
+    ] = False,
+    own_unit: Annotated[
+        bool, Query(description="Chỉ việc làm cho chính đơn vị của người ghi.")
+    ] = False,
+    unexplained: Annotated[
+        bool, Query(description="Chỉ việc làm đổi điểm mà không ghi lý do hay văn bản.")
+    ] = False,
+) -> Wanted:
+    more = {
+        "since": since, "until": until, "change": change, "late": late,
+        "after_notice": after_notice, "own_unit": own_unit, "unexplained": unexplained,
+    }  # fmt: skip
+    return about.model_copy(update=more)
+
+
+async def _page(
+    sort: Annotated[Order, Query(description="Xếp theo.")] = "RECORDED",
+    order: Annotated[str, Query(pattern="^(asc|desc)$", description="Tăng hay giảm.")] = "desc",
+    page: Annotated[int, Query(ge=1, le=_LAST_PAGE, description="Trang thứ mấy.")] = 1,
+) -> PageAsked:
+    return PageAsked(Sorting(sort, order == "desc"), page)
+
+
+@router.get(
+    "/events",
+    operation_id="events_of_season",
+    summary="Các việc đã ghi của năm thi đua, lọc và sắp xếp được",
+    responses=READ,
+)
+def events(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cut: AskedFor,
+    wanted: Annotated[Wanted, Depends(_wanted)],
+    asked: Annotated[PageAsked, Depends(_page)],
+) -> EventList:
+    """Return a page of the events that were asked for, with the figures that each changed."""
+    sorting, page = asked
+    answer = lists.event_list(ledger, season, wanted, sorting, page=page, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/duties",
+    operation_id="duties_of_season",
+    summary="Việc muộn, việc còn thiếu của mọi cụm, khối",
+    responses=READ,
+)
+def late(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cut: AskedFor,
+    before: Annotated[
+        IsoDay | None, Query(description="Chỉ việc chưa làm có hạn đến hết ngày này.")
+    ] = None,
+) -> SeasonDuties:
+    """Return who was late and by how much, or what is missing before a day."""
+    day: date | None = before
+    return marked(response, duties.season_duties(ledger, season, day, **cut._asdict()))
+
+
+@router.get(
+    "/awards/changed",
+    operation_id="changed_awards",
+    summary="Khen thưởng dựa trên số điểm đã thay đổi",
+    responses=READ,
+)
+def changed(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> ChangedAwards:
+    """Return the awards whose points are not those that the last act on them went by."""
+    return marked(response, awards.changed_awards(ledger, season, **cut._asdict()))
+
+
+@router.get(
+    "/inquiries",
+    operation_id="inquiries",
+    summary="Các yêu cầu giải trình của thanh tra, kèm câu trả lời nếu đã có",
+    responses=READ,
+)
+def asked_to_explain(
+    ledger: Asked, response: Response, season: Season, cut: AskedFor
+) -> InquiryList:
+    """Return what inspectors asked, and the reasons given unasked. An open one has no `answers`."""
+    return marked(response, inquiries(ledger, season, **cut._asdict()))
+
+
+@router.get(
+    "/units/{unit}/compare",
+    operation_id="side_by_side",
+    summary="Hai phiếu chấm điểm cạnh nhau, theo từng tiêu chí",
+    responses=READ,
+)
+def compared(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    unit: Unit,
+    cut: AskedFor,
+    other_unit: Annotated[Code | None, Query(alias="with", description="Đơn vị kia.")] = None,
+    other_season: Annotated[
+        Code | None, Query(alias="in", description="Năm của phiếu kia, nếu là năm khác.")
+    ] = None,
+) -> SideBySide:
+    """Return a unit's card beside that of another unit, or of another season."""
+    second = (other_season or season, other_unit or unit)
+    answer = cards.side_by_side(ledger, (season, unit), second, **cut._asdict())
+    return marked(response, answer)

@@ -1,0 +1,134 @@
+"""Routes without credentials: clauses, the eligibility calculator, and the service's health."""
+
+from typing import Annotated, Literal
+
+from fastapi import APIRouter, Depends, Path, Query
+from fastapi.exceptions import RequestValidationError
+from pydantic import Field, ValidationError
+from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, ledger_of
+from api.bodies import Route
+from api.contract import errors
+from api.monitoring import caller_on_open_path, may_see_parts
+from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond
+from ledger.acts.policy import may_read
+from ledger.kernel.values import Code, Value
+from ledger.operations.health import ServiceHealth
+from ledger.questions.organising.clauses import ClauseView
+from ledger.questions.organising.clauses import clause as clause_of
+from ledger.rulebook.assessments import AssessmentAnswer, AssessmentRequest, assess_request
+from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
+from ledger.rulebook.regulation import regulation as shipped
+
+router = APIRouter(route_class=Route)
+
+
+class Health(Value):
+    """The service answers."""
+
+    status: Literal["ok"] = "ok"
+
+
+class Unwell(Value):
+    """A part of the service that has failed."""
+
+    part: Annotated[str, Field(examples=["database"])]
+    says: Annotated[str, Field(examples=["cơ sở dữ liệu"])]
+
+
+class Readiness(Health):
+    """The service works. `unwell` names failed parts, for callers who may see them."""
+
+    unwell: tuple[Unwell, ...] | None = None
+
+
+class NotReady(Problem):
+    """The service cannot work. `unwell` names failed parts, for callers who may see them."""
+
+    unwell: tuple[Unwell, ...] | None = None
+
+
+@router.get("/healthz", operation_id="healthz", summary="Tiến trình còn chạy", tags=["health"])
+async def healthz() -> Health:
+    """Say that the process answers, even while every thread waits for the database."""
+    return Health()
+
+
+@router.get(
+    "/readyz", operation_id="readyz", summary="Sẵn sàng phục vụ", tags=["health"],
+    responses=errors(503), response_model=Readiness, response_model_exclude_none=True,
+)  # fmt: skip
+def readyz(request: Request, ledger: Asked) -> Readiness | Response:
+    """Say whether every part is there that requests need, and which are not."""
+    health: ServiceHealth | None = request.app.state.health
+    if health is None:
+        ledger.journal.head()
+    parts = health.known() if health else {}
+    unwell = None
+    if parts and may_see_parts(request):
+        unwell = tuple(Unwell(part=part.code, says=part.value) for part in parts)
+    if not any(part.needed for part in parts):
+        return Readiness(unwell=unwell)
+    names = ": " + ", ".join(one.says for one in unwell) if unwell else ""
+    says = f"Sổ cái đang bận, chưa phục vụ được{names}. Nguyên nhân ở đầu ra lỗi của dịch vụ."
+    given = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
+    return respond(request, given, {"Retry-After": str(RETRY_AFTER_SECONDS)})
+
+
+async def _issued(
+    request: Request, regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT
+) -> Regulation | None:
+    """Return the issued regulation that is asked for. Only those who may read the ledger get it."""
+
+    def for_a_reader() -> Regulation | None:
+        caller, ledger = caller_on_open_path(request), ledger_of(request)
+        reads = caller is not None and may_read(ledger, caller.person, ledger.today())
+        return ledger.regulations.by_id(regulation) if reads else None
+
+    return None if regulation in SHIPPED else await run_in_threadpool(for_a_reader)
+
+
+_Issued = Annotated[Regulation | None, Depends(_issued)]
+
+
+@router.get(
+    "/v1/clauses/{id}",
+    operation_id="clause",
+    summary="Một điều khoản, nguyên văn",
+    tags=["questions"],
+    responses=errors(404, 422),
+)
+def clause(
+    response: Response,
+    id: Annotated[str, Path(min_length=1, max_length=40, examples=["B.III.1.2-1"])],  # noqa: A002
+    regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
+    issued: _Issued = None,
+) -> ClauseView:
+    """Return a clause of a regulation."""
+    response.headers["Cache-Control"] = f"{'private' if issued else 'public'}, max-age=3600"
+    return clause_of(id, issued or regulation)
+
+
+@router.post(
+    "/v1/assessments",
+    operation_id="assess",
+    summary="Xét điều kiện danh hiệu từ các dữ kiện gửi lên; không cần sổ cái",
+    tags=["questions"],
+    responses=errors(403, 404, 413, 415, 422),
+)
+def assess(
+    body: AssessmentRequest,
+    regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
+    issued: _Issued = None,
+) -> AssessmentAnswer:
+    """Return the verdict on a case, with every finding and its clause."""
+    rules = issued or shipped(regulation)
+    try:
+        given = body.model_dump(mode="json", exclude_unset=True)
+        return assess_request(AssessmentRequest.model_validate(given, context=rules), rules)
+    except ValidationError as error:
+        faults = [{**fault, "loc": ("body", *fault["loc"])} for fault in error.errors()]
+        raise RequestValidationError(faults) from None

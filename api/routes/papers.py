@@ -1,0 +1,212 @@
+"""Routes for papers: drafts, papers that were issued to be signed, and offices' letterheads."""
+
+from hashlib import sha256
+from typing import Annotated, Literal
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.responses import Response
+
+from api.asking import Acting, Asked, AskedFor, IdempotencyKey, reader
+from api.bodies import Route
+from api.contract import READ, Responses, errors, headers
+from api.downloads import download
+from api.routes.units import Cluster, Season
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.folder import ZIP, meeting_folder, plain_name
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings, Particulars
+from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.printing import PDF, printed
+from ledger.exports.documents.word import DOCX, written
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import Code, Sha256, Value
+from ledger.office.desk import letterheads, papers
+from ledger.office.desk.papers import IssuedPaper
+
+Format = Literal["pdf", "docx"]
+
+router = APIRouter(
+    prefix="/v1", tags=["papers"], dependencies=[Depends(reader)], route_class=Route
+)  # fmt: skip
+
+Kind = Annotated[PaperKind, Path(description="Loại văn bản.")]
+About = Annotated[
+    Code, Path(description="Mã đơn vị, cụm, khối, ý kiến khác nhau hoặc Hội đồng.", examples=["PA"])
+]
+Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$", description="Mã của văn bản đã lập.")]
+Office = Annotated[
+    Code, Path(description="Mã đơn vị, cụm, khối hoặc Hội đồng ký văn bản.", examples=["CUM-06"])
+]
+
+
+class IssuedPapers(Value):
+    """The papers of a season that were made to be signed, the last first."""
+
+    papers: tuple[IssuedPaper, ...]
+
+
+class SignedFile(Value):
+    """The signed file of a paper, which was sent to `POST /v1/files` before."""
+
+    file: Sha256
+
+
+class LetterheadView(Value):
+    """What an office typed for its papers; `version` is None if it has typed nothing."""
+
+    office: Code
+    version: int | None = None
+    settings: OfficeSettings
+
+
+_FILES: Responses = {
+    200: {
+        "headers": headers(**{"Ledger-Position": "sự kiện cuối mà văn bản tính đến"}),
+        "content": {
+            kind: {"schema": {"type": "string", "format": "binary"}} for kind in (PDF, DOCX)
+        },
+    }
+}
+
+
+@router.get(
+    "/seasons/{season}/papers",
+    operation_id="issued_papers",
+    summary="Các văn bản đã lập để ký",
+    responses=READ,
+)
+def issued(ledger: Asked, season: Season) -> IssuedPapers:
+    """Return the papers of a season that were made to be signed."""
+    return IssuedPapers(papers=papers.issued_papers(ledger, season))
+
+
+@router.get(
+    "/seasons/{season}/papers/{paper}/{about}",
+    operation_id="paper",
+    summary="Dự thảo một văn bản, biểu mẫu",
+    response_class=Response,
+    responses={**_FILES, **READ},
+)
+def draft(
+    ledger: Asked,
+    season: Season,
+    paper: Kind,
+    about: About,
+    cut: AskedFor,
+    as_: Annotated[
+        Format, Query(alias="format", description="pdf để in, docx để sửa lời văn.")
+    ] = "pdf",
+) -> Response:
+    """Return a draft: number and day are open."""
+    drawing = papers.drawing(ledger, season, **cut._asdict())
+    wanted = WantedPaper(paper, about)
+    return paper_file(drawing, wanted, drawing.paper(wanted), as_)
+
+
+@router.post(
+    "/seasons/{season}/papers/{paper}/{about}/issues",
+    operation_id="paper.issue",
+    summary="Lập một văn bản để ký, có số và ngày",
+    status_code=201,
+    responses=errors(400, 403, 404, 413, 415, 422),
+)
+def issue(
+    ledger: Asked,
+    season: Season,
+    paper: Kind,
+    about: About,
+    cut: AskedFor,
+    by: Acting,
+    idempotency_key: IdempotencyKey,
+    body: Particulars,
+) -> IssuedPaper:
+    """Make a paper to be signed, and keep it as it is. The same key gets the same paper."""
+    id_ = sha256(f"{by.person} {idempotency_key}".encode()).hexdigest()[:16]
+    wanted = WantedPaper(paper, about)
+    return papers.issue(ledger, season, wanted, body, by=by, id=id_, **cut._asdict())
+
+
+@router.put(
+    "/papers/{id}/signed",
+    operation_id="paper.sign",
+    summary="Gắn tệp đã ký với văn bản",
+    responses=errors(400, 403, 404, 413, 415, 422),
+)
+def signed(ledger: Asked, id: Id, by: Acting, body: SignedFile) -> IssuedPaper:  # noqa: A002
+    """Remember the signed file of a paper; acts then name the paper with it."""
+    return papers.keep_signed(ledger, papers.issued_paper(ledger, id), body.file, by)
+
+
+@router.delete(
+    "/papers/{id}",
+    operation_id="paper.withdraw",
+    summary="Bỏ một văn bản chưa ký",
+    status_code=204,
+    responses=errors(400, 403, 404, 422),
+)
+def withdraw(ledger: Asked, id: Id, by: Acting) -> None:  # noqa: A002
+    """Forget a paper that was not signed, so that its number can be used again."""
+    papers.withdraw(ledger, papers.issued_paper(ledger, id), by)
+
+
+@router.get(
+    "/seasons/{season}/clusters/{cluster}/papers",
+    operation_id="meeting_folder",
+    summary="Bộ hồ sơ họp của cụm, khối",
+    response_class=Response,
+    responses={
+        200: {
+            "description": "Tệp zip",
+            "content": {ZIP: {"schema": {"type": "string", "format": "binary"}}},
+        },
+        **READ,
+    },
+)
+def folder(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
+    """Return all papers for a cluster's meeting on scores, in one file."""
+    return folder_file(papers.drawing(ledger, season, **cut._asdict()), season, cluster)
+
+
+@router.get(
+    "/letterheads/{office}",
+    operation_id="letterhead",
+    summary="Thể thức văn bản của một cơ quan",
+    responses=READ,
+)
+def letterhead(ledger: Asked, office: Office) -> LetterheadView:
+    """Return what an office typed for its papers."""
+    stored = letterheads.letterhead(ledger, office)
+    return LetterheadView(office=office, version=stored.version, settings=stored.settings)
+
+
+@router.post(
+    "/letterheads/{office}/versions",
+    operation_id="letterhead.save",
+    summary="Ghi thể thức văn bản của cơ quan mình",
+    status_code=201,
+    responses=errors(400, 403, 413, 415, 422),
+)
+def save_letterhead(
+    ledger: Asked, office: Office, by: Acting, body: OfficeSettings
+) -> LetterheadView:
+    """Store a new version; papers that were issued keep theirs."""
+    stored = letterheads.save(ledger, office, body, by)
+    return LetterheadView(office=office, version=stored.version, settings=stored.settings)
+
+
+def paper_file(drawing: Drawing, wanted: WantedPaper, paper: PrintedPaper, as_: Format) -> Response:
+    """Return a paper as a download. Refused: it has no Word file."""
+    if as_ == "docx" and not wanted.kind.trait.word:
+        raise Refused(f"{wanted.kind.trait.viet} chỉ có bản PDF", field="format")
+    body, kind = (
+        (written(paper), DOCX) if as_ == "docx" else (printed(paper, drawing.at), PDF)
+    )  # fmt: skip
+    name = plain_name(f"{wanted.kind.trait.viet} {drawing.named(wanted)}")
+    return download(body, kind, f"{name}.{as_}", drawing.as_of)
+
+
+def folder_file(drawing: Drawing, season: str, cluster: str) -> Response:
+    """Return the folder for a cluster's meeting as a download."""
+    body = meeting_folder(drawing, cluster)
+    name = plain_name(f"Hồ sơ họp {season} {drawing.scores(cluster).places.cluster}")
+    return download(body, ZIP, f"{name}.zip", drawing.as_of)

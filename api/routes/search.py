@@ -1,0 +1,86 @@
+"""Routes that find things by their words, and tell what is recorded of what was found."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path, Query
+from starlette.responses import Response
+
+from api.asking import Asked, AsOf, Sees, marked, reader
+from api.contract import READ
+from ledger.kernel.values import Code
+from ledger.questions.inspecting import document as documents
+from ledger.questions.inspecting import search as searches
+from ledger.questions.inspecting.document import DocumentView
+from ledger.questions.inspecting.search import SearchResult
+from ledger.questions.organising import body as bodies
+from ledger.questions.organising import person_record
+from ledger.questions.organising.body import BodyView
+from ledger.questions.organising.person_record import PersonView
+
+router = APIRouter(prefix="/v1", tags=["questions"], dependencies=[Depends(reader)])
+
+PaperCode = Annotated[
+    str, Path(pattern="^[0-9a-f]{16}$", description="Mã của văn bản, như kết quả tìm đã cho.")
+]
+
+
+@router.get(
+    "/search",
+    operation_id="search",
+    summary="Tìm đơn vị, người, văn bản, tiêu chí, sự kiện, không cần dấu",
+    responses=READ,
+)
+def search(
+    ledger: Asked,
+    response: Response,
+    to: Sees,
+    q: Annotated[str, Query(max_length=200, description="Các chữ phải có; không cần dấu.")],
+    as_of: AsOf = None,
+) -> SearchResult:
+    """Return what has these words in its name or number."""
+    return marked(response, searches.search(ledger, q.strip(), as_of=as_of, to=to))
+
+
+@router.get(
+    "/documents/{code}",
+    operation_id="document",
+    summary="Một văn bản và các sự kiện nêu văn bản đó",
+    responses=READ,
+)
+def document(
+    ledger: Asked, response: Response, code: PaperCode, as_of: AsOf = None
+) -> DocumentView:
+    """Return a document with the events that name it."""
+    return marked(response, documents.document(ledger, code, as_of=as_of))
+
+
+@router.get(
+    "/persons/{person}",
+    operation_id="person",
+    summary="Vai trò của một người, và các sự kiện nói về người đó",
+    responses=READ,
+)
+def person(
+    ledger: Asked,
+    response: Response,
+    to: Sees,
+    person: Annotated[Code, Path(description="Mã của người này.")],
+    as_of: AsOf = None,
+) -> PersonView:
+    """Return a person by code, with the name for those who may see it."""
+    return marked(response, person_record.person(ledger, person, as_of=as_of, to=to))
+
+
+@router.get(
+    "/bodies/{body}",
+    operation_id="body",
+    summary="Tên gọi, người làm việc và cụm, khối của một đơn vị hoặc cơ quan",
+    responses=READ,
+)
+def body(
+    ledger: Asked,
+    response: Response,
+    body: Annotated[Code, Path(description="Mã của đơn vị, cơ quan, Hội đồng hoặc cụm, khối.")],
+) -> BodyView:
+    """Return the names and people of a unit, office, council or cluster."""
+    return marked(response, bodies.body(ledger, body))

@@ -1,0 +1,67 @@
+"""Routes for the reports of a season (báo cáo), as JSON, CSV or a workbook."""
+
+from enum import StrEnum
+from typing import Annotated, Literal
+
+from fastapi import APIRouter, Depends, Query, Request
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import errors
+from api.downloads import download
+from api.routes.feeds import expect_csv, expect_known
+from api.routes.units import Season
+from ledger.exports.season_reports.files import report_csv, report_sheet
+from ledger.exports.season_reports.query import REPORTS, SeasonReport, season_report
+from ledger.exports.workbooks.sheet import CSV, XLSX, workbook
+
+router = APIRouter(prefix="/v1/seasons/{season}", tags=["feeds"], dependencies=[Depends(reader)])
+
+ReportName = StrEnum("ReportName", {name.upper(): name for name in REPORTS})  # type: ignore[misc]
+
+
+@router.get(
+    "/reports/{report}",
+    operation_id="season_report",
+    summary="Một bảng của trang «Báo cáo»",
+    response_model=SeasonReport,
+    responses={
+        200: {
+            "content": {
+                "text/csv": {"schema": {"type": "string"}},
+                XLSX: {"schema": {"type": "string", "format": "binary"}},
+            }
+        },
+        **errors(403, 404, 422),
+    },
+)
+def one_report(
+    request: Request,
+    ledger: Asked,
+    season: Season,
+    report: ReportName,
+    cut: AskedFor,
+    *,
+    format: Annotated[  # noqa: A002 — the name in the address
+        Literal["json", "csv", "xlsx"] | None, Query(description="Dạng dữ liệu; để trống là json.")
+    ] = None,
+    decimal: Annotated[
+        Literal["point", "comma"],
+        Query(description="comma: tệp CSV có dấu phẩy thập phân, các cột cách nhau bằng dấu «;»."),
+    ] = "point",
+) -> Response:
+    """Return a report's table. Decimal commas mean a CSV, as they do for feeds."""
+    expect_known(request.query_params, ("format", "decimal", *cut._fields), f"bảng {report.value}")
+    comma = decimal == "comma"
+    form = format or ("csv" if comma else "json")
+    if comma:
+        expect_csv(format)
+    answer = season_report(ledger, season, report.value, **cut._asdict())
+    name, at = f"bao-cao-{season}-{answer.report}.{form}", answer.as_of
+    if form == "csv":
+        return download(report_csv(answer.report, answer.rows, comma=comma), CSV, name, at)
+    if form == "xlsx":
+        return download(workbook([report_sheet(answer.report, answer.rows)], at), XLSX, name, at)
+    response = Response(answer.model_dump_json(), media_type="application/json")
+    marked(response, answer)
+    return response

@@ -1,0 +1,183 @@
+"""Units and clusters of a season: scores and why, eligibility, history, standings, criteria."""
+
+from typing import Annotated, NamedTuple
+
+from fastapi import APIRouter, Depends, Header, Path, Query
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, AsOf, Sees, ValidOn, etag, ledger_of, marked, reader
+from api.contract import READ, Responses, headers
+from ledger.kernel.values import Code
+from ledger.questions.awarding import award_register as registers
+from ledger.questions.awarding import eligibility as eligibilities
+from ledger.questions.awarding.award_register import AwardRegister
+from ledger.questions.awarding.eligibility import Eligibility
+from ledger.questions.inspecting import history as histories
+from ledger.questions.inspecting.history import History
+from ledger.questions.scoring import comparison as comparisons
+from ledger.questions.scoring import explanation as explanations
+from ledger.questions.scoring import scorecard as scorecards
+from ledger.questions.scoring import standings as places
+from ledger.questions.scoring.comparison import LAST_VERSION, Comparison
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.scorecard import ScorecardView
+from ledger.questions.scoring.standings import Standings
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+
+Season = Annotated[Code, Path(description="Mã năm thi đua.", examples=["2024"])]
+Unit = Annotated[Code, Path(description="Mã đơn vị.", examples=["PA"])]
+Cluster = Annotated[Code, Path(description="Mã cụm, khối.", examples=["C01"])]
+
+
+class Versions(NamedTuple):
+    """Which two versions of a criteria set are compared."""
+
+    earlier: int
+    later: int
+    of_season: str | None
+
+
+async def _versions(
+    from_: Annotated[int, Query(alias="from", ge=1, le=LAST_VERSION, description="Lần trước.")],
+    to: Annotated[int, Query(ge=1, le=LAST_VERSION, description="Lần sau.")],
+    from_season: Annotated[
+        Code | None, Query(description="Năm của lần trước, nếu là năm khác.")
+    ] = None,
+) -> Versions:
+    return Versions(from_, to, from_season)
+
+
+NOT_CHANGED: Responses = {304: {"description": "Phiếu chưa thay đổi so với phiên bản đã xem"}}
+
+
+@router.get(
+    "/units/{unit}/scorecard",
+    operation_id="scorecard",
+    summary="Phiếu chấm điểm của một đơn vị",
+    response_model=ScorecardView,
+    responses={
+        200: {"headers": headers(ETag="phiên bản của phiếu, dùng cho If-None-Match và If-Match")},
+        **READ,
+        **NOT_CHANGED,
+    },
+)
+def scorecard(
+    request: Request,
+    season: Season,
+    unit: Unit,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    if_none_match: Annotated[str | None, Header()] = None,  # noqa: ARG001 — for the description
+) -> Response:
+    """Return a unit's scorecard in all its layers."""
+    # No route is asked more often, and FastAPI takes long to resolve `Asked` and `AskedFor`.
+    answer = scorecards.scorecard(ledger_of(request), season, unit, as_of=as_of, valid_on=valid_on)
+    content = answer.model_dump_json(by_alias=True)  # once, for the tag and for the answer
+    response = Response(content, media_type="application/json")
+    response.headers["ETag"] = etag(answer.version, content)
+    marked(response, answer)
+    return response
+
+
+@router.get(
+    "/units/{unit}/scorecard/explanation",
+    operation_id="explanation",
+    summary="Vì sao có những điểm này",
+    responses=READ,
+)
+def explanation(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    unit: Unit,
+    cut: AskedFor,
+    criterion: Annotated[Code | None, Query(description="Chỉ một tiêu chí.")] = None,
+) -> Explanation:
+    """Return every figure with the events that it comes from."""
+    answer = explanations.explanation(ledger, season, unit, criterion, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/units/{unit}/eligibility",
+    operation_id="eligibility",
+    summary="Đơn vị được xét danh hiệu nào, vì sao",
+    responses=READ,
+)
+def eligibility(
+    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
+) -> Eligibility:
+    """Return the verdict on each award with its findings, clauses and events."""
+    answer = eligibilities.eligibility(ledger, season, unit, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/units/{unit}/history",
+    operation_id="history",
+    summary="Mọi việc đã ghi về một đơn vị",
+    responses=READ,
+)
+def history(
+    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor, to: Sees
+) -> History:
+    """Return every event about a unit in a season, with persons' names for those who may see."""
+    answer = histories.history(ledger, season, unit, **cut._asdict(), to=to)
+    return marked(response, answer)
+
+
+@router.get(
+    "/awards",
+    operation_id="awards",
+    summary="Sổ khen thưởng: số lượng, từng đề nghị, điều trái quy định",
+    responses=READ,
+)
+def awards(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> AwardRegister:
+    """Return the quotas of the season, and each award with its steps and contradictions."""
+    answer = registers.award_register(ledger, season, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/clusters/{cluster}/standings",
+    operation_id="standings",
+    summary="Bảng xếp hạng của cụm, khối",
+    responses=READ,
+)
+def standings(
+    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+) -> Standings:
+    """Return the units of a cluster, ranked by their points."""
+    answer = places.standings(ledger, season, cluster, **cut._asdict())
+    return marked(response, answer)
+
+
+@router.get(
+    "/clusters/{cluster}/criteria/{group}/comparison",
+    operation_id="criteria_comparison",
+    summary="So sánh hai lần ban hành của một bộ tiêu chí",
+    responses=READ,
+)
+def comparison(
+    ledger: Asked,
+    response: Response,
+    season: Season,
+    cluster: Cluster,
+    group: Annotated[Code, Path(description="Mã nhóm tiêu chí.", examples=["CHUNG"])],
+    cut: AskedFor,
+    versions: Annotated[Versions, Depends(_versions)],
+) -> Comparison:
+    """Return the differences between two versions of a criteria set."""
+    answer = comparisons.comparison(
+        ledger,
+        (season, cluster, group),
+        versions.earlier,
+        versions.later,
+        from_season=versions.of_season,
+        **cut._asdict(),
+    )
+    return marked(response, answer)

@@ -1,0 +1,77 @@
+"""Routes for workbooks (bảng tính) that offices go on working with."""
+
+from fastapi import APIRouter, Depends
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, reader
+from api.contract import Responses, errors
+from api.downloads import download
+from api.routes.units import Cluster, Season, Unit
+from ledger.exports.workbooks.results import Results, cluster_results, season_results
+from ledger.exports.workbooks.self_score_form import SelfScoreForm, self_score_form
+from ledger.exports.workbooks.sheet import XLSX, workbook
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["workbooks"], dependencies=[Depends(reader)]
+)
+
+
+def _workbook(says: str) -> Responses:
+    """Return the declaration of a workbook, for a route's `responses`."""
+    content = {XLSX: {"schema": {"type": "string", "format": "binary"}}}
+    return {200: {"description": says, "content": content}, **errors(403, 404, 422)}
+
+
+_RESULTS = _workbook(
+    "Xếp hạng, điểm theo tiêu chí, điều chỉnh, khen thưởng: mỗi thứ một trang tính"
+)
+
+
+@router.get(
+    "/results.xlsx",
+    operation_id="season_results",
+    summary="Kết quả của mọi cụm, khối trong năm, dạng bảng tính Excel",
+    response_class=Response,
+    responses=_RESULTS,
+)
+def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
+    """Return the results of all clusters of a season in one workbook."""
+    return given_results(season_results(ledger, season, **cut._asdict()), season)
+
+
+@router.get(
+    "/clusters/{cluster}/results.xlsx",
+    operation_id="cluster_results",
+    summary="Kết quả của một cụm, khối, dạng bảng tính Excel",
+    response_class=Response,
+    responses=_RESULTS,
+)
+def of_cluster(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
+    """Return the results of a cluster as a workbook."""
+    found = cluster_results(ledger, season, cluster, **cut._asdict())
+    return given_results(found, season, cluster)
+
+
+@router.get(
+    "/units/{unit}/self-score-form.xlsx",
+    operation_id="self_score_form",
+    summary="Phiếu tự chấm điểm để đơn vị điền, dạng bảng tính Excel",
+    response_class=Response,
+    responses=_workbook("Phiếu trống, theo bộ tiêu chí đang dùng cho đơn vị"),
+)
+def form_of_unit(ledger: Asked, season: Season, unit: Unit) -> Response:
+    """Return the empty self-scoring form of a unit, under the criteria that are issued now."""
+    return given_form(self_score_form(ledger, season, unit))
+
+
+def given_results(found: Results, *of: str) -> Response:
+    """Return results as a file that is named after the season, and the cluster if it is of one."""
+    name = "-".join(["ket-qua-thi-dua", *of])
+    return download(found.workbook(), XLSX, f"{name}.xlsx", found.as_of)
+
+
+def given_form(form: SelfScoreForm) -> Response:
+    """Return a self-scoring form as a file that is named after the season and the unit."""
+    of = form.criteria
+    name = f"phieu-tu-cham-{of.season}-{of.unit}.xlsx"
+    return download(workbook([form], of.as_of), XLSX, name, of.as_of)

@@ -1,0 +1,28 @@
+"""The route for a cluster's working year: what it adopted, registered, reported and held."""
+
+from fastapi import APIRouter, Depends
+from starlette.responses import Response
+
+from api.asking import Asked, AskedFor, marked, reader
+from api.contract import READ
+from api.routes.units import Cluster, Season
+from ledger.questions.working_year import year as years
+from ledger.questions.working_year.year import YearView
+
+router = APIRouter(
+    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
+)
+
+
+@router.get(
+    "/clusters/{cluster}/year",
+    operation_id="year",
+    summary="Năm hoạt động của cụm, khối",
+    responses=READ,
+)
+def year(
+    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+) -> YearView:
+    """Return what a cluster did in a season, each act with its position."""
+    answer = years.year(ledger, season, cluster, **cut._asdict())
+    return marked(response, answer)

@@ -1,0 +1,1 @@
+"""Acts on accounts, keys and access."""

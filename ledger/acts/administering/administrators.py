@@ -1,0 +1,95 @@
+"""The ledger keeps an administrator (người quản trị), since nobody else gives roles and accounts.
+
+Every act that can take an administrator's role or account away asks here first.
+"""
+
+from collections.abc import Mapping, Sequence
+from datetime import date, timedelta
+from typing import Any, NamedTuple
+
+from ledger.acts.act import Desk
+from ledger.acts.scoring.recomputing import imagined
+from ledger.aggregates.account import Accounts
+from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.journal.journal import Act
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import viet_day
+from ledger.rulebook.binding import Binding
+
+_Histories = Mapping[str, Sequence[AnyRecorded]]
+
+
+class _Term(NamedTuple):
+    """The days of one administrator, and whether that person has an account to sign in with."""
+
+    person: str
+    days: Binding[Held]
+    signs_in: bool
+
+
+def keep_administrator(
+    desk: Desk, change: Act[Any], field: str, also: Sequence[Act[Any]] = ()
+) -> dict[str, int]:
+    """Return the versions that a change of somebody's roles or accounts relies on.
+
+    Refused: today or a later day would lose its last administrator, or its last one with an
+    account. Two changes at once cannot both pass, because each relies on the other's stream.
+    `also` are the changes of other people that are recorded with it.
+    """
+    journal, today = desk.ledger.journal, desk.ledger.today()
+    own = journal.histories([RoleBinding.stream_id(change.stream.partition("/")[2])])
+    if not _terms(own):
+        return {stream: len(history) for stream, history in own.items()}
+    known = {
+        **journal.below(RoleBinding.stream_prefix()),
+        **journal.below(Accounts.stream_prefix()),
+    }
+    changed = {c.stream: (*known.get(c.stream, ()), *imagined(desk, [c])) for c in (change, *also)}
+    before, after = _terms(known), _terms({**known, **changed})
+    if day := _first_lost(before, after, today):
+        raise Refused(
+            f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "
+            f"{Role.ADMIN.viet} cho người khác trước",
+            field=field,
+        )
+    before_in, after_in = ([term for term in terms if term.signs_in] for terms in (before, after))
+    if day := _first_lost(before_in, after_in, today):
+        raise Refused(
+            f"từ ngày {viet_day(day)} sẽ không còn người quản trị nào có tài khoản đăng nhập; hãy "
+            "mời hoặc gắn tài khoản mới cho một người quản trị trước",
+            field=field,
+        )
+    streams = (f"{kind}/{term.person}" for term in before for kind in ("role", "account"))
+    return {stream: len(known.get(stream, ())) for stream in streams}
+
+
+def _terms(histories: _Histories) -> list[_Term]:
+    terms = []
+    for stream, history in histories.items():
+        kind, _, person = stream.partition("/")
+        for days in RoleBinding.folded(stream, history).bindings if kind == "role" else ():
+            if days.what.role is Role.ADMIN:
+                accounts = Accounts.stream_id(person)
+                linked = Accounts.folded(accounts, histories.get(accounts, ())).linked
+                terms.append(_Term(person, days, bool(linked)))
+    return terms
+
+
+def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) -> date | None:
+    """Return the first day from today on that some term covers before a change, and none after."""
+    ends = (term.days.to_day for term in after)
+    turning = {
+        today,
+        *(term.days.from_day for term in before),
+        *(end + timedelta(days=1) for end in ends if end and end < date.max),
+    }
+    lost = (
+        day
+        for day in turning
+        if day >= today
+        and any(term.days.covers(day) for term in before)
+        and not any(term.days.covers(day) for term in after)
+    )
+    return min(lost, default=None)

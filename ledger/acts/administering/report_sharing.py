@@ -1,0 +1,38 @@
+"""Acts on report sharing (gửi số liệu): the ledger's own administrator agrees, or withdraws."""
+
+from ledger.acts.act import Desk, act
+from ledger.acts.rights import ADMIN
+from ledger.aggregates.report_sharing import STREAM, ReportSharing
+from ledger.journal.journal import Receipt
+from ledger.kernel.terms import Document
+from ledger.ledger import Ledger
+
+
+def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
+    """Say whether the rows may go to the shared reporting database; `at_first`: before any act."""
+    agreed = ReportSharing.folded(STREAM, ledger.journal.history(STREAM)).agreed
+    return at_first if agreed is None else agreed
+
+
+@act(
+    "report-sharing.agree",
+    "report-sharing-agreements",
+    says="Đồng ý gửi số liệu sang kho báo cáo chung",
+    may=(ADMIN,),
+    stream=STREAM,
+)
+def agree(desk: Desk, *, document: Document | None = None) -> Receipt:
+    """Let the reporting tables of all seasons be copied; they hold no persons and no free text."""
+    return desk.decide(ReportSharing, STREAM, lambda sharing: sharing.agree(document))
+
+
+@act(
+    "report-sharing.withdraw",
+    "report-sharing-withdrawals",
+    says="Thôi gửi số liệu sang kho báo cáo chung",
+    may=(ADMIN,),
+    stream=STREAM,
+)
+def withdraw(desk: Desk, *, document: Document | None = None) -> Receipt:
+    """Stop the copying, and have the rows removed from the shared reporting database."""
+    return desk.decide(ReportSharing, STREAM, lambda sharing: sharing.withdraw(document))

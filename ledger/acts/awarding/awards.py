@@ -1,0 +1,398 @@
+"""Acts on a unit's award (khen thưởng): nominated, proposed, decided, flagged, cancelled.
+
+Nominations, proposals and decisions are recorded even if they break the rules; the event contains
+the verdict at that time. The act relies on every stream from which the verdict was computed.
+"""
+
+from collections.abc import Iterable, Sequence
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import histories_about, verdict_now
+from ledger.acts.lookups import cluster_meeting, conflict, roster
+from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.offering import AT_CONFERENCE, Offering
+from ledger.acts.rights import (
+    CITY,
+    COUNCIL,
+    DELEGATED,
+    DISTRICT,
+    HEAD,
+    STANDING_BODY,
+    standing_body,
+)
+from ledger.aggregates.award import (
+    Award,
+    AwardReviewFlagged,
+    Level,
+)
+from ledger.aggregates.award.terms import (
+    Authority,
+    AwardOutcome,
+    CancelledFor,
+    MovedWhat,
+    NominatedLevel,
+    Outcome,
+    ProposedBy,
+    body_name,
+)
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.party_rating import PartyRating
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults, NotAllowed, Refused
+from ledger.kernel.terms import (
+    BecauseOf,
+    CouncilOrDistrict,
+    Document,
+    MeetingCode,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.rulebook.regulation import AwardLevel, Regulation
+
+AWARD = Award.stream_template
+OF_UNIT = "seasons/{season}/units/{unit}/award"
+LAW = clause_about("award.standards")
+
+DecidingAuthority = Annotated[
+    Authority,
+    Called("Người có thẩm quyền", "Bỏ trống nếu là cấp có quyền tặng mức khen thưởng này."),
+]
+FOR_PROPOSER = standing_body(BodyKind.DISTRICT, council=True)
+FOR_AUTHORITY = standing_body(BodyKind.CITY, BodyKind.DISTRICT, BodyKind.OTHER)
+AUTHORITY_RIGHTS = (CITY, DISTRICT, FOR_AUTHORITY)
+
+
+def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None) -> None:
+    """Refuse what is no award of the regulation in force, or none `among` some of its awards."""
+    rules = desk.scope.rules
+    accepted = tuple(rules.rank) if among is None else among
+    if level in accepted:
+        return
+    if level in rules.rank:
+        says = f"{rules.award_name(level)} không suy tôn ở đây được"
+    else:
+        says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
+    listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
+    hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức nào như vậy"
+    raise Refused(f"{says}; {hint}", under=clause_about("award.threshold"), field="level")
+
+
+def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
+    """Refuse all lines of a list that name no award of the regulation in force."""
+    faults = Faults()
+    for n, level in enumerate(levels):
+        with faults.at(field, n):
+            must_be_award(desk, level)
+    faults.refuse()
+
+
+def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regulation:
+    """Return the regulation for an act that takes back a step. Refused: there is no such award.
+
+    What was recorded under an earlier regulation of the season can be taken back under that one.
+    """
+    if level not in desk.scope.rules.rank:
+        award = desk.state(Award, AWARD.format(season=season, unit=unit))
+        for recorded in reversed(award.past):
+            if recorded.facts.level == level:
+                return desk.ledger.regulations.by_id(recorded.regulation)
+        must_be_award(desk, level)
+    return desk.scope.rules
+
+
+@act(
+    "award.nominate",
+    OF_UNIT + "/nominations",
+    says="Suy tôn",
+    records="award.nominated",
+    about="meeting.yearend",
+    may=(HEAD, DELEGATED),
+    stream=AWARD,
+    offer=Offering(levels=Award.is_open, meetings=AT_CONFERENCE),
+)
+def nominate(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: NominatedLevel,
+    meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có hội nghị tổng kết")] = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Nominate a member at the cluster's year-end conference, if the regulation has one."""
+    must_be_award(desk, level, desk.scope.rules.requestable)
+    held = cluster_meeting(desk, season, meeting, "YEAREND")
+    desk.faults.check(
+        unit in (held.members if held else roster(desk)),
+        f"đơn vị {unit} không phải thành viên cụm, khối{' ngày hội nghị' if held else ''}",
+        under=clause_about("cluster.members"),
+        field="unit",
+    )
+    verdict, relies_on = verdict_now(desk, season, unit, level)
+    return desk.decide(
+        Award,
+        AWARD.format(season=season, unit=unit),
+        lambda a: a.nominate(
+            level,
+            meeting=held.stream if held else None,
+            quorate=held is None or held.quorate,
+            verdict=verdict,
+            document=document,
+            conflict=conflict(desk, unit),
+            rules=desk.scope.rules,
+        ),
+        relies_on={held.stream: held.version, **relies_on} if held else relies_on,
+    )
+
+
+@act(
+    "award.propose",
+    OF_UNIT + "/proposals",
+    says="Đề nghị khen thưởng",
+    records="award.proposed",
+    about="award.propose",
+    may=(COUNCIL, DISTRICT, FOR_PROPOSER),
+    stream=AWARD,
+    then=("award.decide",),
+    offer=Offering(levels=Award.is_open),
+)
+def propose(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: AwardLevel,
+    document: Paper = None,
+    reason: ReasonText | None = None,
+) -> Receipt:
+    """Propose a unit, as the council or the district, or as the standing body for either."""
+    must_be_award(desk, level)
+    verdict, relies_on = verdict_now(desk, season, unit, level)
+    return desk.decide(
+        Award,
+        AWARD.format(season=season, unit=unit),
+        lambda a: a.propose(
+            level,
+            proposer(desk),
+            document=document,
+            verdict=verdict,
+            reason=reason,
+            rules=desk.scope.rules,
+        ),
+        relies_on=relies_on,
+    )
+
+
+def proposer(desk: Desk) -> CouncilOrDistrict:
+    """Return who proposes: the author's body, or the one for which the standing body records."""
+    stead = desk.mandate.on_behalf_of or desk.scope.council
+    of_district = desk.mandate.by.role is Role.DISTRICT or stead != desk.scope.council
+    return "DISTRICT" if of_district else "COUNCIL"
+
+
+@act(
+    "award.return-proposal",
+    OF_UNIT + "/proposal-returns",
+    says="Trả lại đề nghị khen thưởng",
+    records="award.proposal-returned",
+    about="award.propose",
+    may=AUTHORITY_RIGHTS,
+    stream=AWARD,
+    offer=Offering(levels=Award.is_returnable, takes_back=True),
+)
+def return_proposal(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: AwardLevel,
+    proposed_by: ProposedBy,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Return a proposal, as an authority above the one that made it."""
+    rules = rules_of_recorded(desk, season, unit, level)
+    who = _authority(desk, None, level, rules)
+    if who == proposed_by:
+        raise NotAllowed(
+            f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
+            under=clause_about("award.propose"),
+        )
+    return desk.decide(
+        Award,
+        AWARD.format(season=season, unit=unit),
+        lambda a: a.return_proposal(
+            level, proposed_by, returned_by=who, document=document, reason=reason, rules=rules
+        ),
+    )
+
+
+@act(
+    "award.decide",
+    OF_UNIT + "/decisions",
+    says="Quyết định khen thưởng",
+    records="award.decided",
+    about="award.decide",
+    may=AUTHORITY_RIGHTS,
+    stream=AWARD,
+    locks=(
+        "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
+    ),
+    offer=Offering(levels=Award.is_open),
+)
+def decide(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    outcome: AwardOutcome,
+    level: AwardLevel,
+    authority: DecidingAuthority | None = None,
+    document: Paper = None,
+    reason: ReasonText | None = None,
+) -> Receipt:
+    """Record the authority's decision, even if it contradicts the rules.
+
+    An award can only be granted by the authority that is responsible for it; a lower authority may
+    refuse or postpone it.
+    """
+    must_be_award(desk, level)
+    who = decider(desk, outcome, level, authority)
+    verdict, relies_on = verdict_now(desk, season, unit, level)
+    return desk.decide(
+        Award,
+        AWARD.format(season=season, unit=unit),
+        lambda a: a.decide(
+            outcome,
+            level,
+            authority=who,
+            document=document,
+            verdict=verdict,
+            reason=reason,
+            rules=desk.scope.rules,
+        ),
+        relies_on=relies_on,
+    )
+
+
+def decider(
+    desk: Desk, outcome: Outcome, level: Level, named: Authority | None = None
+) -> Authority:
+    """Return the authority that decides. NotAllowed: another one grants this award."""
+    rules = desk.scope.rules
+    who = _authority(desk, named, level, rules)
+    if outcome == "GRANTED" and who != rules.grantor(level):
+        raise NotAllowed(
+            f"{rules.award_name(level)} do {body_name(rules.grantor(level), rules)} tặng, "
+            f"không do {body_name(who, rules)}",
+            under=clause_about("award.propose"),
+        )
+    return who
+
+
+@act(
+    "award.cancel",
+    OF_UNIT + "/cancellations",
+    says="Hủy quyết định khen thưởng",
+    records="award.cancelled",
+    about="award.standards",
+    may=AUTHORITY_RIGHTS,
+    stream=AWARD,
+    offer=Offering(levels=Award.granted, takes_back=True),
+)
+def cancel(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: AwardLevel,
+    ground: CancelledFor,
+    authority: DecidingAuthority | None = None,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Cancel a granted award, as the authority that granted it."""
+    rules = rules_of_recorded(desk, season, unit, level)
+    who = _authority(desk, authority, level, rules)
+    return desk.decide(
+        Award,
+        AWARD.format(season=season, unit=unit),
+        lambda a: a.cancel(
+            level, ground, authority=who, document=document, reason=reason, rules=rules
+        ),
+    )
+
+
+def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulation) -> Authority:
+    """Return the authority that decides: the actor's own, or the one the standing body enters for.
+
+    A body that belongs neither to the City nor to the district acts for the Prime Minister.
+    """
+    own: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
+    by = desk.mandate.by.role
+    mine = own.get(by)
+    if mine is None and (stead := desk.mandate.on_behalf_of):
+        kind = desk.ledger.state(Body, stead).kind
+        of_kind: dict[BodyKind | None, Authority] = {
+            BodyKind.CITY: "CITY",
+            BodyKind.DISTRICT: "DISTRICT",
+        }
+        mine = of_kind.get(kind, "PRIME_MINISTER")
+    who = named or mine or rules.grantor(level)
+    if mine is not None and who != mine:
+        raise NotAllowed(
+            f"quyết định của {body_name(who, rules)} không do {body_name(mine, rules)} đưa ra",
+            under=clause_about("award.propose"),
+        )
+    return who
+
+
+@act(
+    "award.flag-review",
+    OF_UNIT + "/review-flags",
+    says="Đánh dấu xem xét lại khen thưởng",
+    records="award.review-flagged",
+    about="award.decide",
+    may=(STANDING_BODY,),
+    stream=AWARD,
+    offer=Offering(levels=Award.granted),
+)
+def flag_review(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: AwardLevel,
+    because_of: BecauseOf,
+    cause: MovedWhat,
+) -> Receipt:
+    """Flag a granted award because of a later event about the unit; the award stays granted."""
+    must_be_award(desk, level)
+    about = {
+        event.position
+        for stream, history in histories_about(desk, season, unit).items()
+        if not PartyRating.owns(stream)
+        or any(unit in recorded.facts.concerns() for recorded in history)
+        for event in history
+    }
+    verdict, relies_on = verdict_now(desk, season, unit, level)
+
+    def decision(award: Award) -> AwardReviewFlagged:
+        if award.granted(level) and (
+            because_of not in about or because_of < award.decisions[level].position
+        ):
+            raise Refused(
+                f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
+                under=clause_about("award.propose"),
+                field="because_of",
+            )
+        return award.flag_review(
+            level, because_of=because_of, cause=cause, now=verdict, rules=desk.scope.rules
+        )
+
+    return desk.decide(Award, AWARD.format(season=season, unit=unit), decision, relies_on=relies_on)

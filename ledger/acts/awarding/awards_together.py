@@ -1,0 +1,367 @@
+"""Acts on the awards of several units by one document: all of them are recorded, or none.
+
+Each does what the act on one award does, for every line that it names.
+"""
+
+from collections.abc import Callable, Sequence
+from typing import Annotated, Any, TypeVar
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import verdict_now
+from ledger.acts.awarding.award_procedure import (
+    DOSSIER,
+    PublishedFrom,
+    PublishedTo,
+    asked_for,
+    standard_in_words,
+)
+from ledger.acts.awarding.awards import (
+    AUTHORITY_RIGHTS,
+    AWARD,
+    FOR_PROPOSER,
+    decider,
+    must_be_awards,
+    proposer,
+)
+from ledger.acts.lookups import of_cluster
+from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import Offering
+from ledger.acts.rights import COUNCIL, DISTRICT, STANDING_BODY
+from ledger.acts.scoring.support import units_by_cluster
+from ledger.aggregates.award import Award, Level, Received, Verdict
+from ledger.aggregates.award.procedure_events import StandardFound
+from ledger.aggregates.award.terms import AwardOutcome, FileItems, People, Place, Women
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import ClusterCode, Document, ReasonText, ReceivedOn, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Text, Value
+from ledger.rulebook.regulation import AwardLevel
+
+OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
+MOST = Field(min_length=1, max_length=2_000)
+
+
+class UnitAward(Value):
+    """One award of one unit."""
+
+    unit: UnitCode
+    level: AwardLevel
+
+
+L = TypeVar("L", bound=UnitAward)
+
+
+class FileOfUnit(UnitAward):
+    """A file that was received for a unit's award."""
+
+    items: FileItems = ()
+    women: Annotated[Women | None, NeededWhen("khi ghi tổng số người")] = None
+    people: Annotated[People | None, NeededWhen("khi ghi số nữ")] = None
+
+
+class StandardsOfUnit(UnitAward):
+    """What a unit does not meet; it meets all other standards that were examined."""
+
+    unmet: Annotated[
+        tuple[Text, ...],
+        Called("Không đạt", "Tiêu chuẩn mà đơn vị không đạt, như luật nêu.", ["Điều 26"]),
+    ] = ()
+
+
+class ProposalOfUnit(UnitAward):
+    """A unit that is proposed for an award."""
+
+    reason: ReasonText | None = None
+
+
+class DecisionOnUnit(UnitAward):
+    """What the authority decided on a unit's award."""
+
+    outcome: AwardOutcome
+    reason: ReasonText | None = None
+
+
+@act(
+    "cluster.receive-files",
+    OF_CLUSTER + "/award-files",
+    says="Nhận hồ sơ khen thưởng của nhiều đơn vị",
+    records="award.file-received",
+    about="award.file",
+    may=(STANDING_BODY,),
+    then=("cluster.find-standards",),
+    offer=Offering(shared=True),
+)
+def receive_files(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[FileOfUnit, ...], Called("Hồ sơ", "Hồ sơ của từng đơn vị, từng mức."), MOST
+    ],
+    received_on: ReceivedOn | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Record the files of several units, each checked against the annual guidance (B.III.3)."""
+    del cluster  # it is the scope
+    of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
+    guidance = asked_for(desk, season, (), "lines")
+    for n, line in enumerate(lines):
+        asked_for(desk, season, line.items, "lines", n, "items")
+
+    def receiving(award: Award, line: FileOfUnit) -> Event:
+        return award.procedure.receive_file(
+            line.level,
+            received_on=received_on or desk.mandate.on,
+            items=line.items,
+            measured=Received(
+                guidance.deadline, guidance.missing(line.items), guidance.issued or None
+            ),
+            women=line.women,
+            people=line.people,
+            rules=desk.scope.rules,
+            document=document,
+        )
+
+    return _each(desk, season, lines, receiving, {guidance.stream: guidance.version}, DOSSIER)
+
+
+@act(
+    "cluster.find-standards",
+    OF_CLUSTER + "/award-standards",
+    says="Ghi kết quả thẩm định tiêu chuẩn của nhiều đơn vị",
+    records="award.standards-found",
+    about="award.standards",
+    may=(COUNCIL, STANDING_BODY),
+    then=("cluster.publish-awards",),
+    offer=Offering(
+        asked=lambda rules: any("STANDARDS" in a.before for a in rules.awards), shared=True
+    ),
+)
+def find_standards(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    standards: Annotated[
+        tuple[Text, ...],
+        Called(
+            "Tiêu chuẩn đã thẩm định",
+            "Từng tiêu chuẩn như luật nêu.",
+            ["Luật Thi đua, khen thưởng năm 2022, Điều 26"],
+        ),
+        Field(min_length=1, max_length=100),
+    ],
+    lines: Annotated[
+        tuple[StandardsOfUnit, ...],
+        Called("Đơn vị", "Từng đơn vị, từng mức đã thẩm định."),
+        MOST,
+    ],
+    document: Paper = None,
+) -> Receipt:
+    """Record which standards of the law several units meet (B.III.1.1)."""
+    del cluster  # it is the scope
+    of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
+    for n, standard in enumerate(standards):
+        standard_in_words(desk, standard, "standards", n)
+
+    def finding(award: Award, line: StandardsOfUnit) -> Event:
+        found = [
+            StandardFound(standard=standard, met=standard not in line.unmet)
+            for standard in dict.fromkeys((*standards, *line.unmet))
+        ]
+        return award.procedure.find_standards(
+            line.level, found, document=document, rules=desk.scope.rules
+        )
+
+    return _each(desk, season, lines, finding)
+
+
+@act(
+    "cluster.publish-awards",
+    OF_CLUSTER + "/award-publications",
+    says="Công khai nhiều đơn vị được đề nghị khen thưởng",
+    records="award.published",
+    about="award.standards",
+    may=(COUNCIL, STANDING_BODY),
+    then=("award.propose-all",),
+    offer=Offering(
+        asked=lambda rules: any("PUBLISHED" in a.before for a in rules.awards), shared=True
+    ),
+)
+def publish_awards(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[UnitAward, ...], Called("Đơn vị", "Từng đơn vị, từng mức được công khai."), MOST
+    ],
+    first_day: PublishedFrom,
+    last_day: PublishedTo,
+    place: Place | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record that several nominated units were made public, from a first to a last day."""
+    del cluster  # it is the scope
+    of_cluster(desk, [line.unit for line in lines], "lines")
+    must_be_awards(desk, "lines", (line.level for line in lines))
+
+    def publishing(award: Award, line: UnitAward) -> Event:
+        return award.procedure.publish(
+            line.level,
+            first_day=first_day,
+            last_day=last_day,
+            place=place,
+            document=document,
+            rules=desk.scope.rules,
+        )
+
+    return _each(desk, season, lines, publishing)
+
+
+@act(
+    "award.propose-all",
+    "seasons/{season}/award-proposals",
+    says="Đề nghị khen thưởng nhiều đơn vị",
+    records="award.proposed",
+    about="award.propose",
+    may=(COUNCIL, DISTRICT, FOR_PROPOSER),
+    then=("award.decide-all",),
+    offer=Offering(asked=lambda rules: rules.awards, shared=True),
+)
+def propose_all(
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    lines: Annotated[
+        tuple[ProposalOfUnit, ...], Called("Đề nghị", "Từng đơn vị, từng mức được đề nghị."), MOST
+    ],
+    document: Paper = None,
+) -> Receipt:
+    """Propose several units by one document, as the council or the district."""
+    _of_council(desk, lines)
+    must_be_awards(desk, "lines", (line.level for line in lines))
+    verdicts, relies_on = _verdicts(desk, season, lines)
+
+    def proposing(award: Award, line: ProposalOfUnit) -> Event:
+        verdict = verdicts[line.unit, line.level]
+        return award.propose(
+            line.level,
+            proposer(desk),
+            document=document,
+            verdict=verdict,
+            reason=line.reason,
+            rules=desk.scope.rules,
+        )
+
+    return _each(desk, season, lines, proposing, relies_on)
+
+
+@act(
+    "award.decide-all",
+    "seasons/{season}/award-decisions",
+    says="Quyết định khen thưởng nhiều đơn vị",
+    records="award.decided",
+    about="award.decide",
+    may=AUTHORITY_RIGHTS,
+    locks=(
+        "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
+    ),
+    offer=Offering(asked=lambda rules: rules.awards, shared=True, creates=("award.decided.v1",)),
+)
+def decide_all(
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    lines: Annotated[
+        tuple[DecisionOnUnit, ...],
+        Called("Quyết định", "Từng đơn vị, từng mức đã được quyết định."),
+        MOST,
+    ],
+    document: Paper = None,
+) -> Receipt:
+    """Record the decisions of one document, even if they contradict the rules.
+
+    NotAllowed: another authority grants one of the awards.
+    """
+    _of_council(desk, lines)
+    must_be_awards(desk, "lines", (line.level for line in lines))
+    who = {line: decider(desk, line.outcome, line.level) for line in lines}
+    verdicts, relies_on = _verdicts(desk, season, lines)
+
+    def deciding(award: Award, line: DecisionOnUnit) -> Event:
+        return award.decide(
+            line.outcome,
+            line.level,
+            authority=who[line],
+            document=document,
+            verdict=verdicts[line.unit, line.level],
+            reason=line.reason,
+            rules=desk.scope.rules,
+        )
+
+    return _each(desk, season, lines, deciding, relies_on)
+
+
+def _of_council(desk: Desk, lines: Sequence[UnitAward]) -> None:
+    """Refuse units that were in no cluster of the season's council."""
+    ours = {unit for units in units_by_cluster(desk).values() for unit in units}
+    for n, line in enumerate(lines):
+        desk.faults.check(
+            line.unit in ours,
+            f"{line.unit} không thuộc cụm, khối nào của Hội đồng trong năm thi đua này",
+            under=clause_about("cluster.members"),
+            path=("lines", n, "unit"),
+        )
+
+
+def _verdicts(
+    desk: Desk, season: str, lines: Sequence[UnitAward]
+) -> tuple[dict[tuple[str, Level], Verdict], dict[str, int]]:
+    """Return the verdict on each award, and the versions of the streams that they rest on."""
+    verdicts, relies_on = {}, dict[str, int]()
+    for line in lines:
+        verdict, versions = verdict_now(desk, season, line.unit, line.level)
+        verdicts[line.unit, line.level] = verdict
+        relies_on = {**versions, **relies_on}  # the version read first is the one relied on
+    return verdicts, relies_on
+
+
+def _each(
+    desk: Desk,
+    season: str,
+    lines: Sequence[L],
+    decide: Callable[[Award, L], Event],
+    relies_on: dict[str, int] | None = None,
+    under: str | None = None,
+) -> Receipt:
+    """Record one decision for each line; a unit's lines are decided together."""
+    desk.faults.once(
+        ((line.unit, line.level) for line in lines),
+        "một mức khen thưởng của một đơn vị ghi hai lần",
+        under=under,
+        field="lines",
+    )
+
+    def on(unit: str) -> Act[Any]:
+        def decision(award: Award) -> Sequence[Event]:
+            faults, found = Faults(), []
+            for n, line in enumerate(lines):
+                if line.unit == unit:
+                    with faults.at("lines", n):
+                        found.append(decide(award, line))
+            faults.refuse()
+            return found
+
+        return Act(Award, AWARD.format(season=season, unit=unit), decision)
+
+    units = dict.fromkeys(line.unit for line in lines)
+    return desk.record([on(unit) for unit in units], relies_on=relies_on)

@@ -1,0 +1,429 @@
+"""Acts on a unit's conduct record (sổ theo dõi chấp hành): inspections, disciplines, prosecutions.
+
+Each of them may affect a granted award, which is then flagged in the same act. The council's own
+findings are in `ledger.acts.awarding.findings`.
+"""
+
+from collections.abc import Callable
+from typing import Annotated, Any
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.awarding.shared_cases import on_case
+from ledger.acts.lookups import named_in_words, registered_units
+from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.offering import Offering
+from ledger.acts.rights import (
+    FOR_ANYBODY,
+    FOR_ITSELF_OR_ANYBODY,
+    FOR_PARTY,
+    INSPECTORATE,
+    PARTY_INSPECTION,
+    PARTY_ORG_COMMITTEE,
+)
+from ledger.acts.steps import needless_fields
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.conduct.terms import (
+    Authority,
+    FactCode,
+    IsLeader,
+    KindOfInspection,
+    LeadingPost,
+    OffenceFrom,
+    OffenceTo,
+    OffenceUnit,
+    OutcomeOfInspection,
+    ReviewResult,
+    SignsOfViolation,
+    WhoReviewed,
+)
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.terms import (
+    AsOfDay,
+    BodyInWords,
+    Conclusion,
+    Document,
+    OpenedOn,
+    PersonCode,
+    SeasonCode,
+    Subject,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code
+from ledger.rulebook.regulation import FormOfDiscipline, OutcomeOfCase, StageOfCase
+
+CONDUCT = Conduct.stream_template
+OF_UNIT = "seasons/{season}/units/{unit}/conduct"
+DEFERRAL = clause_about("award.defer")
+EXCLUSION = clause_about("conduct.exclude")
+
+
+def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], Event]) -> Receipt:
+    """Record a decision that may affect the awards of a unit."""
+    acts: list[Act[Any]] = [Act(Conduct, CONDUCT.format(season=season, unit=unit), decision)]
+    return record_with_reviews(desk, season, [unit], acts, cause="CONDUCT_MOVED")
+
+
+@act(
+    "conduct.open-inspection",
+    OF_UNIT + "/inspections",
+    says="Ghi nhận thanh tra, kiểm tra, kiểm toán",
+    records="conduct.inspection-opened",
+    about="award.defer",
+    may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
+    stream=CONDUCT,
+    then=("conduct.conclude-inspection",),
+    offer=Offering(creates=("inspection",), numbered="TT"),
+)
+def open_inspection(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    body: BodyInWords,
+    signs_of_violation: SignsOfViolation,
+    opened_on: OpenedOn | None = None,
+    kind: KindOfInspection = "INSPECTION",
+    document: Document | None = None,
+    subject: Subject | None = None,
+) -> Receipt:
+    """Record that a body began an inspection, a check or an audit of the unit."""
+    named_in_words(desk, body, "body", under=DEFERRAL)
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.open_inspection(
+            code,
+            body=body,
+            signs_of_violation=signs_of_violation,
+            opened_on=opened_on or desk.mandate.on,
+            kind=kind,
+            document=document,
+            subject=subject,
+        ),
+    )
+
+
+@act(
+    "conduct.conclude-inspection",
+    OF_UNIT + "/inspections/{inspection}/conclusions",
+    says="Ghi nhận kết luận thanh tra, kiểm tra, kiểm toán",
+    records="conduct.inspection-concluded",
+    about="award.defer",
+    may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
+    stream=CONDUCT,
+    then=("conduct.complete-remediation",),
+)
+def conclude_inspection(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    inspection: Code,
+    *,
+    outcome: OutcomeOfInspection,
+    document: Paper = None,
+    conclusion: Conclusion | None = None,
+) -> Receipt:
+    """Record the conclusion of an open inspection."""
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.conclude_inspection(
+            inspection, outcome, document=document, conclusion=conclusion
+        ),
+    )
+
+
+@act(
+    "conduct.complete-remediation",
+    OF_UNIT + "/inspections/{inspection}/remediations",
+    says="Ghi nhận khắc phục xong kết luận, kiến nghị",
+    records="conduct.remediation-completed",
+    about="award.defer",
+    may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
+    stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.awaits_remediation),
+)
+def complete_remediation(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    inspection: Code,
+    *,
+    document: Paper = None,
+) -> Receipt:
+    """Record that a conclusion or recommendation was remedied in full."""
+    return on_record(
+        desk, season, unit, lambda c: c.complete_remediation(inspection, document=document)
+    )
+
+
+@act(
+    "conduct.approve-exception",
+    OF_UNIT + "/inspections/{inspection}/exceptions",
+    says="Ghi nhận chấp thuận ngoại lệ đối với căn cứ chưa xét",
+    records="conduct.deferral-exception-approved",
+    about="award.defer",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.may_be_excepted),
+)
+def approve_exception(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    inspection: Code,
+    *,
+    authority: Authority,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record the competent authority's exception for one ground."""
+    named_in_words(desk, authority, "authority", under=DEFERRAL)
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.approve_exception(
+            inspection, authority=authority, document=document, reason=reason
+        ),
+    )
+
+
+@act(
+    "conduct.revoke-exception",
+    OF_UNIT + "/inspections/{inspection}/exception-revocations",
+    says="Ghi nhận rút chấp thuận ngoại lệ",
+    records="conduct.deferral-exception-revoked",
+    about="award.defer",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+    offer=Offering(when=lambda inspection: inspection.exception),
+)
+def revoke_exception(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    inspection: Code,
+    *,
+    authority: Authority,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record that a standing exception was taken back."""
+    named_in_words(desk, authority, "authority", under=DEFERRAL)
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.revoke_exception(
+            inspection, authority=authority, document=document, reason=reason
+        ),
+    )
+
+
+@act(
+    "conduct.record-discipline",
+    OF_UNIT + "/disciplines",
+    says="Ghi nhận kỷ luật",
+    records="conduct.discipline-recorded",
+    about="conduct.exclude",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+    offer=Offering(creates=("discipline",), numbered="KL"),
+)
+def record_discipline(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    form: FormOfDiscipline,
+    leader: IsLeader,
+    person: Annotated[PersonCode | None, Needed("phải nêu mã người bị kỷ luật")] = None,
+    document: Paper = None,
+    offence_from: OffenceFrom | None = None,
+    offence_to: OffenceTo | None = None,
+    offence_unit: OffenceUnit | None = None,
+    post: LeadingPost | None = None,
+) -> Receipt:
+    """Record that a person of the unit was disciplined; the person is an opaque reference."""
+    registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
+    receipt = on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.record_discipline(
+            code,
+            form,
+            leader=leader,
+            person=person,
+            document=document,
+            offence_from=offence_from,
+            offence_to=offence_to,
+            post=post,
+            offence_unit=offence_unit,
+        ),
+    )
+    if post or not leader or "post" in needless_fields(desk.scope.rules, desk.scope.act or ""):
+        return receipt
+    unknown = (
+        "Quy định tính riêng người đứng đầu và cấp phó: chưa ghi ô «Chức vụ lãnh đạo» thì sổ "
+        "không xét được kỷ luật này"
+    )
+    return receipt._replace(notices=(*receipt.notices, unknown))
+
+
+@act(
+    "conduct.annul-discipline",
+    OF_UNIT + "/disciplines/{discipline}/annulments",
+    says="Ghi nhận hủy kỷ luật",
+    records="conduct.discipline-annulled",
+    about="conduct.exclude",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+)
+def annul_discipline(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    discipline: Code,
+    *,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record that the competent authority annulled a discipline, on every record that has it."""
+    return on_case(
+        desk,
+        season,
+        unit,
+        discipline,
+        lambda c: c.annul_discipline(discipline, document=document, reason=reason),
+    )
+
+
+@act(
+    "conduct.record-prosecution",
+    OF_UNIT + "/prosecutions",
+    says="Ghi nhận khởi tố, truy tố",
+    records="conduct.prosecution-recorded",
+    about="conduct.exclude",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+    offer=Offering(creates=("prosecution",), numbered="KT"),
+)
+def record_prosecution(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    stage: StageOfCase,
+    person: Annotated[PersonCode | None, Needed("phải nêu mã người liên quan")] = None,
+    document: Paper = None,
+    offence_unit: OffenceUnit | None = None,
+) -> Receipt:
+    """Record a criminal case against a person of the unit."""
+    registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.record_prosecution(
+            code, stage, person=person, document=document, offence_unit=offence_unit
+        ),
+    )
+
+
+@act(
+    "conduct.advance-prosecution",
+    OF_UNIT + "/prosecutions/{prosecution}/advances",
+    says="Ghi nhận truy tố sau khởi tố",
+    records="conduct.prosecution-advanced",
+    about="conduct.exclude",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+    offer=Offering(when=lambda prosecution: prosecution.is_investigated),
+)
+def advance_prosecution(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    prosecution: Code,
+    *,
+    document: Paper = None,
+) -> Receipt:
+    """Record that a case under investigation led to prosecution, on every record that has it."""
+    return on_case(
+        desk,
+        season,
+        unit,
+        prosecution,
+        lambda c: c.advance_prosecution(prosecution, document=document),
+    )
+
+
+@act(
+    "conduct.end-prosecution",
+    OF_UNIT + "/prosecutions/{prosecution}/endings",
+    says="Ghi nhận kết thúc vụ việc khởi tố, truy tố",
+    records="conduct.prosecution-ended",
+    about="conduct.exclude",
+    may=(FOR_ANYBODY,),
+    stream=CONDUCT,
+)
+def end_prosecution(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    prosecution: Code,
+    *,
+    outcome: OutcomeOfCase,
+    document: Paper = None,
+) -> Receipt:
+    """Record how a case ended, on every unit's record that has it (R-23)."""
+    return on_case(
+        desk,
+        season,
+        unit,
+        prosecution,
+        lambda c: c.end_prosecution(prosecution, outcome, document=document),
+    )
+
+
+@act(
+    "conduct.record-deep-review",
+    OF_UNIT + "/deep-reviews",
+    says="Ghi nhận kết quả kiểm điểm sâu",
+    records="conduct.deep-review-recorded",
+    about="party.rating",
+    may=(PARTY_ORG_COMMITTEE, PARTY_INSPECTION, FOR_PARTY),
+    stream=CONDUCT,
+    offer=Offering(creates=("discipline",), numbered="KD"),
+)
+def record_deep_review(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    reviewed: WhoReviewed,
+    as_of: AsOfDay,
+    result: Annotated[ReviewResult | None, Needed("phải nêu kết quả")] = None,
+    person: PersonCode | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record the result of an in-depth review; it has no effect of its own."""
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.record_deep_review(
+            code, reviewed, as_of=as_of, document=document, result=result, person=person
+        ),
+    )

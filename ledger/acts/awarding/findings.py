@@ -1,0 +1,299 @@
+"""Acts of the council on a unit's conduct record: shortcomings, conditions, attribution."""
+
+from collections.abc import Sequence
+from typing import Annotated, Any
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.awarding.conduct import CONDUCT, EXCLUSION, OF_UNIT, on_record
+from ledger.acts.awarding.shared_cases import acts_on_records, has_case, record_on, records_of
+from ledger.acts.lookups import council_meeting, named_in_words, registered_units
+from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.offering import CONFIRMING, IN_SESSION, Offering
+from ledger.acts.rights import COUNCIL, STANDING_BODY
+from ledger.acts.scoring.reprimand_papers import batches_known
+from ledger.acts.scoring.scorecards import CARD
+from ledger.aggregates.conduct import (
+    Conduct,
+    ConductAttributed,
+    DisciplineRecorded,
+    ProsecutionRecorded,
+)
+from ledger.aggregates.conduct.terms import (
+    AssessedBy,
+    ConditionCode,
+    FactCode,
+    GroundText,
+    OccurredOn,
+    ReliesOn,
+)
+from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.events import Event, standing
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import Document, MeetingCode, ReasonText, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code
+from ledger.questions.scoring.reprimand_costs import already_cost
+from ledger.rulebook.eligibility import condition_name, to_confirm
+from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
+
+DOWNGRADE = clause_about("award.lower")
+CONDITION = clause_about("party.condition")
+
+
+@act(
+    "conduct.find-shortcoming",
+    OF_UNIT + "/shortcomings",
+    says="Kết luận hạn chế, khuyết điểm",
+    records="conduct.shortcoming-found",
+    about="award.lower",
+    may=(COUNCIL,),
+    stream=CONDUCT,
+    offer=Offering(meetings=IN_SESSION, creates=("shortcoming",), numbered="HC"),
+)
+def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    kind: KindOfShortcoming,
+    ground: Annotated[GroundText | None, Needed("phải nêu căn cứ")] = None,
+    meeting: MeetingCode | None = None,
+    occurred_on: OccurredOn | None = None,
+    relies_on: ReliesOn = (),
+    document: Paper = None,
+) -> Receipt:
+    """Record the council's finding; `relies_on` are the events that it rests on.
+
+    If one of them is a reprimand that had cost the unit points already, the event says so (R-20).
+    """
+    grounds = desk.ledger.journal.chosen(relies_on)
+    known = {event.position for event in grounds}
+    faults = Faults()
+    for n, position in enumerate(relies_on):
+        there = position in known
+        faults.check(there, f"không có sự kiện số {position}", path=("relies_on", n))
+    faults.refuse()
+    at = council_meeting(desk, season, meeting)
+    card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
+    cost = already_cost(grounds, document, batches_known(desk), card)
+    finding = Act(
+        Conduct,
+        CONDUCT.format(season=season, unit=unit),
+        lambda c: c.find_shortcoming(
+            code,
+            kind,
+            document=document,
+            ground=ground,
+            meeting=at,
+            occurred_on=occurred_on,
+            relies_on=relies_on,
+            double_effect=cost,
+        ),
+    )
+    relied = {card.stream: card.version}
+    return record_with_reviews(
+        desk, season, [unit], [finding], cause="CONDUCT_MOVED", relies_on=relied
+    )
+
+
+@act(
+    "conduct.withdraw-shortcoming",
+    OF_UNIT + "/shortcomings/{shortcoming}/withdrawals",
+    says="Rút kết luận hạn chế, khuyết điểm",
+    records="conduct.shortcoming-withdrawn",
+    about="award.lower",
+    may=(COUNCIL,),
+    stream=CONDUCT,
+)
+def withdraw_shortcoming(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    shortcoming: Code,
+    *,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record that the council withdrew a finding."""
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.withdraw_shortcoming(shortcoming, document=document, reason=reason),
+    )
+
+
+@act(
+    "conduct.replace-condition",
+    OF_UNIT + "/condition-replacements",
+    says="Thay điều kiện xếp loại tổ chức đảng bằng quyết định của Hội đồng",
+    records="conduct.condition-replaced",
+    about="party.condition",
+    may=(COUNCIL,),
+    stream=CONDUCT,
+    offer=Offering(meetings=IN_SESSION, creates=("replacement",), numbered="DK"),
+)
+def replace_condition(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: FactCode,
+    level: LevelOfParty,
+    assessed_by: AssessedBy,
+    meeting: MeetingCode | None = None,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Accept another assessment in place of a party rating that the unit cannot have (R-18)."""
+    at = council_meeting(desk, season, meeting)
+    named_in_words(desk, assessed_by, "assessed_by", under=clause_about("party.condition"))
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.replace_condition(
+            code, level, assessed_by=assessed_by, document=document, reason=reason, meeting=at
+        ),
+    )
+
+
+@act(
+    "conduct.withdraw-replacement",
+    OF_UNIT + "/condition-replacements/{replacement}/withdrawals",
+    says="Rút quyết định thay điều kiện",
+    records="conduct.condition-replacement-withdrawn",
+    about="party.condition",
+    may=(COUNCIL,),
+    stream=CONDUCT,
+)
+def withdraw_replacement(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    replacement: Code,
+    *,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record that the council withdrew its replacement of a condition."""
+    return on_record(
+        desk,
+        season,
+        unit,
+        lambda c: c.withdraw_replacement(replacement, document=document, reason=reason),
+    )
+
+
+@act(
+    "conduct.confirm-conditions",
+    OF_UNIT + "/confirmations",
+    says="Xác nhận điều kiện mà sổ cái không tự kiểm tra",
+    records="conduct.conditions-confirmed",
+    about="award.conditions",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CONDUCT,
+    offer=Offering(needs=(CONFIRMING,)),
+)
+def confirm_conditions(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    applies: Annotated[
+        tuple[ConditionCode, ...],
+        Called(
+            "Đơn vị thuộc trường hợp",
+            "Chỉ chọn những trường hợp mà đơn vị mắc; còn lại được xác nhận là không mắc.",
+            ["KHONG-DANG-KY"],
+        ),
+        CodeOf("condition"),
+    ] = (),
+    alike: Annotated[
+        tuple[Code, ...],
+        Called("Xác nhận như vậy cho cả", "Những đơn vị khác có cùng câu trả lời.", ["PB"]),
+        CodeOf("unit"),
+    ] = (),
+    document: Document | None = None,
+    reason: Annotated[
+        ReasonText | None, NeededWhen("khi đơn vị thuộc, hoặc không còn thuộc, một trường hợp")
+    ] = None,
+) -> Receipt:
+    """Answer, for one unit or several, the conditions and clauses that are applied by hand."""
+    registered_units(desk, alike, "alike")
+    asked = {one.code: condition_name(one) for one in to_confirm(desk.scope.rules)}
+    units = list(dict.fromkeys([unit, *alike]))
+    acts: list[Act[Any]] = [
+        Act(
+            Conduct,
+            CONDUCT.format(season=season, unit=one),
+            lambda c: c.confirm_conditions(asked, applies, document=document, reason=reason),
+        )
+        for one in units
+    ]
+    return record_with_reviews(desk, season, units, acts, cause="CONDUCT_MOVED")
+
+
+@act(
+    "conduct.attribute",
+    OF_UNIT + "/attributions",
+    says="Quyết định đơn vị chịu trách nhiệm về kỷ luật, khởi tố, truy tố",
+    records="conduct.attributed",
+    about="conduct.exclude",
+    may=(COUNCIL,),
+    stream=CONDUCT,
+)
+def attribute(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: Annotated[
+        Code,
+        Called("Mã", "Mã của vụ kỷ luật hoặc truy tố đã ghi.", "KL-2024-01"),
+        CodeOf("discipline", "prosecution"),
+    ],
+    to: Annotated[
+        Code, Called("Tính cho đơn vị", "Mã của đơn vị chịu trách nhiệm.", "PE"), CodeOf("unit")
+    ],
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Decide for which unit a discipline or prosecution of this unit's record counts (R-23).
+
+    That unit gets the fact on its own record under the same code, in the same act, with all that
+    has happened in the case. Every other record that has the case gets the decision too.
+    """
+    registered_units(desk, [to], "to")
+    records = dict(records_of(desk, season, unit, code))
+    (own, history), other = next(iter(records.items())), CONDUCT.format(season=season, unit=to)
+    if other not in records:
+        records |= desk.ledger.journal.histories([other])
+    acts: list[Act[Any]] = [
+        *acts_on_records(
+            records, code, lambda c: c.attribute(code, to, document=document, reason=reason)
+        )
+    ]
+    if not has_case(records[other], code, history):
+        events = _facts(desk, own, code)
+        acts.append(Act(Conduct, other, lambda c: _copied(c, events), caused_by=0))
+    return record_on(desk, season, records, acts)
+
+
+def _facts(desk: Desk, stream: str, code: str) -> Sequence[Event]:
+    """Return the events of a discipline or prosecution, except those that attribute it."""
+    history = standing(desk.ledger.journal.history(stream))
+    of_code = [e.facts for e in history if getattr(e.facts, "code", None) == code]
+    return [e for e in of_code if not isinstance(e, ConductAttributed)]
+
+
+def _copied(record: Conduct, events: Sequence[Event]) -> Sequence[Event]:
+    """Return the events for another unit's record; Refused when the code is used there already."""
+    first = events[0] if events else None
+    if isinstance(first, DisciplineRecorded | ProsecutionRecorded):
+        record.check_new(first.code, EXCLUSION)
+    return events

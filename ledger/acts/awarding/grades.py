@@ -1,0 +1,140 @@
+"""Acts that decide grades (xếp loại), of one unit or of a cluster, on one document.
+
+A grade is recorded even if the rules give another one; the event says which. An award that was
+granted on an earlier grade is flagged for review.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import histories_about, record_with_reviews, versions
+from ledger.acts.awarding.awards import FOR_PROPOSER
+from ledger.acts.faults import of_part
+from ledger.acts.lookups import council_meeting, with_cards_here
+from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import GRADING, IN_SESSION, Offering
+from ledger.acts.rights import COUNCIL, DISTRICT
+from ledger.aggregates.grade import GradeCode, GradeDecided, UnitGrade, grade_stream
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import ClusterCode, MeetingCode, ReasonText, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, Value
+from ledger.questions.awarding.grades import cluster_grades
+
+DECIDERS = (COUNCIL, DISTRICT, FOR_PROPOSER)
+WhyAnother = Annotated[ReasonText | None, NeededWhen("khi thay xếp loại đã quyết định")]
+
+
+class GradeLine(Value):
+    """The grade that a document gives one unit."""
+
+    unit: UnitCode
+    grade: GradeCode
+    reason: WhyAnother = None
+
+
+@act(
+    "grade.decide",
+    "seasons/{season}/units/{unit}/grades",
+    says="Quyết định xếp loại đơn vị",
+    records="grade.decided",
+    about="award.decide",
+    may=DECIDERS,
+    stream=UnitGrade.stream_template,
+    offer=Offering(needs=(GRADING,), meetings=IN_SESSION),
+)
+def decide(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    grade: GradeCode,
+    document: Paper = None,
+    meeting: MeetingCode | None = None,
+    reason: WhyAnother = None,
+) -> Receipt:
+    """Record a unit's grade, in place of an earlier one, even if it contradicts the rules."""
+    line = GradeLine(unit=unit, grade=grade, reason=reason)
+    return _record(desk, season, [line], document, meeting, listed=False)
+
+
+@act(
+    "grade.decide-all",
+    "seasons/{season}/clusters/{cluster}/grades",
+    says="Quyết định xếp loại các đơn vị của cụm, khối",
+    records="grade.decided",
+    about="award.decide",
+    may=DECIDERS,
+    offer=Offering(needs=(GRADING,), meetings=IN_SESSION, shared=True),
+)
+def decide_all(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[GradeLine, ...],
+        Called("Xếp loại", "Từng đơn vị và mức xếp loại, như trong văn bản."),
+        Field(min_length=1, max_length=2_000),
+    ],
+    document: Paper = None,
+    meeting: MeetingCode | None = None,
+) -> Receipt:
+    """Record the grades that one document gives several units: all of them or none."""
+    del cluster  # it is the scope
+    units = [line.unit for line in lines]
+    desk.faults.once(units, field="lines")
+    with_cards_here(desk, units, "lines")
+    return _record(desk, season, lines, document, meeting, listed=True)
+
+
+def _record(
+    desk: Desk,
+    season: str,
+    lines: Sequence[GradeLine],
+    document: DocumentRef | None,
+    meeting: str | None,
+    *,
+    listed: bool,
+) -> Receipt:
+    """Record the grades; `listed`: the lines are a list in the act's body."""
+    if desk.scope.cluster is None:
+        says = f"đơn vị không thuộc cụm, khối nào trong năm thi đua {season}"
+        raise Refused(says, under=clause_about("cluster.members"), field="unit")
+    session, relies_on = council_meeting(desk, season, meeting), dict[str, int]()
+    for line in lines:  # read before the grades are worked out, so that no later change is missed
+        relies_on = versions(histories_about(desk, season, line.unit)) | relies_on
+    graded = cluster_grades(desk.ledger, season, desk.scope.cluster)
+    before = {unit: one.decided.grade for unit, one in graded.items() if one.decided}
+    holders = Counter((before | {line.unit: line.grade for line in lines}).values())
+
+    def deciding(line: GradeLine) -> Callable[[UnitGrade], GradeDecided]:
+        known = graded[line.unit]
+        is_contested = known.tied_for is not None and line.grade == known.by_rules.grade
+        return lambda state: state.decide(
+            line.grade,
+            desk.scope.rules,
+            known.by_rules,
+            document=document,
+            meeting=session,
+            reason=line.reason,
+            too_many=is_contested and holders[line.grade] > (known.tied_for or 0),
+        )
+
+    acts = [
+        Act(
+            UnitGrade,
+            grade_stream(season, line.unit),
+            of_part(deciding(line), "lines", n) if listed else deciding(line),
+        )
+        for n, line in enumerate(lines)
+        if line.unit in graded
+    ]
+    units = [line.unit for line in lines]
+    return record_with_reviews(desk, season, units, acts, cause="GRADE_MOVED", relies_on=relies_on)

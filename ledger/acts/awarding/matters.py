@@ -1,0 +1,111 @@
+"""Acts on matters being verified (vụ việc đang xem xét); each may affect a granted award (R-21)."""
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.lookups import named_in_words
+from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
+from ledger.acts.rights import FOR_ITSELF_OR_ANYBODY, INSPECTORATE, PARTY_INSPECTION
+from ledger.aggregates.matter import DEFERRAL, KindOfMatter, MatterCode, Matters, ViolationFound
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.terms import (
+    BodyInWords,
+    Conclusion,
+    Document,
+    OpenedOn,
+    SeasonCode,
+    Subject,
+    UnitCode,
+)
+from ledger.kernel.values import Code
+from ledger.rulebook.regulation import SHIPPED, regulation
+
+MATTERS = Matters.stream_template
+OF_UNIT = "seasons/{season}/units/{unit}/matters"
+
+
+def named(desk: Desk, kind: str) -> str:
+    """Return the name of a kind of matter, from the first regulation that lists it.
+
+    Refused: no regulation lists the kind.
+    """
+    known: dict[str, str] = {
+        m.code: m.name for rules in map(regulation, SHIPPED) for m in rules.matters
+    }
+    desk.faults.check(
+        kind in known,
+        f"không có loại vụ việc {kind}; nhận: {', '.join(known)}",
+        under=DEFERRAL,
+        field="kind",
+    )
+    return known.get(kind, kind)
+
+
+@act(
+    "matter.open",
+    OF_UNIT,
+    says="Ghi nhận vụ việc đang xem xét, xác minh",
+    records="matter.opened",
+    about="award.defer",
+    may=(INSPECTORATE, PARTY_INSPECTION, FOR_ITSELF_OR_ANYBODY),
+    stream=MATTERS,
+    then=("matter.conclude",),
+    offer=Offering(creates=("matter",), numbered="VV"),
+)
+def open_matter(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    code: MatterCode,
+    kind: KindOfMatter,
+    body: BodyInWords,
+    opened_on: OpenedOn | None = None,
+    document: Document | None = None,
+    subject: Subject | None = None,
+) -> Receipt:
+    """Record that a body began to verify a matter about the unit."""
+    name = named(desk, kind)
+    named_in_words(desk, body, "body", under=DEFERRAL)
+    opened = Act(
+        Matters,
+        MATTERS.format(season=season, unit=unit),
+        lambda m: m.open(
+            code,
+            kind,
+            name=name,
+            body=body,
+            opened_on=opened_on or desk.mandate.on,
+            document=document,
+            subject=subject,
+        ),
+    )
+    return record_with_reviews(desk, season, [unit], [opened], cause="CONDUCT_MOVED")
+
+
+@act(
+    "matter.conclude",
+    OF_UNIT + "/{matter}/conclusions",
+    says="Ghi nhận kết luận vụ việc",
+    records="matter.concluded",
+    about="award.defer",
+    may=(INSPECTORATE, PARTY_INSPECTION, FOR_ITSELF_OR_ANYBODY),
+    stream=MATTERS,
+)
+def conclude_matter(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    matter: Code,
+    *,
+    violation: ViolationFound,
+    document: Paper = None,
+    conclusion: Conclusion | None = None,
+) -> Receipt:
+    """Record whether a violation was concluded in an open matter."""
+    concluded = Act(
+        Matters,
+        MATTERS.format(season=season, unit=unit),
+        lambda m: m.conclude(matter, violation=violation, document=document, conclusion=conclusion),
+    )
+    return record_with_reviews(desk, season, [unit], [concluded], cause="CONDUCT_MOVED")

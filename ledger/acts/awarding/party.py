@@ -1,0 +1,466 @@
+"""Acts on party ratings (xếp loại tổ chức cơ sở đảng), provided by the party bodies (C.4)."""
+
+from collections.abc import Callable, Mapping
+from datetime import date
+from typing import Annotated, NamedTuple
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.combined import Combined
+from ledger.acts.faults import of_part
+from ledger.acts.lookups import named_in_words, registered, registered_units
+from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.offering import Offering
+from ledger.acts.organising.new_codes import NewCodes
+from ledger.acts.organising.registers import cover, register_organisation
+from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import (
+    CertifiedBy,
+    PartyRating,
+    RatedBy,
+    RatingBody,
+    Status,
+    StatusOfRating,
+    UnitsCovered,
+)
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.terms import AsOfDay, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, Value, viet_day
+from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
+from ledger.rulebook.regulation import LevelOfParty, PartyLevel
+
+RATING = PartyRating.stream_template
+OF_ORGANISATION = "seasons/{season}/party-organisations/{organisation}"
+PROVIDERS = (PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, FOR_PARTY)
+LevelSeen = Annotated[PartyLevel, Called("Mức đã xem", "Mức đang ghi trong sổ, trước khi thay.")]
+
+
+@act(
+    "party-rating.record",
+    OF_ORGANISATION + "/ratings",
+    says="Ghi nhận xếp loại tổ chức đảng",
+    records="party-rating.recorded",
+    about="party.rating",
+    may=PROVIDERS,
+    stream=RATING,
+)
+def record(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    organisation: Code,
+    *,
+    level: LevelOfParty,
+    status: StatusOfRating,
+    rated_by: RatedBy,
+    as_of: AsOfDay,
+    covers: UnitsCovered = (),
+    rated_by_body: RatingBody | None = None,
+    seen: Annotated[
+        LevelSeen | None, NeededWhen("khi đã có xếp loại dự kiến: ghi mức đang có")
+    ] = None,
+    evaluator: Evaluator | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record a rating for the units named, by default all the organisation covers on `as_of`.
+
+    Only units that it covers that day can be named; others are certified by a separate act (R-18).
+    If the rating body is registered, the registers say what it is to the organisation.
+    """
+    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    rated = _rated(desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper)
+    return record_with_reviews(
+        desk, season, sorted(rated.units), [rated.act], cause="PARTY_RATING_MOVED",
+        relies_on=rated.relies_on,
+    )  # fmt: skip
+
+
+class RatedOrganisation(Value):
+    """One organisation's level, on a document that rates several."""
+
+    organisation: Annotated[
+        Code,
+        Called("Tổ chức đảng", "Mã của tổ chức đảng đã ghi vào sổ.", "DB-PA"),
+        CodeOf("organisation"),
+    ]
+    level: LevelOfParty
+    covers: UnitsCovered = ()
+    seen: Annotated[LevelSeen | None, NeededWhen("khi đã có xếp loại dự kiến: ghi mức đang có")] = (
+        None
+    )
+
+    @classmethod
+    def of(
+        cls, organisation: str, level: PartyLevel, covers: tuple[str, ...], seen: PartyLevel | None
+    ) -> "RatedOrganisation":
+        """Return one from its fields in order."""
+        return cls(organisation=organisation, level=level, covers=covers, seen=seen)
+
+
+class RatingPaper(NamedTuple):
+    """What a document says for all the organisations that it rates."""
+
+    status: Status
+    rated_by: str
+    as_of: date
+    rated_by_body: str | None
+    evaluator: Rater | None
+    document: DocumentRef | None
+
+
+@act(
+    "party-rating.record-all",
+    "seasons/{season}/party-ratings",
+    says="Ghi nhận xếp loại nhiều tổ chức đảng theo một văn bản",
+    records="party-rating.recorded",
+    about="party.rating",
+    may=PROVIDERS,
+    offer=Offering(shared=True),
+)
+def record_all(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    ratings: Annotated[
+        tuple[RatedOrganisation, ...],
+        Called(
+            "Từng tổ chức đảng", "Từng tổ chức đảng và mức xếp loại; để trống mức thì không ghi."
+        ),
+        Field(min_length=1, max_length=2_000),
+    ],
+    status: StatusOfRating,
+    rated_by: RatedBy,
+    as_of: AsOfDay,
+    rated_by_body: RatingBody | None = None,
+    evaluator: Evaluator | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record the ratings of several organisations, all of them or none."""
+    desk.faults.once((r.organisation for r in ratings), field="ratings")
+    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    return _all(desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper)
+
+
+class RatedUnit(Value):
+    """The level of a unit's party organisation, on a document that rates several."""
+
+    unit: UnitCode
+    level: LevelOfParty
+    seen: Annotated[LevelSeen | None, NeededWhen("khi đã có xếp loại dự kiến: ghi mức đang có")] = (
+        None
+    )
+
+
+@act(
+    "party-rating.record-units",
+    "seasons/{season}/party-ratings-of-units",
+    says="Ghi nhận xếp loại tổ chức đảng theo danh sách đơn vị",
+    about="party.rating",
+    may=PROVIDERS,
+    offer=Offering(shared=True),
+)
+def record_units(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    ratings: Annotated[
+        tuple[RatedUnit, ...],
+        Called(
+            "Từng đơn vị",
+            "Mức xếp loại tổ chức đảng của từng đơn vị; để trống mức thì không ghi. "
+            "Đơn vị chưa có tổ chức đảng trong sổ thì được ghi là có tổ chức đảng riêng.",
+        ),
+        Field(min_length=1, max_length=2_000),
+    ],
+    status: StatusOfRating,
+    rated_by: RatedBy,
+    as_of: AsOfDay,
+    rated_by_body: RatingBody | None = None,
+    evaluator: Evaluator | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Record the ratings of the organisations that cover some units, all of them or none.
+
+    A unit that none covers on `as_of` gets one of its own, managed by `rated_by_body`, or else by
+    the body whose act this is.
+    """
+    desk.faults.once((r.unit for r in ratings), field="ratings")
+    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
+    covering = {unit: one.code(1) for one in organisations for unit in one.units(as_of)}
+    ever_covered = {b.what for one in organisations for b in one.coverages}
+    begins = min(desk.ledger.state(Season, season).starts_on or as_of, as_of)
+    whole, codes = Combined(desk), NewCodes(desk.ledger)
+    rated: dict[int, RatedOrganisation] = {}
+    first: dict[str, RatedUnit] = {}
+    for n, row in enumerate(ratings):
+        if row.unit not in covering:
+            with whole.part("ratings", n) as part:
+                from_day = as_of if row.unit in ever_covered else begins
+                covering[row.unit] = _own_organisation(part, row.unit, from_day, paper, codes)
+        if not (organisation := covering.get(row.unit)):
+            continue
+        other = first.setdefault(organisation, row)
+        if other is row:
+            rated[n] = RatedOrganisation.of(organisation, row.level, (), row.seen)
+        desk.faults.check(
+            other.level == row.level,
+            f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, nên phải cùng một mức",
+            under=clause_about("party.rating"),
+            path=("ratings", n, "level"),
+        )
+    with whole.part() as part:
+        _all(part, season, rated, paper)
+    return whole.record()
+
+
+def _own_organisation(
+    desk: Desk, unit: str, from_day: date, paper: RatingPaper, codes: NewCodes
+) -> str:
+    """Register a party organisation for one unit, and return its code."""
+    mandate = desk.mandate
+    registered_units(desk, [unit], "unit")
+    desk.faults.check(
+        mandate.by.role is not Role.PARTY_INSPECTION,
+        f"đơn vị {unit} chưa có tổ chức đảng trong sổ; hãy nhờ Thường trực Hội đồng đăng ký trước",
+        under=clause_about("party.condition"),
+        field="unit",
+    )
+    desk.faults.refuse()
+    name = f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
+    code, manager = codes.of(name), paper.rated_by_body or mandate.on_behalf_of or mandate.by.body
+    register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
+    cover(desk, code, unit=unit, from_day=from_day)
+    return code
+
+
+def _all(
+    desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
+) -> Receipt:
+    """Record some ratings, given by their rows in the body."""
+    found = []
+    for n, rated in ratings.items():
+        with desk.faults.at("ratings", n):
+            one = _rated(desk, season, rated, paper, "ratings", n)
+            found.append(one)
+    return record_with_reviews(
+        desk,
+        season,
+        sorted({unit for one in found for unit in one.units}),
+        [one.act for one in found],
+        cause="PARTY_RATING_MOVED",
+        relies_on={stream: v for one in found for stream, v in one.relies_on.items()},
+    )
+
+
+class RatingFound(NamedTuple):
+    """The decision on one rating, the units whose awards it may move, and what it relies on."""
+
+    act: Act[PartyRating]
+    units: frozenset[str]
+    relies_on: Mapping[str, int]
+
+
+def _rated(
+    desk: Desk, season: str, rated: RatedOrganisation, paper: RatingPaper, *way: str | int
+) -> RatingFound:
+    """Return the decision on one organisation's rating; `way` leads to it in the body."""
+    organisation = rated.organisation
+    organised = desk.ledger.state(PartyOrganisation, organisation)
+    covered = organised.units(paper.as_of)
+    strange = [unit for unit in rated.covers if unit not in covered]
+    desk.faults.check(
+        not strange,
+        f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
+        f"đơn vị {', '.join(strange)}",
+        under=clause_about("party.condition"),
+        path=(*way, "covers"),
+    )
+    who = _evaluator(desk, organised, paper.rated_by_body, paper.evaluator)
+    stream = RATING.format(season=season, organisation=organisation)
+    before = desk.state(PartyRating, stream)
+
+    def decision(rating: PartyRating) -> Event:
+        return rating.record(
+            rated.level,
+            status=paper.status,
+            rated_by=paper.rated_by,
+            as_of=paper.as_of,
+            covers=rated.covers or covered,
+            document=paper.document,
+            rated_by_body=paper.rated_by_body,
+            seen=rated.seen,
+            evaluator=who,
+        )
+
+    units = {*rated.covers, *(before.rating.covers if before.rating else ())}
+    units.update(b.what for b in organised.coverages)
+    return RatingFound(
+        Act(PartyRating, stream, of_part(decision, *way) if way else decision),
+        frozenset(units),
+        {stream: before.version, organised.stream: organised.version},
+    )
+
+
+@act(
+    "party-rating.revise",
+    OF_ORGANISATION + "/rating-revisions",
+    says="Điều chỉnh xếp loại tổ chức đảng",
+    records="party-rating.revised",
+    about="party.rating",
+    may=PROVIDERS,
+    stream=RATING,
+)
+def revise(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    organisation: Code,
+    *,
+    level: LevelOfParty,
+    seen: LevelSeen,
+    rated_by: RatedBy,
+    rated_by_body: RatingBody | None = None,
+    evaluator: Evaluator | None = None,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Replace the current level, `seen`, by another one."""
+    organised = desk.ledger.state(PartyOrganisation, organisation)
+    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    who = _evaluator(desk, organised, rated_by_body, evaluator)
+    return _moving(
+        desk,
+        season,
+        organisation,
+        (),
+        lambda r: r.revise(
+            level,
+            seen=seen,
+            rated_by=rated_by,
+            document=document,
+            reason=reason,
+            rated_by_body=rated_by_body,
+            evaluator=who,
+        ),
+    )
+
+
+@act(
+    "party-rating.certify-coverage",
+    OF_ORGANISATION + "/rating-certificates",
+    says="Xác nhận xếp loại áp dụng cho đơn vị khác",
+    records="party-rating.coverage-certified",
+    about="party.condition",
+    may=PROVIDERS,
+    stream=RATING,
+)
+def certify_coverage(
+    desk: Desk,
+    season: SeasonCode,
+    organisation: Code,
+    *,
+    units: tuple[UnitCode, ...],
+    certified_by: CertifiedBy,
+    document: Paper = None,
+) -> Receipt:
+    """Record a certificate that the current rating covers further units."""
+    registered_units(desk, units, "units")
+    named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
+    return _moving(
+        desk,
+        season,
+        organisation,
+        units,
+        lambda r: r.certify_coverage(units, certified_by=certified_by, document=document),
+    )
+
+
+@act(
+    "party-rating.cancel",
+    OF_ORGANISATION + "/rating-cancellations",
+    says="Hủy xếp loại tổ chức đảng",
+    records="party-rating.cancelled",
+    about="party.rating",
+    may=PROVIDERS,
+    stream=RATING,
+)
+def cancel(
+    desk: Desk,
+    season: SeasonCode,
+    organisation: Code,
+    *,
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Cancel the current rating."""
+    return _moving(
+        desk,
+        season,
+        organisation,
+        (),
+        lambda r: r.cancel(document=document, reason=reason),
+    )
+
+
+def _moving(
+    desk: Desk,
+    season: str,
+    organisation: str,
+    named: tuple[str, ...],
+    decision: Callable[[PartyRating], Event],
+) -> Receipt:
+    """Record a decision on a rating; awards of the units that it covers may be flagged."""
+    stream = RATING.format(season=season, organisation=organisation)
+    rating = desk.state(PartyRating, stream)
+    units = {*named, *(rating.rating.covers if rating.rating else ())}
+    return record_with_reviews(
+        desk,
+        season,
+        sorted(units),
+        [Act(PartyRating, stream, decision)],
+        cause="PARTY_RATING_MOVED",
+        relies_on={stream: rating.version},
+    )
+
+
+def _evaluator(
+    desk: Desk, organised: PartyOrganisation, body: str | None, given: Rater | None
+) -> Rater | None:
+    """Return what a rating body is to the organisation (B.III.1.2-2); None if this is not known.
+
+    An office's own regulation asks at most that it is a party committee. Refused: `given`
+    contradicts the registers.
+    """
+    registered(desk, [body], "rated_by_body", "body")
+    rules = desk.scope.rules
+    if body is None:
+        return given if rules.is_shipped else None
+    known = desk.ledger.state(Body, body)
+    if not rules.is_shipped:
+        is_committee = known.kind is BodyKind.PARTY_COMMITTEE
+        return "OTHER" if rules.party_committee_rates and not is_committee else None
+    above = desk.ledger.state(Body, known.under) if known.under else None
+    found = rater(
+        committee=known.kind is BodyKind.PARTY_COMMITTEE,
+        under_committee=above is not None and above.kind is BodyKind.PARTY_COMMITTEE,
+        manages=organised.managed_by == body,
+    )
+    desk.faults.check(
+        not known.names or given in {None, "OTHER", found},
+        f"theo sổ đăng ký, {body} là {ANY_RATERS[found]}",
+        under=clause_about("party.condition"),
+        field="evaluator",
+    )
+    return given or found

@@ -1,0 +1,1 @@
+"""Acts on mistakes and lawful erasure."""

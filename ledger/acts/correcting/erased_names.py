@@ -1,0 +1,86 @@
+"""Where at the desk a person's name stands, and what erasing it by law does there.
+
+The database itself erases, in the transaction of the act (`desk.name_erased`). It also has the one
+rule for whether a text names somebody (`desk.names_in`).
+"""
+
+from collections.abc import Iterator
+
+from ledger.acts.policy import TABLE
+from ledger.journal.statements import Write
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import names_now
+
+ERASED = "_erased:"
+"""Before a field's name in the saves of a shared form: an erasure emptied that field then."""
+
+_MARK = """
+    insert into desk.saves (form, n, field, typed, page, person)
+    select distinct s.form, (select max(n) + 1 from desk.saves where form = s.form),
+           %s::text || s.field, '{}'::text[], '', ''
+      from desk.saves s join ledger.names held on held.council = %s and held.person = %s
+     where exists (select from unnest(s.typed) one where desk.names_in(one, held.name)
+                       or s.field ~ '(^|[.])person$' and one = held.person)
+        on conflict do nothing
+"""
+_NAMING = """
+    select 'letterhead', office, '', count(*) from desk.letterheads
+     where desk.cleared(settings, %(name)s) <> settings group by office
+    union all
+    select 'paper', office, '', count(*) from desk.papers
+     where desk.cleared(typed, %(name)s) <> typed or desk.cleared(document, %(name)s) <> document
+     group by office
+    union all
+    select 'field', body, act, count(*) from desk.forms, jsonb_array_elements(typed) field
+     where desk.names_in(field ->> 1, %(name)s) and not desk.goes_with(forms, %(person)s)
+        or field ->> 0 ~ '(^|[.])person$' and field ->> 1 = %(person)s
+     group by body, act
+    union all
+    select 'file', f.body, act, count(*) from desk.forms f join desk.uploads u on u.form = f.id
+     where desk.names_in(u.name, %(name)s) and not desk.goes_with(f, %(person)s)
+     group by f.body, act
+    union all
+    select 'form', body, act, count(*) from desk.forms
+     where desk.goes_with(forms, %(person)s) group by body, act
+    union all
+    select 'letter', '', '', count(*) from desk.letters
+     where ended is null and (person = %(person)s or desk.names_in(letters::text, %(name)s))
+    union all
+    select 'table', '', '', count(*) from desk.office_files
+    order by 1, 2, 3
+"""
+_SAYS = {
+    "letterhead": "thể thức văn bản của {office}: ô có tên này bị để trống",
+    "paper": "{n} văn bản đã lập của {office}: ô có tên này bị để trống, tệp đã lập giữ nguyên",
+    "field": "bản nháp «{act}» của {office}: {n} ô nêu người này bị để trống",
+    "file": "bản nháp «{act}» của {office}: {n} tệp bị đổi tên; hãy xem lại nội dung tệp",
+    "form": "{n} bản nháp «{act}» của {office} bị xóa, vì là của riêng hoặc về chính người này",
+    "letter": "{n} thư chưa gửi bị xóa",
+    "table": "{n} bảng tính đang chờ nạp bị xóa, vì có thể có tên này; cần thì gửi lại",
+}
+
+
+def names_in(ledger: Ledger, text: str, name: str) -> bool:
+    """Tell whether a text has a whole name, in any case and with or without its marks."""
+    with ledger.glancing() as connection:
+        [(found,)] = connection.execute("select desk.names_in(%s, %s)", (text, name))
+    return bool(found)
+
+
+def marking_fields(council: str, person: str) -> Write:
+    """Return the statement that marks the fields of shared forms which an erasure is to empty.
+
+    By the marks, a sheet that is still open in a browser does not save the name again.
+    """
+    return _MARK, (ERASED, council, person)
+
+
+def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:
+    """Yield in Vietnamese what erasing a person's name changes at the desk, without the name."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(_NAMING, {"person": person, "name": name}).fetchall()
+    offices = names_now(ledger)
+    for kind, office, act, n in rows:
+        if n:
+            says = TABLE[act].says if act in TABLE else act
+            yield _SAYS[kind].format(n=n, office=offices.get(office, office), act=says)

@@ -1,0 +1,93 @@
+"""The act that orders the erasable parts of events to be erased by law (xóa theo luật)."""
+
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.needed import Needed, Paper
+from ledger.acts.policy import TABLE, require
+from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
+from ledger.acts.scope import scope_of
+from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegister
+from ledger.aggregates.name_register import NameRegister
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.terms import CouncilCode, LegalBasis
+
+APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
+"""The roles in which a second person may approve an order."""
+
+
+@act(
+    "erasure.order",
+    "councils/{council}/erasures",
+    says="Xóa theo luật phần nội dung của sự kiện",
+    may=(COUNCIL, STANDING_BODY),
+    locks="Phần đã xóa không lấy lại được bằng bất cứ cách nào; sự kiện và số liệu vẫn còn.",
+)
+def order_erasure(
+    desk: Desk,
+    council: CouncilCode,
+    *,
+    positions: Annotated[ErasedAt, Field(min_length=1, max_length=1_000)],
+    law: Annotated[LegalBasis | None, Needed("phải nêu căn cứ pháp luật")] = None,
+    document: Paper = None,
+    approver: Annotated[Approver | None, Needed("phải có người phê duyệt")] = None,
+) -> Receipt:
+    """Erase the free text and the references to persons in events permanently.
+
+    Events and figures remain. A second person must approve the order, in a role that they hold on
+    that day: of the council, of its standing body, or as an inspector.
+    """
+    desk.faults.once(map(str, positions), field="positions")
+    erasable, units = _meant(desk, council, positions)
+    if approver is not None:
+        _must_approve(desk, approver)
+    return desk.decide(
+        ErasureRegister,
+        ErasureRegister.stream_id(council),
+        lambda register: register.order(
+            positions,
+            erasable=erasable,
+            units=units,
+            law=law,
+            document=document,
+            approver=approver,
+            by=desk.mandate.by,
+        ),
+    )
+
+
+def _meant(
+    desk: Desk, council: str, positions: tuple[int, ...]
+) -> tuple[frozenset[int], tuple[str, ...]]:
+    """Return which of the positions have an erasable part, and the units that they concern."""
+    erasable: set[int] = set()
+    units: set[str] = set()
+    for recorded in desk.ledger.journal.chosen(positions):
+        where = ("positions", positions.index(recorded.position))
+        scope = scope_of(desk.ledger, recorded, desk.mandate.on)
+        if scope.council not in {None, council}:
+            says = f"sự kiện số {recorded.position} thuộc Hội đồng {scope.council}"
+            desk.faults.add(Refused(says, path=where))
+        if NameRegister.owns(recorded.stream):
+            says = (
+                f"sự kiện số {recorded.position} thuộc sổ tên; tên người được xóa bằng việc "
+                f"«{TABLE['person.erase'].says}», còn mã người phải giữ để đối chiếu kho tên"
+            )
+            desk.faults.add(Refused(says, path=where))
+        if recorded.commitment is not None:
+            erasable.add(recorded.position)
+        units |= {*recorded.facts.concerns(), *([scope.unit] if scope.unit else [])}
+    return frozenset(erasable), tuple(sorted(units))
+
+
+def _must_approve(desk: Desk, approver: Actor) -> None:
+    """Refuse an approver who does not hold the role that day."""
+    says, on = "Phê duyệt việc xóa theo luật", desk.mandate.on
+    try:
+        require(desk.ledger, says, None, APPROVES, approver, on, desk.scope)
+    except NotAllowed as not_allowed:
+        desk.faults.add(Refused(not_allowed.says, field="approver"))

@@ -1,0 +1,459 @@
+"""The act that declares a fact entered in error (ghi nhầm): void from the start, still visible."""
+
+from collections.abc import Callable, Container, Mapping, Sequence
+from dataclasses import replace
+from itertools import product
+from typing import Annotated, NamedTuple
+
+from ledger.acts.act import Desk, act
+from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.awarding.award_flags import record_of_clusters, versions
+from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
+from ledger.acts.correcting.depending import depending
+from ledger.acts.correcting.falling import Along, Falling, falling, obstacles
+from ledger.acts.lookups import BEGINNINGS
+from ledger.acts.needed import Reason
+from ledger.acts.policy import require
+from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
+from ledger.acts.scope import scope_of
+from ledger.acts.scoring.recomputing import imagined
+from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.complaint import ComplaintDecided
+from ledger.aggregates.conduct import (
+    ConditionReplacedByDecision,
+    Conduct,
+    ConductAttributed,
+    ShortcomingFound,
+)
+from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
+from ledger.aggregates.grade import GradeDecided
+from ledger.aggregates.guidance import QuotaTieDecided
+from ledger.aggregates.issued_regulation import IssuedRegulation
+from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_HEAD,
+    CardStage,
+    CouncilScoreDetermined,
+    LineRecomputed,
+    RecomputationFlagged,
+    Scorecard,
+    ScoresAgreed,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, standing, viet_stream
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Position
+from ledger.projections.projection import kind_of
+from ledger.questions.organising.directory import roles_of
+from ledger.questions.supposing.causes import act_of
+from ledger.rulebook.steps import stages_under
+
+LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED, CardStage.CLOSED})
+ABOVE_THE_LOCK = frozenset({Role.COUNCIL, Role.STANDING_BODY})
+CAUSES: dict[str, ReviewCause] = {
+    "scorecard": "SCORE_MOVED",
+    "party-rating": "PARTY_RATING_MOVED",
+    "conduct": "CONDUCT_MOVED",
+    "matter": "CONDUCT_MOVED",
+    "grade": "GRADE_MOVED",
+}
+
+
+FINAL = {
+    "account": (
+        "việc gắn tài khoản đăng nhập không tuyên bố ghi nhầm; hãy gỡ hoặc gắn lại tài khoản"
+    ),
+    "calendar-feed": (
+        "địa chỉ lịch nghĩa vụ không tuyên bố ghi nhầm, vì thu hồi là dứt khoát; hãy thu hồi địa "
+        "chỉ này và cấp địa chỉ khác"
+    ),
+    "erasure": "lệnh xóa theo luật không tuyên bố ghi nhầm, vì phần đã xóa không còn để lấy lại",
+    "log": (
+        "việc về khóa ký và nhật ký không tuyên bố ghi nhầm, vì điều đã ký thì đã ký; công bố nhầm "
+        "khóa thì thay bằng khóa khác"
+    ),
+    "reading-pass": (
+        "việc cấp, thu hồi khóa đọc số liệu không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
+    ),
+    "report-sharing": (
+        "việc đồng ý, thôi gửi số liệu không tuyên bố ghi nhầm; hãy ghi việc ngược lại"
+    ),
+}
+"""Kinds of streams whose events cannot be declared errors, with the reason and the alternative."""
+
+
+DECISIONS = (
+    AwardDecided, ComplaintDecided, ConditionReplacedByDecision, ConductAttributed,
+    CouncilDecisionIssued, CouncilScoreDetermined, GradeDecided, QuotaTieDecided, ShortcomingFound,
+)  # fmt: skip
+"""What the council or a higher body decided. It is declared an error by name, or not at all."""
+
+SAYS, MAY = "Tuyên bố sự kiện ghi nhầm", (RECORDER, COUNCIL, REGISTRY, ADMIN_OF_ROLES)
+_ABOVE = "Thường trực Hội đồng TĐKT"
+AlongWith = Annotated[
+    Along, Called("Phạm vi", "Những việc cùng được tuyên bố ghi nhầm.", "DEPENDENT")
+]
+
+
+@act("event.declare-error", "events/{position}/errors", says=SAYS, may=MAY)
+def declare_error(
+    desk: Desk, position: Position, *, reason: Reason = None, along: AlongWith = "NOTHING"
+) -> Receipt:
+    """Declare an event entered in error; it may itself be such a declaration.
+
+    With `along`, all that rests on the event, or on its whole act, is declared an error too, or
+    nothing is: the author must be allowed each, and no decision falls with something else. Without
+    it, what still depends on the event is listed in the result.
+
+    After the cluster has locked a card, only the council and its standing body may do so. A case on
+    the records of several units becomes void on all of them; if it becomes valid on a record again,
+    the record gets the events that it missed. An award that relied on a void event is flagged for
+    review in the same act. Only the council and its standing body may declare such a flag an error,
+    whoever caused it.
+    """
+    of = falling(desk.ledger, position, along)
+    rests = depending(desk, of.meant[0]) if along == "NOTHING" else ()
+    receipt = _declare(desk, of, reason, alone=along == "NOTHING")
+    if not rests:
+        return receipt
+    back = receipt.events[0].position
+    says = (
+        f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}. Phải ghi lại việc đúng ngay; nếu "
+        f"sự kiện đó không nhầm thì tuyên bố sự kiện số {back} ghi nhầm để lấy lại"
+    )
+    return receipt._replace(notices=(says,))
+
+
+def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Receipt:
+    """Check each event, then record all declarations with the lines and flags that follow."""
+    named, *others = declared = to_declare(of)
+    _must_be_declarable(desk, named)
+    authors, read = ({}, {}) if alone else (_authors(desk, of, others), _versions_read(of))
+    positions: dict[str, list[int]] = {}
+    for recorded in declared:
+        positions.setdefault(recorded.stream, []).append(recorded.position)
+    relies_on, again = dict[str, int](), _with_shared_cases(desk, of, positions, reason)
+    acts = [
+        Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
+        for n, (s, at) in enumerate(positions.items())
+    ]
+    if len(positions[named.stream]) > 1:  # only the first has no cause
+        first, *rest = positions[named.stream]
+        own = Act(Chronicle, named.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by)
+        acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
+    for recorded in declared:
+        relies_on |= _guarded(desk, recorded, positions)
+    units = [card for stream in positions for card in _judged_by(desk, stream)]
+    undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
+    return record_of_clusters(
+        desk,
+        [stream.partition("/")[2] for stream in positions if Cluster.owns(stream)],
+        [*acts, *again.acts],
+        relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts) | read,
+        cards=[c for c in (*units, *again.cards) if Award.stream_id(c[0], c[1]) not in undone],
+        cause=next((CAUSES[k] for k in map(kind_of, positions) if k in CAUSES), "SCORE_MOVED"),
+    )
+
+
+def _versions_read(of: Falling) -> dict[str, int]:
+    """Return the versions of the streams about what falls; a falling unit's new card is one."""
+    codes = {recorded.stream.rpartition("/")[2] for recorded in of.declared}
+    read = {recorded.stream: recorded.version for recorded in of.events.values()}
+    seasons = [stream.partition("/")[2] for stream in read if kind_of(stream) == "season"]
+    units = [r.stream.partition("/")[2] for r in of.declared if kind_of(r.stream) == "unit"]
+    cards = {Scorecard.stream_id(season, unit): 0 for season, unit in product(seasons, units)}
+    return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
+
+
+def to_declare(of: Falling) -> list[AnyRecorded]:
+    """Return what a correction declares errors: of the rest, not what is final."""
+    named, *others = of.declared
+    return [named, *(r for r in others if kind_of(r.stream) not in FINAL)]
+
+
+def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
+    """Refuse what the ledger recorded by itself, and what is final."""
+    if isinstance(meant.facts, LineRecomputed | RecomputationFlagged):
+        raise Refused(
+            f"sự kiện số {meant.position} do phần mềm tính từ sự kiện số {meant.facts.because_of}; "
+            "nếu sự kiện đó ghi nhầm thì tuyên bố sự kiện đó, điểm được tính lại ngay",
+            under=clause_about("criteria.scale"),
+            field="position",
+        )
+    if (kind := kind_of(meant.stream)) in FINAL:
+        raise Refused(FINAL[kind], field="position")
+    if isinstance(meant.facts, HearingFileFrozen):
+        raise Refused(
+            f"hồ sơ giải quyết do phần mềm chốt cùng báo cáo tại sự kiện số {meant.facts.escalated}"
+            "; nếu báo cáo ghi nhầm thì tuyên bố báo cáo đó",
+            under=clause_about("cluster.quorum"),
+            field="position",
+        )
+    if isinstance(meant.facts, AwardReviewFlagged) and desk.mandate.by.role not in ABOVE_THE_LOCK:
+        raise NotAllowed(
+            "đánh dấu xem xét lại khen thưởng là để cấp trên xem xét, dù do việc của ai mà có; "
+            "chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được là ghi nhầm",
+            under=clause_about("score.council"),
+        )
+
+
+def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str, Actor]:
+    """Return by stream in which role the author declares the other events errors.
+
+    Roles are taken back as administrator, as a list of units gives them. NotAllowed: the author may
+    not declare one. Refused: a decision would fall, or what is restored cannot stand.
+    """
+    ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    for recorded in others:
+        is_own = recorded.position not in of.along or act_of(recorded) == act_of(of.meant[0])
+        desk.faults.check(
+            is_own or not isinstance(recorded.facts, DECISIONS),
+            f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "
+            "nhầm thì sửa quyết định đó trước",
+            field="position",
+        )
+    for position, cause in obstacles(of).items():
+        says = f"chưa khôi phục được «{of.events[position].facts.words()}»: {cause.why}"
+        desk.faults.check(False, says, field="position")  # noqa: FBT003
+    desk.faults.refuse()
+    held = roles_of(ledger, by.person).held(on)
+    place = next((one.body for one in held if one.role is Role.ADMIN), None)
+    admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
+    authors = {}
+    for recorded in {(r.stream, r.by.body, r.by.role): r for r in others}.values():
+        author = admin if RoleBinding.owns(recorded.stream) else by
+        try:
+            require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
+        except NotAllowed as refusal:
+            says = f"phải bỏ theo cả việc {_said(recorded)}, mà anh/chị không được bỏ việc đó; "
+            who = "người quản trị" if RoleBinding.owns(recorded.stream) else _ABOVE
+            raise NotAllowed(f"{says}hãy nhờ {who} sửa") from refusal
+        authors[recorded.stream] = author
+    return authors
+
+
+def _said(recorded: AnyRecorded) -> str:
+    return f"«{recorded.facts.words()}» (sự kiện số {recorded.position})"
+
+
+class _Cases(NamedTuple):
+    """The events that records of shared cases missed, their versions, and their units."""
+
+    acts: list[Act[Chronicle]]
+    relies_on: dict[str, int]
+    cards: list[tuple[str, str]]
+
+
+def _with_shared_cases(
+    desk: Desk, of: Falling, positions: dict[str, list[int]], reason: str | None
+) -> _Cases:
+    """Add to `positions` the copies of the meant events on other units' records."""
+    cases = _Cases([], {}, [])
+    done: set[tuple[str, str]] = set()
+    for meant in (r for r in of.meant if Conduct.owns(r.stream)):
+        _, season, unit = meant.stream.split("/")
+        if (code := case_meant(desk, meant)) is None or (meant.stream, code) in done:
+            continue
+        records = records_of(desk, season, unit, code)
+        for stream, copies in falls_with(meant.position, records).items():
+            positions[stream] = [*dict.fromkeys([*positions.get(stream, ()), *copies])]
+        of_case = {stream: positions[stream] for stream in positions if stream in records}
+        cases.acts.extend(missed(desk, code, records, of_case, reason))
+        cases.relies_on.update(versions(records))
+        cases.cards.extend((season, stream.split("/")[2]) for stream in records)
+        done |= {(stream, code) for stream in records}
+    return cases
+
+
+def _guarded(
+    desk: Desk,
+    meant: AnyRecorded,
+    positions: Mapping[str, Sequence[int]],
+) -> dict[str, int]:
+    """Return the versions on which it relies that an event may be declared an error."""
+    _begun_once(desk, meant)
+    stream = meant.stream
+    own = Act(Chronicle, stream, _declaring(positions[stream], "ghi nhầm"))
+    match kind_of(stream):
+        case "regulation":
+            return _not_adopted(desk, stream.partition("/")[2], own, positions)
+        case "role":
+            others = [
+                Act(Chronicle, s, _declaring(at, "ghi nhầm"))
+                for s, at in positions.items()
+                if kind_of(s) == "role" and s != stream
+            ]
+            return keep_administrator(desk, own, "position", others)
+        case "scorecard":
+            return _below_the_lock(desk, meant)
+    if isinstance(meant.facts, MeetingHeld):
+        return _agreed_at(desk, meant)
+    return _nothing_rests_on(desk, meant, positions)
+
+
+def _judged_by(desk: Desk, stream: str) -> list[tuple[str, str]]:
+    """Return the seasons and units whose verdicts a stream bears on."""
+    kind, *codes = stream.split("/")
+    if kind not in CAUSES:
+        return []
+    return [
+        (codes[0], u) for u in (_covered(desk, stream) if kind == "party-rating" else codes[1:])
+    ]
+
+
+def _begun_once(desk: Desk, meant: AnyRecorded) -> None:
+    """Refuse to restore an erroneous registration if there has been a new one since."""
+    declared = meant
+    while isinstance(declared.facts, EnteredInError):
+        declared = desk.ledger.journal.at(declared.facts.position)
+    if declared is meant or not isinstance(declared.facts, BEGINNINGS):
+        return
+    history = desk.ledger.journal.histories([meant.stream])[meant.stream]
+    others = (r for r in standing(history) if isinstance(r.facts, BEGINNINGS))
+    again = next((r.position for r in others if r.position != declared.position), None)
+    desk.faults.check(
+        again is None,
+        f"{viet_stream(meant.stream)}: đã ghi lại ở sự kiện số {again}; nếu lần ghi lại đó nhầm "
+        "thì tuyên bố sự kiện đó ghi nhầm trước",
+        field="position",
+    )
+
+
+def _declaring(
+    positions: Sequence[int], reason: str | None
+) -> Callable[[Chronicle], Sequence[EnteredInError]]:
+    """Return the decision that declares the events at several positions of a stream errors."""
+    return lambda c: [c.declare_error(position, reason=reason) for position in positions]
+
+
+def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
+    """Return the versions of all clusters, if the acts are on any.
+
+    Refused: after them, a unit would belong to two clusters on one day.
+    """
+    if not (acts := [one for one in acts if Cluster.owns(one.stream)]):
+        return {}
+    histories, made = desk.ledger.journal.below(Cluster.stream_prefix()), imagined(desk, acts)
+    after = {
+        stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
+        for stream, history in histories.items()
+    }
+    for stream in {one.stream for one in acts}:
+        before = {*Cluster.folded(stream, histories[stream]).memberships}
+        for b, there in product({*after[stream].memberships} - before, after.values()):
+            if there.stream != stream and there.memberships.clash(b.what, b.from_day, b.to_day):
+                raise Refused(
+                    f"đơn vị {b.what} đã là thành viên của {there.names.last}; phải tuyên bố việc "
+                    "đưa vào cụm, khối đó ghi nhầm trước",
+                    under=clause_about("cluster.members"),
+                    field="position",
+                )
+    return versions(histories)
+
+
+def _not_adopted(
+    desk: Desk, code: str, declared: Act[Chronicle], positions: Container[str]
+) -> dict[str, int]:
+    """Return the versions of all seasons. Refused: one would be left under a void regulation."""
+    stream, seasons = declared.stream, desk.states_below(Season, Season.stream_prefix())
+    history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declared]))
+    adopting = [s.name for s in desk.ledger.regulations.adopting(code) if s.stream not in positions]
+    if adopting and not IssuedRegulation.folded(stream, history).issued:
+        raise Refused(
+            f"{', '.join(adopting)} đã áp dụng quy định này; hãy ban hành bản thay thế, hoặc tuyên "
+            "bố việc áp dụng ghi nhầm trước",
+            field="position",
+        )
+    return {season.stream: season.version for season in seasons}
+
+
+def _agreed_at(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+    """Return the versions of the season's cards. NotAllowed: one was agreed at the meeting.
+
+    A cluster may not change what its own lock is based on.
+    """
+    if desk.mandate.by.role in ABOVE_THE_LOCK:
+        return {}
+    cards = desk.ledger.journal.streams(Scorecard.stream_prefix(meant.stream.split("/")[1]))
+    histories = desk.ledger.journal.histories(cards)
+    for stream, history in histories.items():
+        agreed = [r.facts for r in standing(history) if isinstance(r.facts, ScoresAgreed)]
+        if any(facts.meeting == meant.stream for facts in agreed):
+            raise NotAllowed(
+                f"{viet_stream(stream)}: đã thống nhất tại cuộc họp này; chỉ Hội đồng TĐKT, "
+                "Thường trực Hội đồng TĐKT còn tuyên bố được cuộc họp ghi nhầm",
+                under=clause_about("score.agree"),
+            )
+    return {stream: len(history) for stream, history in histories.items()}
+
+
+def _nothing_rests_on(
+    desk: Desk, meant: AnyRecorded, positions: Mapping[str, Sequence[int]]
+) -> dict[str, int]:
+    """Return the versions of the cards that a decision on a disagreement changed.
+
+    Refused while a figure of the decision still applies. It must be declared an error first;
+    otherwise the card would depend on a void decision.
+    """
+    if not isinstance(meant.facts, CouncilDecisionIssued):
+        return {}
+    cards = [Scorecard.stream_id(meant.stream.split("/")[1], e.unit) for e in meant.facts.effects]
+    histories = desk.ledger.journal.histories(cards)
+    for stream, history in histories.items():
+        for recorded in standing(history, positions.get(stream, ())):
+            facts = recorded.facts
+            by_it = isinstance(facts, CouncilScoreDetermined) and facts.dispute == meant.stream
+            if by_it and recorded.position > meant.position:
+                raise Refused(
+                    f"{viet_stream(stream)}: còn theo quyết định này ở sự kiện số "
+                    f"{recorded.position}; phải tuyên bố sự kiện đó ghi nhầm trước",
+                    under=clause_about("cluster.quorum"),
+                    field="position",
+                )
+    return {stream: len(history) for stream, history in histories.items()}
+
+
+def _below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+    """Return the version of the card, on which the act relies.
+
+    NotAllowed, except for the council and its standing body: the card is locked, or the event is a
+    self-score whose review has begun. From then on, only the review changes the unit's figures
+    (R-11).
+    """
+    if desk.mandate.by.role in ABOVE_THE_LOCK:
+        return {}
+    stream = meant.stream
+    card = desk.state(Scorecard, stream)
+    while isinstance(meant.facts, EnteredInError):
+        meant = desk.ledger.journal.at(meant.facts.position)
+    if isinstance(meant.facts, SelfScoreSubmitted) and card.stage in OPEN_FOR_HEAD:
+        raise NotAllowed(
+            "phiếu đã mở rà soát; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được "
+            "điểm tự chấm ghi nhầm, đơn vị thì giải trình",
+            under=clause_about("score.self"),
+        )
+    if card.stage in LOCKED:
+        rules = desk.scope.rules
+        locked = stages_under(rules)[CardStage.AGREED if rules.scoring.agreed else card.stage]
+        raise NotAllowed(
+            f"phiếu {locked}; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được sự "
+            "kiện ghi nhầm",
+            under=clause_about("score.agree"),
+        )
+    return {stream: card.version}
+
+
+def _covered(desk: Desk, stream: str) -> tuple[str, ...]:
+    """Return every unit that a rating covers or ever covered."""
+    history = desk.ledger.journal.histories([stream])[stream]
+    rating = PartyRating.folded(stream, history).rating
+    now = rating.covers if rating else ()
+    return tuple(dict.fromkeys([*now, *(u for e in history for u in e.facts.concerns())]))

@@ -1,0 +1,1 @@
+"""Acts on disagreements, hearings and complaints."""

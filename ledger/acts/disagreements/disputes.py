@@ -1,0 +1,587 @@
+"""Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
+
+from collections.abc import Callable, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import partial
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.faults import at_places
+from ledger.acts.lookups import (
+    after_what,
+    meeting_named,
+    new,
+    of_cluster,
+    registered,
+)
+from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
+from ledger.acts.offering import AT_ANY_MEETING, IN_SESSION, Offering
+from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
+from ledger.acts.scoring.scorecards import CARD
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import (
+    CouncilBallot,
+    CouncilBallotRecorded,
+    CouncilDecisionIssued,
+    CouncilMotion,
+    CouncilSession,
+    Dispute,
+    Effect,
+    Kind,
+    Matter,
+    MembersVotes,
+    Motion,
+)
+from ledger.aggregates.dispute.terms import (
+    ClaimedPoints,
+    CouncilOutcome,
+    DisputedAt,
+    DisputeKind,
+    Dissent,
+    Settlement,
+    Statement,
+)
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.journal.journal import Act, Receipt
+from ledger.journal.journal import Decided as Decision
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Moved, Refused
+from ledger.kernel.terms import (
+    Addressees,
+    ClusterCode,
+    CriterionCode,
+    CriterionPoints,
+    Document,
+    Documents,
+    MeetingCode,
+    NewCode,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, Value, viet, viet_day
+from ledger.questions.disagreements.dispute_list import arose_on
+from ledger.questions.disagreements.hearing import prepared, procedure_heard
+from ledger.questions.working_year.dossier import Upto
+
+DISPUTE = Dispute.stream_template
+OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
+COLLECTIVE = clause_about("dispute.council")
+
+
+@act(
+    "dispute.raise",
+    "seasons/{season}/clusters/{cluster}/disputes",
+    says="Nêu ý kiến khác nhau",
+    records="dispute.disagreement-raised",
+    about="dispute.council",
+    may=(MEMBER,),
+    then=("dispute.state-position", "dispute.settle", "dispute.escalate"),
+    offer=Offering(meetings=AT_ANY_MEETING, creates=("dispute",), numbered="YK"),
+)
+def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    code: NewCode,
+    kind: DisputeKind,
+    unit: Annotated[
+        UnitCode | None, NeededWhen("khi ý kiến về điểm hoặc về điều kiện khen thưởng")
+    ] = None,
+    criterion: Annotated[
+        CriterionCode | None, NeededWhen("khi ý kiến về điểm hoặc về tiêu chí")
+    ] = None,
+    claimed: ClaimedPoints | None = None,
+    disputed: DisputedAt | None = None,
+    meeting: MeetingCode | None = None,
+    documents: Documents = (),
+    reason: Reason = None,
+) -> Receipt:
+    """Raise a differing opinion in the name of the author's unit; any member may do so (R-04).
+
+    The disputed figure is taken from the card. Before there is one, members may disagree about a
+    criterion, but not about a figure.
+    """
+    del cluster  # it is the scope
+    of_cluster(desk, [unit] if unit else [], "unit")
+    card = desk.ledger.state(Scorecard, season, unit)
+    of_figure = kind == "SCORE" or claimed is not None
+    sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
+    if disputed is not None:
+        spoken_of = desk.ledger.journal.at(disputed)
+        if desk.faults.check(
+            spoken_of.stream == card.stream,
+            f"sự kiện số {disputed} không thuộc phiếu của đơn vị",
+            under=COLLECTIVE,
+            field="disputed",
+        ):
+            sent.append(spoken_of)
+    for earlier in sent:
+        after_what(desk, earlier)
+    if criterion is not None:
+        _must_be_scored(desk, season, card, unit, criterion, kind)
+    desk.faults.check(
+        claimed is None or abs(claimed) <= card.scale.top,
+        f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu",
+        under=clause_about("criteria.scale"),
+        field="claimed",
+    )
+    leaf = card.leaves.get(criterion or "")
+    figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
+    at = meeting_named(desk, season, meeting)
+    matter = Matter(raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion)
+    return desk.decide(
+        Dispute,
+        DISPUTE.format(season=season, dispute=code),
+        new(
+            lambda d: d.raise_disagreement(
+                matter,
+                reason=reason,
+                figure=figure,
+                claimed=claimed,
+                disputed=disputed,
+                meeting=at.stream if at else None,
+                documents=documents,
+            )
+        ),
+        relies_on={card.stream: card.version} if figure is not None else None,
+    )
+
+
+def _must_be_scored(
+    desk: Desk, season: str, card: Scorecard, unit: str | None, criterion: str, kind: Kind
+) -> None:
+    """Refuse a criterion that is neither on the unit's card nor in the cluster's tables.
+
+    Before any table is issued, members may disagree about a criterion that is only drafted.
+    """
+    streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, desk.scope.cluster))
+    issued = [s for s in desk.states(CriteriaSet, streams) if s.latest]
+    known = {
+        c.code for s in issued if unit is None or s.covers(unit) for c in s.sets[s.latest].criteria
+    }
+    desk.faults.check(
+        criterion in {*known, *card.leaves} or (kind == "CRITERION" and not issued),
+        f"không có tiêu chí {criterion} trong bảng tiêu chí của "
+        f"{f'đơn vị {unit}' if unit else 'cụm, khối'}",
+        under=COLLECTIVE,
+        field="criterion",
+    )
+
+
+@act(
+    "dispute.state-position",
+    OF_DISPUTE + "/positions",
+    says="Trình bày quan điểm về ý kiến khác nhau",
+    records="dispute.position-stated",
+    about="dispute.council",
+    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL),
+    stream=DISPUTE,
+)
+def state_position(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    statement: Annotated[Statement | None, Needed("phải ghi quan điểm")] = None,
+    documents: Documents = (),
+) -> Receipt:
+    """State the position of the author's unit or body."""
+    return desk.decide(
+        Dispute,
+        DISPUTE.format(season=season, dispute=dispute),
+        lambda d: d.state_position(desk.mandate.by.body, statement=statement, documents=documents),
+    )
+
+
+@act(
+    "dispute.reserve",
+    OF_DISPUTE + "/reservations",
+    says="Bảo lưu ý kiến",
+    records="dispute.opinion-reserved",
+    about="dispute.council",
+    may=(MEMBER,),
+    stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.matter, meetings=AT_ANY_MEETING),
+)
+def reserve(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    meeting: MeetingCode | None = None,
+    reason: ReasonText | None = None,
+) -> Receipt:
+    """Keep the opinion of the author's unit on record."""
+    at = meeting_named(desk, season, meeting)
+    return _at_meeting(
+        desk,
+        DISPUTE.format(season=season, dispute=dispute),
+        at,
+        lambda d: d.reserve(desk.mandate.by.body, reason=reason, meeting=at.stream if at else None),
+    )
+
+
+def _at_meeting(
+    desk: Desk, stream: str, at: Meeting | None, decision: Callable[[Dispute], Event]
+) -> Receipt:
+    """Record what a cluster did at a meeting, with a warning if that lies before the disagreement.
+
+    This is not refused: one that was raised there may have been entered later without naming it.
+    """
+    arose = arose_on(desk.ledger, desk.state(Dispute, stream)) if at else date.min
+    receipt = desk.decide(Dispute, stream, decision)
+    if at is None or at.held_on is None or at.held_on >= arose:
+        return receipt
+    says = (
+        f"cuộc họp đã chọn họp ngày {viet_day(at.held_on)}, trước ngày ý kiến được nêu "
+        f"({viet_day(arose)}); chỉ đúng nếu ý kiến đã nêu tại cuộc họp đó mà ghi vào sổ sau"
+    )
+    return receipt._replace(notices=(*receipt.notices, says))
+
+
+@act(
+    "dispute.settle",
+    OF_DISPUTE + "/settlements",
+    says="Ghi nhận đã thống nhất ý kiến trong cụm, khối",
+    records="dispute.disagreement-settled",
+    about="dispute.council",
+    may=(HEAD, DELEGATED),
+    stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_with_cluster, meetings=AT_ANY_MEETING),
+)
+def settle(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    outcome: Annotated[Settlement | None, Needed("phải nêu kết quả thống nhất")] = None,
+    meeting: MeetingCode | None = None,
+) -> Receipt:
+    """Record that the cluster settled the disagreement itself."""
+    at = meeting_named(desk, season, meeting)
+    return _at_meeting(
+        desk,
+        DISPUTE.format(season=season, dispute=dispute),
+        at,
+        lambda d: d.settle(outcome=outcome, meeting=at.stream if at else None),
+    )
+
+
+@act(
+    "dispute.escalate",
+    OF_DISPUTE + "/escalations",
+    says="Báo cáo Hội đồng quyết định ý kiến khác nhau",
+    records="dispute.disagreement-escalated",
+    about="dispute.council",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=DISPUTE,
+    then=("dispute.record-ballot", "dispute.decide"),
+    offer=Offering(when=lambda dispute: dispute.is_with_cluster),
+)
+def escalate(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    reason: Reason = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Report the disagreement to the council for decision.
+
+    The standing body may do so if the Head has not. The hearing file is frozen in the same
+    transaction, as known just before. The act relies on every stream from which the file was
+    computed, except for its procedure findings, which name the position at which they were
+    computed.
+    """
+    by = desk.mandate.by
+    registered_only = by.role is Role.STANDING_BODY
+    stream = DISPUTE.format(season=season, dispute=dispute)
+    journal, cluster = desk.ledger.journal, desk.scope.cluster
+    head, _ = journal.head()
+    found = (
+        procedure_heard(stream, partial(Upto, journal), cluster, head, desk.mandate.on)
+        if cluster
+        else None
+    )
+    hearing = prepared(stream, journal.histories, found)
+
+    def decision(d: Dispute) -> Sequence[Decision]:
+        escalated = d.escalate(
+            desk.mandate.on_behalf_of or by.body,
+            "STANDING_BODY" if registered_only else "HEAD",
+            reason=reason,
+            document=document,
+        )
+        if hearing is None:
+            raise Moved("ý kiến vừa được nêu", stream=stream)
+        file, sha256, _ = hearing
+        return escalated, lambda first: d.freeze(file, sha256, escalated=first)
+
+    return desk.record(
+        [Act(Dispute, stream, decision)],
+        relies_on=hearing.versions if hearing else None,
+    )
+
+
+@act(
+    "dispute.record-ballot",
+    OF_DISPUTE + "/ballots",
+    says="Ghi kết quả biểu quyết của Hội đồng",
+    records="dispute.ballot-recorded",
+    about="dispute.council",
+    may=(COUNCIL, STANDING_BODY),
+    stream=DISPUTE,
+    then=("dispute.decide",),
+    offer=Offering(when=lambda dispute: dispute.votable, meetings=IN_SESSION),
+)
+def record_ballot(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    motion: CouncilMotion | None = None,
+    votes: MembersVotes = (),
+    ballot: Annotated[
+        CouncilBallot | None, NeededWhen("khi không ghi ý kiến của từng thành viên")
+    ] = None,
+    meeting: MeetingCode | None = None,
+    document: Document | None = None,
+    dissent: Dissent | None = None,
+) -> Receipt:
+    """Record the council's ballot over all its members; absentees vote in writing.
+
+    A ballot without a session, without a quorum or with members missing is recorded too, and shown
+    as such. So is one without a motion, to which no decision can then be compared.
+    """
+    registered(desk, (v.unit for v in votes), "votes")
+    known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
+    held = _session(desk, season, meeting, known)
+    session = (
+        CouncilSession(held.stream, held.members, held.quorate, held.quorum_of) if held else None
+    )
+    figure = _moved_from(desk, season, known, motion) if motion else None
+    receipt = desk.decide(
+        Dispute,
+        known.stream,
+        lambda d: d.record_ballot(
+            votes=votes,
+            ballot=ballot,
+            session=session,
+            document=document,
+            dissent=dissent,
+            motion=motion,
+            figure=figure,
+        ),
+        relies_on={held.stream: held.version} if held else None,
+    )
+    if motion is None:
+        says = "chưa ghi phương án biểu quyết, nên sổ không cho biết các thành viên đồng ý điều gì"
+        return receipt._replace(notices=(*receipt.notices, says))
+    return _compared(receipt, known)
+
+
+def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Meeting | None:
+    """Return the council's session that an act names. Refused: it was before the matter arose."""
+    held = meeting_named(desk, season, code, MeetingKind.COUNCIL)
+    if held and held.held_on and dispute.arose:
+        arose = arose_on(desk.ledger, dispute)
+        desk.faults.check(
+            held.held_on >= arose,
+            f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
+            f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ ngày "
+            "đó trở đi, hoặc không nêu phiên họp",
+            under=COLLECTIVE,
+            field="meeting",
+        )
+    return held
+
+
+def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
+    """Return the points that a motion would replace. Refused: no decision could adopt it."""
+    desk.faults.check(
+        (motion.points is None) != (motion.outcome is None),
+        "phương án biểu quyết là một mức điểm, hoặc một hướng giải quyết, một trong hai",
+        under=COLLECTIVE,
+        field="motion",
+    )
+    if motion.points is None or dispute.matter is None:
+        return None
+    card = desk.state(Scorecard, CARD.format(season=season, unit=dispute.matter.unit))
+    criterion = dispute.matter.criterion or ""
+    with desk.faults.at("motion"):
+        if criterion not in card.leaves:
+            raise Refused(
+                "ý kiến này không nói về điểm của một tiêu chí; hãy chọn hướng giải quyết",
+                under=COLLECTIVE,
+                field="points",
+            )
+        card.leaves[criterion].check(criterion, motion.points)
+    return card.figure(criterion, Layer.COUNCIL)
+
+
+def _compared(receipt: Receipt, before: Dispute) -> Receipt:
+    """Return a receipt with a warning if ballot and decision now contradict each other."""
+    made = [recorded.facts for recorded in receipt.events]
+    voted = next((e for e in made if isinstance(e, CouncilBallotRecorded)), before.ballot)
+    decided = next((e for e in made if isinstance(e, CouncilDecisionIssued)), before.decision)
+    if voted is None or decided is None or not voted.is_contradicted_by(decided):
+        return receipt
+    says = f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}"
+    return receipt._replace(notices=(*receipt.notices, says))
+
+
+class Decided(Value):
+    """A line as the council decides it; `seen` is the figure that the council saw."""
+
+    unit: UnitCode
+    criterion: CriterionCode
+    points: CriterionPoints
+    seen: Seen = None
+
+
+@act(
+    "dispute.decide",
+    OF_DISPUTE + "/decisions",
+    says="Hội đồng quyết định ý kiến khác nhau",
+    records="dispute.council-decision-issued",
+    about="dispute.council",
+    may=(COUNCIL,),
+    stream=DISPUTE,
+    locks=(
+        "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
+        "định khác của Hội đồng thay được."
+    ),
+    then=("dispute.notify",),
+    offer=Offering(when=lambda dispute: dispute.is_with_council, meetings=IN_SESSION),
+)
+def decide(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    effects: Annotated[
+        tuple[Decided, ...],
+        Called("Điểm sau quyết định", "Các tiêu chí Hội đồng quyết định điểm, nếu có."),
+    ] = (),
+    outcome: CouncilOutcome | None = None,
+    document: Paper = None,
+    reasons: Reason = None,
+    ballot: CouncilBallot | None = None,
+    dissent: Dissent | None = None,
+    meeting: MeetingCode | None = None,
+    voters_from: Annotated[
+        tuple[UnitCode, ...],
+        Called("Đơn vị có thành viên", "Mã các đơn vị có thành viên đã biểu quyết."),
+    ] = (),
+) -> Receipt:
+    """Decide the disagreement and determine every line that it names, in one transaction.
+
+    Our reading of A.I.3 with B.II.4 (R-04, R-14): a disagreement about points comes to the council
+    when the preparatory meeting could not settle it. That meeting agrees the card and leaves the
+    line unsettled, so the card is locked and the council sets the line itself. If the card is not
+    agreed yet, a decision that names lines is refused, because the cluster can still change them.
+    Lines that the council leaves unchanged may be named too; they are then determined as they are.
+    """
+    ours = of_cluster(desk, (e.unit for e in effects), "effects")
+    registered(desk, voters_from, "voters_from")
+    stream = DISPUTE.format(season=season, dispute=dispute)
+    known = desk.state(Dispute, stream)
+    held = _session(desk, season, meeting, known)
+    lines = [
+        Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
+    ]
+    units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
+    decided = Act(
+        Dispute,
+        stream,
+        lambda d: d.decide(
+            lines,
+            document=document,
+            reasons=reasons,
+            outcome=outcome,
+            ballot=ballot,
+            dissent=dissent,
+            meeting=held.stream if held else None,
+            voters_from=voters_from,
+        ),
+    )
+
+    def determined(unit: str) -> Callable[[Scorecard], Decision | Sequence[Decision]]:
+        mine = {e.criterion: (n, e) for n, e in enumerate(effects) if e.unit == unit}
+        return at_places(
+            lambda card: card.determine(
+                {criterion: e.points for criterion, (_, e) in mine.items()},
+                seen={criterion: e.seen for criterion, (_, e) in mine.items()},
+                document=document,
+                reason=reasons,
+                dispute=stream,
+                rules=desk.scope.rules,
+            ),
+            "lines",
+            [("effects", n) for n, _ in mine.values()],
+        )
+
+    cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
+    receipt = record_with_reviews(desk, season, units, [decided, *cards], cause="SCORE_MOVED")
+    return _compared(receipt, known)
+
+
+@act(
+    "dispute.notify",
+    OF_DISPUTE + "/notices",
+    says="Thông báo quyết định của Hội đồng",
+    records="dispute.council-decision-notified",
+    about="dispute.council",
+    may=(HEAD, DELEGATED),
+    stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_decided),
+)
+def notify(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    addressees: Addressees,
+    document: Document | None = None,
+) -> Receipt:
+    """Notify members of the council's decision."""
+    registered(desk, addressees, "addressees")
+    return desk.decide(
+        Dispute,
+        DISPUTE.format(season=season, dispute=dispute),
+        lambda d: d.notify_decision(addressees, document=document),
+    )
+
+
+@act(
+    "dispute.reopen",
+    OF_DISPUTE + "/reopenings",
+    says="Mở lại ý kiến khác nhau",
+    records="dispute.disagreement-reopened",
+    about="dispute.council",
+    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL),
+    stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_closed),
+)
+def reopen(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    reason: Reason = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Reopen a settled or decided disagreement; the old decision applies until the next one."""
+    return desk.decide(
+        Dispute,
+        DISPUTE.format(season=season, dispute=dispute),
+        lambda d: d.reopen(reason=reason, document=document),
+    )

@@ -1,0 +1,1 @@
+"""Acts on inspections of the ledger: history, documents, questions and proofs."""

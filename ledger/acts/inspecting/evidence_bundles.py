@@ -1,0 +1,67 @@
+"""Acts on evidence bundles (gói chứng cứ): each bundle is recorded before it is created."""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
+from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
+from ledger.aggregates.scorecard import Scorecard
+from ledger.audit.evidence.bundle import ends
+from ledger.audit.evidence.selection import is_of_season, streams_shown
+from ledger.journal.journal import Act, Cut, Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import DisputeCode, SeasonCode, UnitCode
+from ledger.kernel.values import Position
+
+BUNDLES = EvidenceBundles.stream_template
+FurtherEvents = Annotated[
+    tuple[Position, ...],
+    Called("Kèm thêm sự kiện", "Số của các sự kiện khác trong năm cần chứng minh, nếu có.", [305]),
+]
+
+
+@act(
+    "evidence-bundle.make",
+    "evidence-bundles",
+    says="Lập gói chứng cứ về điểm của đơn vị hoặc về ý kiến khác nhau",
+    may=(INSPECTOR, COUNCIL, STANDING_BODY),
+    names=("season", "unit", "dispute"),
+)
+def make(
+    desk: Desk,
+    *,
+    season: SeasonCode,
+    unit: Annotated[UnitCode | None, NeededWhen("khi không nêu ý kiến khác nhau")] = None,
+    dispute: Annotated[DisputeCode | None, NeededWhen("khi không nêu đơn vị")] = None,
+    without_reasons: Annotated[bool, WITHOUT_REASONS] = False,
+    reason: Reason = None,
+    events: FurtherEvents = (),
+) -> Receipt:
+    """Record that a bundle is made, and where every stream ends; GET it at the event's position.
+
+    It is about a unit's score, or about a disagreement and the score that it concerns. It shows
+    the whole streams of `events` too, which must be of the same season.
+    """
+    about = desk.scope.unit
+    if about is None or (unit is None) == (dispute is None):
+        raise Refused("phải chọn một trong hai: đơn vị hoặc ý kiến khác nhau", field="unit")
+    ledger = desk.ledger
+    cut = Cut(ledger.journal.head()[0])
+    known = ledger.journal.chosen([position for position in events if position <= cut.position])
+    further = {r.position: r.stream for r in known if is_of_season(r.stream, season)}
+    for n, position in enumerate(events):
+        says = f"năm {season} không có sự kiện số {position}"
+        desk.faults.check(position in further, says, path=("events", n))
+    shown = ends(ledger, [*streams_shown(ledger, season, about, dispute, cut), *further.values()])
+    if not any(head.stream == Scorecard.stream_id(season, about) for head in shown):
+        raise Refused(
+            f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
+        )
+    making = Act(
+        EvidenceBundles,
+        BUNDLES.format(season=season, unit=about),
+        lambda b: b.make(shown, dispute=dispute, without_reasons=without_reasons, reason=reason),
+    )
+    return desk.record([making], relies_on={head.stream: head.version for head in shown})

@@ -1,0 +1,1 @@
+"""Acts on units, clusters, people, seasons and regulations."""

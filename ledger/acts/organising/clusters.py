@@ -1,0 +1,376 @@
+"""Acts on a cluster (cụm, khối thi đua): its founding, members, merger and end.
+
+They are the City's, unless the office founds its clusters itself: see `ledger.acts.steps`.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from datetime import date, timedelta
+from typing import Annotated, Any
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_of_clusters
+from ledger.acts.faults import named_by
+from ledger.acts.lookups import new, once_each, unused, with_namesakes
+from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
+from ledger.acts.policy import require
+from ledger.acts.rights import CITY, FOR_CITY
+from ledger.acts.scope import resolve
+from ledger.acts.steps import holders
+from ledger.aggregates.cluster import Cluster, MemberMove
+from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Act, Decided, Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import ClusterCode, CouncilCode, FromDay, Name, NewCode, ToDay, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
+from ledger.questions.organising.directory import body_above
+
+CLUSTER = Cluster.stream_template
+DISSOLVE = "Giải thể cụm, khối"
+MERGE = "Sáp nhập cụm, khối"
+LEAVE = "Đưa đơn vị ra khỏi cụm, khối"
+ONE_DAY = timedelta(days=1)
+
+EndsMemberships = Annotated[
+    bool,
+    Called(
+        "Đưa đơn vị kết thúc hoạt động ra khỏi cụm, khối",
+        "Cùng ngày và theo cùng văn bản; đơn vị cũng thôi làm trưởng, phó.",
+    ),
+]
+
+
+@act(
+    "cluster.establish",
+    "clusters",
+    says="Thành lập cụm, khối thi đua",
+    records="cluster.established",
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    names=("council",),
+    looks_ahead=True,
+    offer=Offering(creates=("cluster",), numbered="CUM"),
+)
+def establish(
+    desk: Desk,
+    *,
+    code: NewCode,
+    name: Name,
+    kind: KindOfCluster,
+    council: CouncilCode,
+    from_day: FromDay,
+    document: Paper = None,
+) -> Receipt:
+    """Set up a cluster by a decision of the City, under a new code."""
+    receipt = desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=code),
+        new(
+            lambda c: c.establish(
+                name, kind=kind, council=council, from_day=from_day, document=document
+            )
+        ),
+        relies_on=unused(desk, "cluster", code),
+    )
+    return with_namesakes(desk, receipt)
+
+
+@act(
+    "cluster.rename",
+    "clusters/{cluster}/names",
+    says="Đổi tên cụm, khối",
+    records="cluster.renamed",
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    stream=CLUSTER,
+    looks_ahead=True,
+)
+def rename(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    name: Name,
+    from_day: FromDay,
+    document: Paper = None,
+) -> Receipt:
+    """Rename a cluster from a date on."""
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.rename(name, from_day=from_day, document=document),
+    )
+
+
+@act(
+    "cluster.dissolve",
+    "clusters/{cluster}/dissolutions",
+    says=DISSOLVE,
+    records="cluster.dissolved",
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    stream=CLUSTER,
+    looks_ahead=True,
+)
+def dissolve(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    to_day: ToDay,
+    moves: MemberMoves = (),
+    document: Paper = None,
+) -> Receipt:
+    """Dissolve a cluster after its last day; `moves` puts members into others from the next day on.
+
+    A member that is not moved belongs to no cluster until one admits it; a finding says so.
+    """
+    once_each((m.unit for m in moves), "moves")
+    return _ended(desk, {cluster: moves}, to_day, document, "moves", DISSOLVE)
+
+
+@act(
+    "cluster.merge",
+    "clusters/{cluster}/mergers",
+    says=MERGE,
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    stream=CLUSTER,
+    looks_ahead=True,
+)
+def merge(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    clusters: Annotated[tuple[ClusterCode, ...], Field(min_length=1, max_length=100)],
+    to_day: ToDay,
+    document: Paper = None,
+) -> Receipt:
+    """Dissolve clusters after a last day, and put all their members of that day into this one.
+
+    If this cluster is new, it is established first, from the next day on.
+    """
+    desk.faults.once(clusters, field="clusters")
+    desk.faults.check(
+        cluster not in clusters,
+        f"cụm, khối {cluster} không sáp nhập vào chính mình",
+        under=clause_about("cluster.members"),
+        field="clusters",
+    )
+    desk.faults.refuse()
+    ending = desk.states(Cluster, [CLUSTER.format(cluster=code) for code in clusters])
+    moves = {
+        c.code(1): tuple(MemberMove(unit=u, cluster=cluster) for u in c.roster(to_day))
+        for c in ending
+    }
+    return _ended(desk, moves, to_day, document, "clusters", MERGE)
+
+
+def _ended(
+    desk: Desk,
+    moves: Mapping[str, Sequence[MemberMove]],
+    to_day: date,
+    document: DocumentRef | None,
+    field: str,
+    says: str,
+) -> Receipt:
+    """Dissolve clusters and let others admit their members, in one transaction.
+
+    Scorecard lines that depend on the members are updated with it. The author needs the right for
+    every cluster concerned.
+    """
+    coming: dict[str, list[str]] = {}
+    for move in (m for of_one in moves.values() for m in of_one):
+        coming.setdefault(move.cluster, []).append(move.unit)
+    known = {c.code(1): c for c in desk.states_below(Cluster, Cluster.stream_prefix())}
+    named = [*moves, *coming]
+    if strange := [c for c in named if c not in known or (c in moves and c in coming)]:
+        raise Refused(
+            f"{', '.join(strange)} không phải là cụm, khối khác, đang có, để nhận thành viên",
+            under=clause_about("cluster.members"),
+            field=field,
+        )
+    for code in named:
+        concerned = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
+        by, on = desk.mandate.by, desk.mandate.on
+        may = holders(concerned, "cluster.dissolve")
+        require(desk.ledger, says, clause_about("cluster.members"), may, by, on, concerned)
+    acts = [
+        Act(Cluster, known[code].stream, _dissolving(to_day, document, of_one))
+        for code, of_one in moves.items()
+    ]
+    first = to_day + ONE_DAY
+    reliance = {c.stream: c.version for c in known.values()}
+    for code, units in coming.items():
+        others = [c for c in known.values() if c.code(1) not in {*moves, code}]
+        joins, relied = _joining(desk, units, first, None, document, others, field)
+        acts.append(Act(Cluster, known[code].stream, joins, caused_by=0))
+        reliance.update(relied)
+    return record_of_clusters(desk, named, acts, relies_on=reliance)
+
+
+def _dissolving(
+    to_day: date, document: DocumentRef | None, moves: Sequence[MemberMove]
+) -> Callable[[Cluster], Sequence[Event]]:
+    return lambda c: c.dissolve(to_day=to_day, document=document, moves=moves)
+
+
+@act(
+    "cluster.admit",
+    "clusters/{cluster}/members",
+    says="Đưa đơn vị vào cụm, khối",
+    records="cluster.member-admitted",
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    stream=CLUSTER,
+    looks_ahead=True,
+    offer=Offering(outsiders=True),
+)
+def admit(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    document: Paper = None,
+) -> Receipt:
+    """Make a unit a member; it belongs to one cluster at a time.
+
+    The act checks that no other cluster has the unit, and is tried again if one of them changed
+    meanwhile: of two clusters that admit one unit at once, the second is refused. A cluster that is
+    set up meanwhile cannot have the unit yet.
+    """
+    stream = CLUSTER.format(cluster=cluster)
+    others = [s for s in desk.ledger.journal.streams(Cluster.stream_prefix()) if s != stream]
+    clusters = desk.states(Cluster, others)
+    joins, relied = _joining(desk, [unit], from_day, to_day, document, clusters)
+    reliance = {**relied, **{c.stream: c.version for c in clusters}}
+    return record_of_clusters(desk, [cluster], [Act(Cluster, stream, joins)], relies_on=reliance)
+
+
+def _joining(
+    desk: Desk,
+    units: Sequence[str],
+    from_day: date,
+    to_day: date | None,
+    document: DocumentRef | None,
+    others: Sequence[Cluster],
+    field: str = "unit",
+) -> tuple[Callable[[Cluster], Decided | Sequence[Decided]], dict[str, int]]:
+    """Return the decision that admits units, and the versions of the units that it relies on.
+
+    Refused: another cluster has one of them.
+    """
+    joining = desk.states(Unit, [Unit.stream_id(unit) for unit in units])
+    if strange := [u.code(1) for u in joining if not u.exists(from_day)]:
+        raise Refused(
+            f"ngày {viet_day(from_day)} không có đơn vị {', '.join(strange)}",
+            under=clause_about("cluster.members"),
+            field=field,
+        )
+    elsewhere = {
+        unit: c.names.last
+        for unit in units
+        for c in others
+        if c.memberships.clash(unit, from_day, to_day)
+    }
+
+    def decision(cluster: Cluster) -> list[Event]:
+        return [
+            cluster.admit(
+                unit,
+                from_day=from_day,
+                to_day=to_day,
+                document=document,
+                elsewhere=elsewhere.get(unit),
+            )
+            for unit in units
+        ]
+
+    placed = decision if field == "unit" else named_by(field, ("unit",), decision)
+    return placed, {u.stream: u.version for u in joining}
+
+
+@act(
+    "cluster.leave",
+    "clusters/{cluster}/departures",
+    records="cluster.member-left",
+    says=LEAVE,
+    about="cluster.members",
+    may=(CITY, FOR_CITY),
+    stream=CLUSTER,
+    looks_ahead=True,
+)
+def leave(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    to_day: ToDay,
+    document: Paper = None,
+) -> Receipt:
+    """End a membership after its last day, and with it the unit's term as Head or Deputy.
+
+    Scores of other members that were computed against the unit are updated with it.
+    """
+    leaving = Act(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.leave(unit, to_day=to_day, document=document),
+    )
+    return record_of_clusters(desk, [cluster], [leaving])
+
+
+def record_with_departures(
+    desk: Desk,
+    acts: Sequence[Act[Any]],
+    units: Sequence[str],
+    to_day: date,
+    document: DocumentRef | None,
+    relies_on: Mapping[str, int] | None = None,
+) -> Receipt:
+    """Record acts that end units, and let some of these leave their clusters as `leave` does.
+
+    The author needs the right to `leave` in each of those clusters. A membership that begins after
+    the last day cannot be ended; a notice names it.
+    """
+    if not units or document is None:  # without a document, the acts themselves refuse
+        return desk.record(acts, relies_on=relies_on)
+    ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    clusters = desk.states_below(Cluster, Cluster.stream_prefix())
+    departures: dict[str, Act[Cluster]] = {}
+    for cluster in clusters:
+        if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
+            scope = resolve(ledger, {"cluster": cluster.code(1)}, on)
+            may = holders(scope, "cluster.leave")
+            right = require(ledger, LEAVE, clause_about("cluster.members"), may, by, on, scope)
+            departures[cluster.code(1)] = Act(
+                Cluster,
+                cluster.stream,
+                _leaving(leaving, to_day, document),
+                on_behalf_of=body_above(ledger) if right == FOR_CITY else None,
+                caused_by=0,
+            )
+    reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
+    receipt = record_of_clusters(
+        desk, departures, [*acts, *departures.values()], relies_on=reliance
+    )
+    later = (
+        f"{desk.ledger.state(Unit, b.what).names.last} còn được ghi là thành viên của "
+        f"{cluster.names.last} {b.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
+        for cluster in clusters
+        for b in cluster.memberships
+        if b.what in units and b.from_day > to_day
+    )
+    return receipt._replace(notices=(*receipt.notices, *later))
+
+
+def _leaving(
+    units: Sequence[str], to_day: date, document: DocumentRef
+) -> Callable[[Cluster], Sequence[Event]]:
+    return lambda c: [e for unit in units for e in c.leave(unit, to_day=to_day, document=document)]

@@ -1,0 +1,302 @@
+"""Acts on who leads a cluster (cụm trưởng, cụm phó): introduction, terms and delegations."""
+
+from collections.abc import Sequence
+from typing import Annotated
+
+from pydantic import BeforeValidator
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import held_meeting, rules
+from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.offering import AT_CONFERENCE, HEADS, Offering
+from ledger.acts.policy import TABLE
+from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.cluster.terms import DelegatedAct, DelegatedScope, DelegationAt, DeputyUnit
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.journal.journal import Receipt
+from ledger.kernel.terms import (
+    ClusterCode,
+    Document,
+    FromDay,
+    MeetingCode,
+    ReasonText,
+    SeasonCode,
+    ToDay,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.rulebook.leadership import LeadingRole
+
+CLUSTER = Cluster.stream_template
+_ALSO_CALLED = {"thống nhất kết quả chấm điểm tại họp trừ bị": "cluster.agree-scores"}
+"""Further names by which a delegation may give an act."""
+
+
+def _act_named(given: object) -> object:
+    """Return the code of an act that was given by its Vietnamese name; other values as they are."""
+    if not isinstance(given, str):
+        return given
+    title = given.strip().strip("«»").casefold()
+    named = (name for name, row in TABLE.items() if row.says.casefold() == title)
+    return next(named, _ALSO_CALLED.get(title, given))
+
+
+DelegableAct = Annotated[DelegatedAct, BeforeValidator(_act_named)]
+"""An act by its code, such as award.nominate, or by its name, such as «Suy tôn»."""
+SeasonMeant = Annotated[
+    SeasonCode | None, NeededWhen("khi ngày đó có nhiệm kỳ của hai năm thi đua")
+]
+
+
+@act(
+    "cluster.introduce-leadership",
+    "seasons/{season}/clusters/{cluster}/leadership-introductions",
+    says="Giới thiệu cụm trưởng, cụm phó năm sau",
+    records="cluster.leadership-introduced",
+    about="meeting.yearend",
+    may=(HEAD, DELEGATED),
+    stream=CLUSTER,
+    offer=Offering(needs=(HEADS,), meetings=AT_CONFERENCE),
+)
+def introduce(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    role: LeadingRole,
+    for_season: SeasonCode,
+    meeting: MeetingCode,
+    document: Document | None = None,
+) -> Receipt:
+    """Introduce a member to lead a coming season, at this season's year-end conference."""
+    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
+    on = held.held_on or desk.mandate.on
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.introduce(
+            unit,
+            role,
+            season=for_season,
+            on=on,
+            quorate=held.quorate,
+            quorum_of=held.quorum_of,
+            meeting=held.stream,
+            document=document,
+        ),
+        relies_on={held.stream: held.version},
+    )
+
+
+@act(
+    "cluster.assign-leadership",
+    "clusters/{cluster}/leadership-assignments",
+    says="Phân công cụm trưởng, cụm phó",
+    records="cluster.leadership-assigned",
+    about="cluster.leadership",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CLUSTER,
+    names=("season",),
+    looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
+)
+def assign(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    role: LeadingRole,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    season: SeasonCode | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Assign a member Head or Deputy; without a last day for the whole term.
+
+    Where the regulation sets no term, that is until the end of the season.
+    """
+    term, of = rules(desk).leadership, desk.scope.season_state
+    years = term.term_years if term else None
+    if to_day is None and term is None and of is not None:
+        to_day = of.ends_on
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.assign(
+            unit,
+            role,
+            from_day=from_day,
+            to_day=to_day,
+            season=season,
+            document=document,
+            term_years=years,
+        ),
+    )
+
+
+@act(
+    "cluster.hand-over-leadership",
+    "clusters/{cluster}/leadership-handovers",
+    says="Thay cụm trưởng, cụm phó giữa nhiệm kỳ",
+    records="cluster.leadership-ended cluster.leadership-assigned",
+    about="cluster.leadership",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CLUSTER,
+    names=("season",),
+    looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
+)
+def hand_over(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    role: LeadingRole,
+    from_day: FromDay,
+    reason: Reason = None,
+    to_day: ToDay | None = None,
+    season: SeasonMeant = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Let another unit take over a running term."""
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.hand_over(
+            unit,
+            role,
+            from_day=from_day,
+            reason=reason,
+            to_day=to_day,
+            season=season,
+            document=document,
+        ),
+    )
+
+
+@act(
+    "cluster.end-leadership",
+    "clusters/{cluster}/leadership-endings",
+    says="Kết thúc sớm nhiệm kỳ cụm trưởng, cụm phó",
+    records="cluster.leadership-ended",
+    about="cluster.leadership",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CLUSTER,
+    names=("season",),
+    looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
+)
+def end_leadership(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    unit: UnitCode,
+    role: LeadingRole,
+    to_day: ToDay,
+    reason: Reason = None,
+    season: SeasonMeant = None,
+    document: Document | None = None,
+) -> Receipt:
+    """End a term early."""
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.end_leadership(
+            unit, role, to_day=to_day, reason=reason, season=season, document=document
+        ),
+    )
+
+
+@act(
+    "cluster.delegate",
+    "clusters/{cluster}/delegations",
+    says="Ủy quyền cho cụm phó",
+    records="cluster.delegation-granted",
+    about="cluster.delegation",
+    may=(HEAD,),
+    stream=CLUSTER,
+    names=("season",),
+    looks_ahead=True,
+    offer=Offering(needs=(HEADS,), creates=("cluster.delegation-granted.v1",)),
+)
+def delegate(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    deputy: DeputyUnit,
+    scope: Annotated[DelegatedScope | None, Needed("phải nêu phạm vi công việc")] = None,
+    from_day: FromDay,
+    to_day: Annotated[ToDay | None, Needed("phải có thời hạn")] = None,
+    season: SeasonCode | None = None,
+    document: Paper = None,
+    acts: tuple[DelegableAct, ...] = (),
+) -> Receipt:
+    """Authorise the Deputy to act for the Head in named matters, for a time, in writing.
+
+    `acts` limits it to some acts; without them, the Deputy may do all that a delegation allows.
+    Without `season`, it is for the season that is ending if either unit leads that one only.
+    """
+    _delegable(desk, acts)
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.delegate(
+            desk.mandate.by.body,
+            deputy,
+            scope=scope,
+            from_day=from_day,
+            to_day=to_day,
+            season=season or desk.scope.season or c.outgoing_season("DEPUTY", deputy, from_day),
+            document=document,
+            acts=acts,
+        ),
+    )
+
+
+def _delegable(desk: Desk, acts: Sequence[str]) -> None:
+    """Refuse acts that cannot be delegated, and say which can."""
+    can = sorted(name for name, row in TABLE.items() if DELEGATED in row.may)
+    desk.faults.once(acts, field="acts")
+    allowed = "; ".join(f"«{TABLE[name].says}» ({name})" for name in can)
+    for n, name in enumerate(acts):
+        title = f"«{TABLE[name].says}»" if name in TABLE else f"«{name}»"
+        desk.faults.check(
+            name in can,
+            f"không ủy quyền việc {title} được; các việc ủy quyền được, ghi theo tên hoặc mã: "
+            f"{allowed}",
+            under=clause_about("cluster.delegation"),
+            path=("acts", n),
+        )
+
+
+@act(
+    "cluster.end-delegation",
+    "clusters/{cluster}/delegation-endings",
+    says="Chấm dứt ủy quyền",
+    records="cluster.delegation-ended",
+    about="cluster.delegation",
+    may=(HEAD,),
+    stream=CLUSTER,
+    names=("season",),
+    looks_ahead=True,
+    offer=Offering(needs=(HEADS,)),
+)
+def end_delegation(
+    desk: Desk,
+    cluster: ClusterCode,
+    *,
+    delegation: DelegationAt,
+    to_day: ToDay,
+    season: SeasonCode | None = None,
+    reason: ReasonText | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """End a delegation early; `season` names whose Head ends it, where seasons overlap."""
+    del season  # it is the scope
+    return desk.decide(
+        Cluster,
+        CLUSTER.format(cluster=cluster),
+        lambda c: c.end_delegation(delegation, to_day=to_day, reason=reason, document=document),
+    )

@@ -1,0 +1,60 @@
+"""Codes that the ledger makes (mã do sổ đặt): of things from their names, of persons at random."""
+
+import re
+from collections.abc import Iterable
+from secrets import token_hex
+
+from ledger.acts.lookups import CODED
+from ledger.kernel.actors import CITY
+from ledger.kernel.values import fold_marks
+from ledger.ledger import Ledger
+
+_LONGEST = 32
+
+
+def code_from_name(name: str, taken: Iterable[str] = ()) -> str:
+    """Return a code for a name that is none of those taken, in whichever case.
+
+    A long name keeps its last words, which tell it from others, and the initials of those before.
+
+    >>> code_from_name("Trường Mầm non Hoa Sen"), code_from_name("Tổ 1", ["to-1"])
+    ('TRUONG-MAM-NON-HOA-SEN', 'TO-1-2')
+    >>> code_from_name("Trường Tiểu học và Trung học cơ sở Mẫu Đông")
+    'TTH-VA-TRUNG-HOC-CO-SO-MAU-DONG'
+    """
+    words = re.findall("[A-Z0-9]+", fold_marks(name).upper()) or ["MA"]
+    if len(words) == 1:  # sentences show codes as names, and «2026» or «A» may mean something else
+        words.insert(0, "MA")
+    shorter = (
+        "-".join(filter(None, ("".join(word[0] for word in words[:n]), *words[n:])))
+        for n in range(len(words))
+    )
+    stem = next((code for code in shorter if len(code) <= _LONGEST), words[0][:_LONGEST])
+    used = {code.upper() for code in taken}
+    numbered = (f"{stem}-{n}" if n > 1 else stem for n in range(1, len(used) + 2))
+    return next(code for code in numbered if code not in used)
+
+
+class NewCodes:
+    """Makes codes for units, bodies, councils, clusters and party organisations.
+
+    None is in the ledger, and none is made twice. The same names in the same order get the same
+    codes while the ledger stays the same, so a preview shows those that will be recorded.
+    """
+
+    def __init__(self, ledger: Ledger, taken: Iterable[str] = ()) -> None:
+        """Take the ledger, and the codes that are about to be recorded besides."""
+        kinds = (*CODED, "party-organisation")
+        streams = (stream for kind in kinds for stream in ledger.journal.streams(f"{kind}/"))
+        self._taken = {CITY, *taken, *(stream.partition("/")[2] for stream in streams)}
+
+    def of(self, name: str) -> str:
+        """Return a new code for a name."""
+        code = code_from_name(name, self._taken)
+        self._taken.add(code)
+        return code
+
+
+def person_code() -> str:
+    """Return a random code for a person, which says nothing about them (ADR 14)."""
+    return f"NG-{token_hex(6).upper()}"

@@ -1,0 +1,77 @@
+"""Acts on persons' roles (phân quyền), reserved to administrators, who can record nothing else."""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.lookups import registered
+from ledger.acts.offering import Offering
+from ledger.acts.rights import ADMIN
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import NEW_CODE
+from ledger.kernel.terms import Document, FromDay, ReasonText, ToDay
+from ledger.kernel.values import Code
+
+ROLES = RoleBinding.stream_template
+
+
+@act(
+    "role.grant",
+    "persons/{person}/roles",
+    says="Giao vai trò cho người",
+    records="role.granted",
+    may=(ADMIN,),
+    stream=ROLES,
+    looks_ahead=True,
+    offer=Offering(creates=("member", "person")),
+)
+def grant(
+    desk: Desk,
+    person: Annotated[Code, NEW_CODE],
+    *,
+    body: BodyOfRole,
+    role: RoleOfPerson,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Let a person act in a role of a body or a council, or for a unit: as member, or as office."""
+    kinds: dict[Role, tuple[str, ...]] = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}
+    kinds |= dict.fromkeys(ALSO_OF_UNITS, ("body", "council", "unit"))
+    if role not in {Role.HEAD, Role.DEPUTY}:  # these the decision itself refuses
+        registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
+    return desk.decide(
+        RoleBinding,
+        ROLES.format(person=person),
+        lambda r: r.grant(body, role, from_day=from_day, to_day=to_day, document=document),
+    )
+
+
+@act(
+    "role.end",
+    "persons/{person}/role-endings",
+    says="Kết thúc vai trò của người",
+    records="role.ended",
+    may=(ADMIN,),
+    stream=ROLES,
+    looks_ahead=True,
+)
+def end(
+    desk: Desk,
+    person: Code,
+    *,
+    body: BodyOfRole,
+    role: RoleOfPerson,
+    to_day: ToDay,
+    reason: ReasonText | None = None,
+) -> Receipt:
+    """End a role after its last day."""
+    ending = Act(
+        RoleBinding,
+        ROLES.format(person=person),
+        lambda r: r.end(body, role, to_day=to_day, reason=reason),
+    )
+    relies_on = keep_administrator(desk, ending, "to_day") if role is Role.ADMIN else None
+    return desk.record([ending], relies_on=relies_on)

@@ -1,0 +1,492 @@
+"""Acts on the registers: councils, bodies, units, and party organisations with what they cover."""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
+from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import Offering
+from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
+from ledger.acts.rights import (
+    CITY,
+    COUNCIL,
+    PARTY_COMMITTEE,
+    PARTY_ORG_COMMITTEE,
+    REGISTRY,
+    STANDING_BODY,
+)
+from ledger.aggregates.body import Body, BodyAbove, KindOfBody
+from ledger.aggregates.council import Council, KeptFrom, LevelOfCouncil
+from ledger.aggregates.organisation import Successors
+from ledger.aggregates.party_organisation import (
+    Certificate,
+    IsOwn,
+    ManagingBody,
+    PartyOrganisation,
+    UnitCovered,
+)
+from ledger.aggregates.unit import KindOfUnit, PublicCode, Unit, UnitKind
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.terms import (
+    CouncilCode,
+    Document,
+    FromDay,
+    Name,
+    NewCode,
+    ReasonText,
+    ToDay,
+    UnitCode,
+)
+from ledger.kernel.values import VIETNAM, Code
+
+COUNCIL_STREAM = Council.stream_template
+BODY_STREAM = Body.stream_template
+UNIT_STREAM = Unit.stream_template
+ORGANISATION_STREAM = PartyOrganisation.stream_template
+
+StandingCode = Annotated[
+    Code, Called("Cơ quan", "Mã của cơ quan hoặc đơn vị.", "VP"), CodeOf("body", "unit")
+]
+
+
+@act(
+    "council.establish",
+    "councils",
+    says="Thành lập Hội đồng TĐKT",
+    records="council.established",
+    about="cluster.members",
+    may=(CITY, REGISTRY),
+    looks_ahead=True,
+    offer=Offering(creates=("council",), numbered="HD"),
+)
+def establish_council(
+    desk: Desk,
+    *,
+    code: NewCode,
+    name: Name,
+    level: LevelOfCouncil,
+    from_day: FromDay,
+    document: Document | None = None,
+) -> Receipt:
+    """Record a further council; the first comes with the ledger itself."""
+    return desk.decide(
+        Council,
+        COUNCIL_STREAM.format(council=code),
+        new(lambda c: c.establish(name, level=level, from_day=from_day, document=document)),
+        relies_on=unused(desk, "council", code),
+    )
+
+
+@act(
+    "council.name-standing-body",
+    "councils/{council}/standing-bodies",
+    says="Giao cơ quan làm Thường trực Hội đồng",
+    records="council.standing-body-named",
+    about="council.standing-body",
+    may=(COUNCIL, STANDING_BODY),
+    stream=COUNCIL_STREAM,
+    looks_ahead=True,
+)
+def name_standing_body(
+    desk: Desk,
+    council: CouncilCode,
+    *,
+    body: StandingCode,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Make a body, or a unit such as the Văn phòng, the council's standing body."""
+    registered(desk, [body], "body", "body", "unit")
+    return desk.decide(
+        Council,
+        COUNCIL_STREAM.format(council=council),
+        lambda c: c.name_standing_body(body, from_day=from_day, to_day=to_day, document=document),
+    )
+
+
+@act(
+    "council.end-standing-body",
+    "councils/{council}/standing-body-endings",
+    says="Kết thúc việc làm Thường trực Hội đồng",
+    records="council.standing-body-ended",
+    about="council.standing-body",
+    may=(COUNCIL, STANDING_BODY),
+    stream=COUNCIL_STREAM,
+    looks_ahead=True,
+)
+def end_standing_body(
+    desk: Desk,
+    council: CouncilCode,
+    *,
+    body: StandingCode,
+    to_day: ToDay,
+    reason: ReasonText | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """End a body's time as the council's standing body."""
+    return desk.decide(
+        Council,
+        COUNCIL_STREAM.format(council=council),
+        lambda c: c.end_standing_body(body, to_day=to_day, reason=reason, document=document),
+    )
+
+
+@act(
+    "council.keep-ledger-from",
+    "councils/{council}/ledger-beginnings",
+    says="Ghi ngày bắt đầu dùng sổ",
+    records="council.ledger-kept-from",
+    may=(STANDING_BODY,),
+    stream=COUNCIL_STREAM,
+)
+def keep_ledger_from(desk: Desk, council: CouncilCode, *, kept_from: KeptFrom) -> Receipt:
+    """Say once from which day the ledger is kept: duties that ended before it are not overdue."""
+    first_day = desk.ledger.journal.at(1).recorded_at.astimezone(VIETNAM).date()
+    return desk.decide(
+        Council,
+        COUNCIL_STREAM.format(council=council),
+        lambda c: c.keep_ledger_from(kept_from, first_day=first_day),
+    )
+
+
+@act(
+    "body.register",
+    "bodies",
+    says="Đăng ký cơ quan",
+    records="body.registered",
+    may=(REGISTRY,),
+    looks_ahead=True,
+    offer=Offering(creates=("body", "behalf"), numbered="CQ"),
+)
+def register_body(
+    desk: Desk,
+    *,
+    code: NewCode,
+    name: Name,
+    kind: KindOfBody,
+    from_day: FromDay,
+    under: BodyAbove | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Register a body under a new code."""
+    if under is not None:
+        registered(desk, [under], "under", "body")
+    return desk.decide(
+        Body,
+        BODY_STREAM.format(body=code),
+        new(
+            lambda b: b.register(name, kind=kind, from_day=from_day, under=under, document=document)
+        ),
+        relies_on=unused(desk, "body", code),
+    )
+
+
+@act(
+    "body.rename",
+    "bodies/{body}/names",
+    says="Đổi tên cơ quan",
+    records="body.renamed",
+    may=(REGISTRY,),
+    stream=BODY_STREAM,
+    looks_ahead=True,
+)
+def rename_body(
+    desk: Desk,
+    body: Code,
+    *,
+    name: Name,
+    from_day: FromDay,
+    document: Document | None = None,
+) -> Receipt:
+    """Rename a body from a date on."""
+    return desk.decide(
+        Body,
+        BODY_STREAM.format(body=body),
+        lambda b: b.rename(name, from_day=from_day, document=document),
+    )
+
+
+@act(
+    "body.dissolve",
+    "bodies/{body}/dissolutions",
+    says="Ghi nhận cơ quan kết thúc hoạt động",
+    records="body.dissolved",
+    may=(REGISTRY,),
+    stream=BODY_STREAM,
+    looks_ahead=True,
+)
+def dissolve_body(
+    desk: Desk,
+    body: Code,
+    *,
+    to_day: ToDay,
+    successors: Successors = (),
+    document: Paper = None,
+) -> Receipt:
+    """Dissolve a body, naming its successors."""
+    registered(desk, successors, "successors", "body")
+    return desk.decide(
+        Body,
+        BODY_STREAM.format(body=body),
+        lambda b: b.dissolve(to_day=to_day, successors=successors, document=document),
+    )
+
+
+@act(
+    "body.bind",
+    "bodies/{body}/councils",
+    says="Gắn cơ quan với Hội đồng mà cơ quan phục vụ",
+    records="body.bound",
+    may=(COUNCIL, STANDING_BODY),
+    stream=BODY_STREAM,
+    names=("council",),
+    looks_ahead=True,
+)
+def bind_body(
+    desk: Desk,
+    body: Code,
+    *,
+    council: CouncilCode,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Bind a body to a council: from then on it acts in the affairs of its councils only."""
+    return desk.decide(
+        Body,
+        BODY_STREAM.format(body=body),
+        lambda b: b.bind(council, from_day=from_day, to_day=to_day, document=document),
+    )
+
+
+@act(
+    "body.end-binding",
+    "bodies/{body}/council-endings",
+    says="Kết thúc việc cơ quan phục vụ Hội đồng",
+    records="body.binding-ended",
+    may=(COUNCIL, STANDING_BODY),
+    stream=BODY_STREAM,
+    names=("council",),
+    looks_ahead=True,
+)
+def end_body_binding(
+    desk: Desk,
+    body: Code,
+    *,
+    council: CouncilCode,
+    to_day: ToDay,
+    reason: ReasonText | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """End a body's binding to a council."""
+    return desk.decide(
+        Body,
+        BODY_STREAM.format(body=body),
+        lambda b: b.end_binding(council, to_day=to_day, reason=reason, document=document),
+    )
+
+
+@act(
+    "unit.register",
+    "units",
+    says="Đăng ký đơn vị",
+    records="unit.registered",
+    about="cluster.members",
+    may=(REGISTRY,),
+    looks_ahead=True,
+    offer=Offering(creates=("unit",), numbered="DV"),
+)
+def register_unit(
+    desk: Desk,
+    *,
+    code: NewCode,
+    name: Name,
+    from_day: FromDay,
+    kind: KindOfUnit = UnitKind.OTHER,
+    organisation: PublicCode | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Register a unit under a new code; a notice says if it may be a duplicate."""
+    receipt = desk.decide(
+        Unit,
+        UNIT_STREAM.format(unit=code),
+        new(
+            lambda u: u.register(
+                name, kind=kind, from_day=from_day, organisation=organisation, document=document
+            )
+        ),
+        relies_on=unused(desk, "unit", code),
+    )
+    return with_namesakes(desk, receipt)
+
+
+@act(
+    "unit.rename",
+    "units/{unit}/names",
+    says="Đổi tên đơn vị",
+    records="unit.renamed",
+    about="cluster.members",
+    may=(REGISTRY,),
+    stream=UNIT_STREAM,
+    looks_ahead=True,
+)
+def rename_unit(
+    desk: Desk,
+    unit: UnitCode,
+    *,
+    name: Name,
+    from_day: FromDay,
+    document: Paper = None,
+) -> Receipt:
+    """Rename a unit from a date on."""
+    return desk.decide(
+        Unit,
+        UNIT_STREAM.format(unit=unit),
+        lambda u: u.rename(name, from_day=from_day, document=document),
+    )
+
+
+@act(
+    "unit.dissolve",
+    "units/{unit}/dissolutions",
+    says="Ghi nhận đơn vị kết thúc hoạt động",
+    records="unit.dissolved",
+    about="cluster.members",
+    may=(REGISTRY,),
+    stream=UNIT_STREAM,
+    looks_ahead=True,
+)
+def dissolve_unit(
+    desk: Desk,
+    unit: UnitCode,
+    *,
+    to_day: ToDay,
+    successors: Successors = (),
+    document: Paper = None,
+    end_memberships: EndsMemberships = False,
+) -> Receipt:
+    """Dissolve a unit, naming its successors; it leaves its cluster only with `end_memberships`."""
+    registered_units(desk, successors, "successors")
+    dissolving = Act(
+        Unit,
+        UNIT_STREAM.format(unit=unit),
+        lambda u: u.dissolve(to_day=to_day, successors=successors, document=document),
+    )
+    leaving = [unit] if end_memberships else []
+    return record_with_departures(desk, [dissolving], leaving, to_day, document)
+
+
+@act(
+    "party-organisation.register",
+    "party-organisations",
+    says="Đăng ký tổ chức đảng",
+    records="party-organisation.registered",
+    about="party.condition",
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
+    looks_ahead=True,
+    offer=Offering(creates=("party-organisation", "organisation"), numbered="TCD"),
+)
+def register_organisation(
+    desk: Desk,
+    *,
+    code: NewCode,
+    name: Name,
+    managed_by: ManagingBody,
+    from_day: FromDay,
+    document: Document | None = None,
+) -> Receipt:
+    """Register a party organisation; `managed_by` is the committee that rates it."""
+    registered(desk, [managed_by], "managed_by", "body")
+    return desk.decide(
+        PartyOrganisation,
+        ORGANISATION_STREAM.format(organisation=code),
+        new(
+            lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document)
+        ),
+    )
+
+
+@act(
+    "party-organisation.cover",
+    "party-organisations/{organisation}/coverages",
+    says="Ghi nhận tổ chức đảng bao gồm đơn vị",
+    records="party-organisation.unit-covered",
+    about="party.condition",
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
+    stream=ORGANISATION_STREAM,
+    names=("unit",),
+    looks_ahead=True,
+)
+def cover(
+    desk: Desk,
+    organisation: Code,
+    *,
+    unit: UnitCode,
+    from_day: FromDay,
+    to_day: ToDay | None = None,
+    own: IsOwn = True,
+    certificate: Annotated[
+        Certificate | None, NeededWhen("khi đơn vị không có tổ chức đảng riêng")
+    ] = None,
+) -> Receipt:
+    """Let an organisation's rating count for a unit: its own, or another's by certificate.
+
+    The act checks that no other organisation covers the unit, and is tried again if one of them
+    changed meanwhile.
+    """
+    registered_units(desk, [unit], "unit")
+    stream = ORGANISATION_STREAM.format(organisation=organisation)
+    others = [
+        s for s in desk.ledger.journal.streams(PartyOrganisation.stream_prefix()) if s != stream
+    ]
+    organisations = desk.states(PartyOrganisation, others)
+    elsewhere = next(
+        (o.code(1) for o in organisations if o.coverages.clash(unit, from_day, to_day)), None
+    )
+
+    def decision(o: PartyOrganisation) -> UnitCovered:
+        return o.cover(
+            unit,
+            from_day=from_day,
+            to_day=to_day,
+            own=own,
+            certificate=certificate,
+            elsewhere=elsewhere,
+        )
+
+    return desk.decide(
+        PartyOrganisation,
+        stream,
+        decision,
+        relies_on={o.stream: o.version for o in organisations},
+    )
+
+
+@act(
+    "party-organisation.end-coverage",
+    "party-organisations/{organisation}/coverage-endings",
+    says="Kết thúc việc tổ chức đảng bao gồm đơn vị",
+    records="party-organisation.unit-coverage-ended",
+    about="party.condition",
+    may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
+    stream=ORGANISATION_STREAM,
+    names=("unit",),
+    looks_ahead=True,
+)
+def end_coverage(
+    desk: Desk,
+    organisation: Code,
+    *,
+    unit: UnitCode,
+    to_day: ToDay,
+    reason: ReasonText | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """End the coverage of a unit after its last day."""
+    return desk.decide(
+        PartyOrganisation,
+        ORGANISATION_STREAM.format(organisation=organisation),
+        lambda o: o.end_coverage(unit, to_day=to_day, reason=reason, document=document),
+    )

@@ -1,0 +1,173 @@
+"""Acts on regulations (quy định): an office issues its own rules, or takes over another's."""
+
+from hashlib import sha256
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.rights import ADMIN, REGISTRY
+from ledger.aggregates.council import Council
+from ledger.aggregates.issued_regulation import IssuedRegulation, OwnNames, regulation_stream
+from ledger.journal.journal import Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import CouncilCode, Document
+from ledger.kernel.values import Sha256, Text
+from ledger.questions.organising.taking_over import proposed_names
+from ledger.regulation_files.check import check
+from ledger.rulebook.regulation import SHIPPED, Regulation
+from ledger.rulebook.validity import newer_law
+
+_SHORTEST = """id = "quy-che-2026"
+title = "Quy chế thi đua năm 2026"
+valid_from = 2026-01-01
+paper = { issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế thi đua" }
+scale = { clause = "1", total = "100.00" }
+clauses = [{ id = "1", cited = "Điều 1" }]"""
+
+
+@act(
+    "regulation.issue",
+    "regulations",
+    says="Ban hành quy định",
+    may=(ADMIN, REGISTRY),
+    names=("council",),
+    then=("season.adopt-regulation", "season.open"),
+)
+def issue(
+    desk: Desk,
+    *,
+    text: Annotated[
+        str, Called("Tệp quy định", "Toàn bộ nội dung của tệp quy định, tối đa 1 MB.", _SHORTEST)
+    ],
+    council: CouncilCode | None = None,
+    document: Annotated[Document | None, Needed("phải dẫn văn bản ban hành")] = None,
+    taken_from: Annotated[
+        Text | None,
+        Called("Tiếp nhận từ", "Cơ quan hoặc sổ cái đã ban hành quy định này.", "UBND tỉnh Mẫu"),
+        NeededWhen("khi tiếp nhận"),
+    ] = None,
+    digest: Annotated[
+        Sha256 | None,
+        Called(
+            "Mã kiểm SHA-256",
+            "Do nơi ban hành báo.",
+            sha256(_SHORTEST.encode()).hexdigest(),
+        ),
+        NeededWhen("khi tiếp nhận"),
+    ] = None,
+    own_names: Annotated[
+        OwnNames | None,
+        Called(
+            "Tên các cơ quan của mình",
+            "Chỉ khi tiếp nhận; bỏ trống thì lấy tên đã có trong sổ.",
+            {"district": "UBND xã Mẫu"},
+        ),
+    ] = None,
+) -> Receipt:
+    """Issue a regulation whose file is sound and whose cases come out; its bytes are kept.
+
+    Only the seasons of its council can adopt it. If no council is named, it is the one that the
+    author's body serves, or that of the regulation which it replaces; otherwise it serves all.
+
+    With `taken_from` and `digest`, another office's file is taken over: the office's own names
+    stand in for those of the file, and it replaces only what was taken over before.
+    """
+    if digest and (says := other_digest(text.encode(errors="surrogatepass"), digest)):
+        desk.faults.add(Refused(says, field="digest"))
+    desk.faults.check(
+        bool(digest or not taken_from), "phải ghi mã kiểm mà nơi ban hành đã báo", field="digest"
+    )
+    desk.faults.check(
+        bool(taken_from or not (digest or own_names)),
+        "phải ghi tiếp nhận từ đâu",
+        field="taken_from",
+    )
+    checked = check(text)
+    wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in checked.faults]
+    for says in wrong:
+        desk.faults.add(Refused(says, field="text"))
+    if (rules := checked.rules) is None:
+        raise Refused(wrong[0], field="text")
+    issued = {state.code(1): state for state in desk.ledger.regulations.issued()}
+    notices = [*newer_law(rules)]
+    if taken_from and rules.replaces and rules.replaces not in SHIPPED:
+        rules = rules.model_copy(update={"replaces": _in_place_of(rules, issued)})
+        if not rules.replaces and desk.ledger.regulations.taken_over():
+            notices.append("Sổ không có bản mà quy định này sửa, nên nó không thay thế bản nào.")
+    replaced = issued.get(rules.replaces or "")
+    council = council or _served(desk) or (replaced.council if replaced else None)
+    if rules.replaces and rules.replaces not in SHIPPED:
+        _can_replace(desk, rules, council, issued)
+    if taken_from and own_names is None:
+        own_names = proposed_names(desk.ledger, rules, council)
+    receipt = desk.decide(
+        IssuedRegulation,
+        regulation_stream(rules.id),
+        lambda s: s.issue(
+            rules,
+            text,
+            council=council,
+            document=document,
+            taken_from=taken_from,
+            own_names=own_names,
+        ),
+        relies_on={replaced.stream: replaced.version} if replaced else None,
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def other_digest(file: bytes, digest: str) -> str | None:
+    """Return in Vietnamese that a file is not the one of a digest; None if it is."""
+    if sha256(file).hexdigest() == digest:
+        return None
+    return (
+        "tệp không khớp mã kiểm: tệp đã bị sửa, hoặc mã bị chép sai. Hãy xin lại tệp và mã 64 ký "
+        "tự của nơi ban hành; đừng mở rồi lưu lại tệp"
+    )
+
+
+def _in_place_of(rules: Regulation, issued: dict[str, IssuedRegulation]) -> str | None:
+    """Return what another office's correction replaces here.
+
+    That is the version which it names, if that was taken over, or the latest one made from it.
+    """
+    facts = {code: state.issued for code, state in issued.items() if state.issued}
+    latest = rules.replaces
+    if latest not in facts or not facts[latest].taken_from:
+        return None
+    for code, one in facts.items():
+        if one.replaces == latest and code != rules.id:
+            latest = code
+    return latest
+
+
+def _served(desk: Desk) -> str | None:
+    """Return the council whose standing body issues; add an error if it serves several."""
+    by = desk.mandate.by
+    if by.role is not REGISTRY.role:
+        return None
+    councils = desk.states_below(Council, Council.stream_prefix())
+    served = [c.code(1) for c in councils if c.standing_body(desk.mandate.on) == by.body]
+    says = f"phải nêu Hội đồng dùng quy định này: {', '.join(served)}"
+    desk.faults.check(len(served) <= 1, says, field="council")
+    return next(iter(served), None)
+
+
+def _can_replace(
+    desk: Desk, rules: Regulation, council: str | None, issued: dict[str, IssuedRegulation]
+) -> None:
+    """Add an error unless what a regulation replaces is the council's, and not yet replaced."""
+    own = [code for code, state in issued.items() if state.council in {None, council}]
+    desk.faults.check(
+        rules.replaces in own,
+        f"không có quy định «{rules.replaces}» để thay thế; hiện có: {', '.join([*SHIPPED, *own])}",
+        field="text",
+    )
+    for code, state in issued.items():
+        replaces = state.issued and state.issued.replaces
+        desk.faults.check(
+            code == rules.id or (replaces, state.council) != (rules.replaces, council),
+            f"quy định {rules.replaces} đã được thay bằng {code}; hãy ghi là thay thế {code}",
+            field="text",
+        )

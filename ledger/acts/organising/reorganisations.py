@@ -1,0 +1,289 @@
+"""Reorganisations (sáp nhập, chia tách): many old units or bodies into many new ones, in one act.
+
+Each predecessor and each successor gets an event in its own stream, in one transaction; all but the
+first name the first as their cause. Nothing moves to the successors. Units that end leave their
+clusters if the author says so; roles and scorecards are ended by separate acts, and
+`ledger.questions.organising.lineage` lists what is still open.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Annotated, TypeVar
+
+from pydantic import Field
+
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.faults import named_by
+from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
+from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
+from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
+from ledger.acts.policy import require
+from ledger.acts.rights import CITY, REGISTRY
+from ledger.acts.scope import resolve
+from ledger.aggregates.body import Body, BodyAbove, BodyRegistered, KindOfBody
+from ledger.aggregates.unit import KindOfUnit, Unit, UnitKind, UnitRegistered
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.terms import Name, NewCode, ToDay
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef, Value
+from ledger.rulebook.binding import Names
+from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
+
+S = TypeVar("S", bound=Unit | Body)
+
+MEMBERS = clause_about("cluster.members")
+ONE_DAY = timedelta(days=1)
+UNITS = "Ghi nhận sáp nhập, chia tách đơn vị"
+BODIES = "Ghi nhận sáp nhập, chia tách cơ quan"
+
+Transfers = Annotated[
+    tuple[Transfer, ...],
+    Called("Chuyển giao", "Mỗi dòng ghi một bên chuyển, một bên nhận và phần được chuyển."),
+    Field(min_length=1, max_length=500),
+    JUDGES_OTHERS,
+]
+Continuing = Annotated[
+    tuple[Code, ...],
+    Called("Vẫn hoạt động", "Mã của những nơi chỉ chuyển một phần và vẫn hoạt động.", ["PA"]),
+    CodeOf("unit", "body"),
+]
+
+
+class NewUnit(Value):
+    """A unit that the reorganisation creates."""
+
+    code: NewCode
+    name: Name
+    kind: KindOfUnit = UnitKind.OTHER
+
+
+class NewBody(Value):
+    """A body that the reorganisation creates; `under` is the body directly above it."""
+
+    code: NewCode
+    name: Name
+    kind: KindOfBody
+    under: BodyAbove | None = None
+
+
+NewUnits = Annotated[
+    tuple[NewUnit, ...],
+    Called("Lập mới", "Những đơn vị được lập mới trong lần này."),
+    JUDGES_OTHERS,
+]
+NewBodies = Annotated[
+    tuple[NewBody, ...],
+    Called("Lập mới", "Những cơ quan được lập mới trong lần này."),
+    JUDGES_OTHERS,
+]
+
+
+@act(
+    "unit.reorganise",
+    "unit-reorganisations",
+    says=UNITS,
+    records="unit.dissolved unit.divided unit.inherited",
+    about="cluster.members",
+    may=(CITY, REGISTRY),
+    looks_ahead=True,
+    offer=Offering(creates=("unit",), numbered="DV"),
+)
+def reorganise_units(
+    desk: Desk,
+    *,
+    transfers: Transfers,
+    to_day: ToDay,
+    new: NewUnits = (),
+    continuing: Continuing = (),
+    document: Paper = None,
+    end_memberships: EndsMemberships = False,
+) -> Receipt:
+    """Let other units succeed these after a last day; those in `continuing` give up a part only.
+
+    A standing body reorganises the units of its own council only; the City does so across councils.
+    With `end_memberships`, the units that end also leave their clusters.
+    """
+    paper = _paper(desk, document, MEMBERS)
+    starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}
+    _sides(desk, transfers, [n.code for n in new], continuing, MEMBERS)
+    known = [c for c in _named(transfers) if c not in starts]
+    registered_units(desk, known, "transfers", _places(transfers, known))
+    desk.faults.refuse()
+    for code in known:
+        concerned = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
+        by, on = desk.mandate.by, desk.mandate.on
+        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), by, on, concerned)
+    acts, relies_on = _acts(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
+    leaving = [code for code in given_by(transfers) if end_memberships and code not in continuing]
+    receipt = record_with_departures(desk, acts, leaving, to_day, paper, relies_on)
+    return with_namesakes(desk, receipt)
+
+
+@act(
+    "body.reorganise",
+    "body-reorganisations",
+    says=BODIES,
+    records="body.dissolved body.divided body.inherited",
+    may=(CITY, REGISTRY),
+    looks_ahead=True,
+    offer=Offering(creates=("body",), numbered="CQ"),
+)
+def reorganise_bodies(
+    desk: Desk,
+    *,
+    transfers: Transfers,
+    to_day: ToDay,
+    new: NewBodies = (),
+    continuing: Continuing = (),
+    document: Paper = None,
+) -> Receipt:
+    """Let other bodies succeed these after a last day; roles are ended by separate acts."""
+    paper = _paper(desk, document, None)
+    starts = {n.code: _beginning_body(n, to_day + ONE_DAY, paper) for n in new}
+    _sides(desk, transfers, [n.code for n in new], continuing, None)
+    known = [c for c in _named(transfers) if c not in starts]
+    registered(desk, known, "transfers", "body", places=_places(transfers, known))
+    registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
+    acts, relies_on = _acts(desk, Body, "body", transfers, to_day, starts, continuing, paper)
+    return desk.record(acts, relies_on=relies_on)
+
+
+def _beginning_unit(
+    new: NewUnit, first: date, paper: DocumentRef
+) -> Callable[[Unit], UnitRegistered]:
+    return lambda u: u.register(new.name, kind=new.kind, from_day=first, document=paper)
+
+
+def _beginning_body(
+    new: NewBody, first: date, paper: DocumentRef
+) -> Callable[[Body], BodyRegistered]:
+    return lambda b: b.register(
+        new.name, kind=new.kind, from_day=first, under=new.under, document=paper
+    )
+
+
+def _paper(desk: Desk, document: DocumentRef | None, under: str | None) -> DocumentRef:
+    return desk.faults.given(
+        document,
+        "sáp nhập, chia tách phải dẫn nghị quyết hoặc quyết định của cấp có thẩm quyền",
+        under=under,
+        field="document",
+    )
+
+
+def _named(transfers: Sequence[Transfer]) -> tuple[str, ...]:
+    """Return every code that the transfers name, predecessors first, each once."""
+    return tuple(dict.fromkeys([*given_by(transfers), *taken_by(transfers)]))
+
+
+def _places(transfers: Sequence[Transfer], codes: Sequence[str]) -> list[int]:
+    """Return for each code the first of the transfers that names it."""
+    named = [(t.predecessor, t.successor) for t in transfers]
+    return [next(n for n, sides in enumerate(named) if code in sides) for code in codes]
+
+
+def _sides(
+    desk: Desk,
+    transfers: Sequence[Transfer],
+    new: Sequence[str],
+    continuing: Sequence[str],
+    under: str | None,
+) -> None:
+    """Refuse contradictions about which organisations are new, end, or continue."""
+    old, heirs, faults = given_by(transfers), taken_by(transfers), desk.faults
+    faults.once(new, field="new")
+    for n, code in enumerate(new):
+        faults.check(
+            code in heirs and code not in old,
+            f"{code} được ghi là lập mới thì phải là bên kế thừa của một dòng chuyển và không là "
+            "bên chuyển",
+            under=under,
+            path=("new", n),
+        )
+    for n, code in enumerate(continuing):
+        faults.check(
+            code in old,
+            f"{code} được ghi là còn hoạt động nhưng không chuyển phần nào",
+            under=under,
+            path=("continuing", n),
+        )
+    for code in old:
+        faults.check(
+            code not in heirs or code in continuing,
+            f"{code} kết thúc hoạt động thì không kế thừa bên khác được; nếu còn hoạt động thì "
+            "phải ghi như vậy",
+            under=under,
+            field="continuing",
+        )
+
+
+def _acts(
+    desk: Desk,
+    kind: type[S],
+    noun: str,
+    transfers: Sequence[Transfer],
+    to_day: date,
+    starts: Mapping[str, Callable[[S], UnitRegistered | BodyRegistered]],
+    continuing: Sequence[str],
+    paper: DocumentRef,
+) -> tuple[list[Act[S]], dict[str, int]]:
+    """Return the act on each stream concerned, predecessors first, and the versions relied on."""
+    given, taken_over = given_by(transfers), taken_by(transfers)
+    relies_on: dict[str, int] = {}
+    for n, code in enumerate(starts):
+        with desk.faults.at("new", n):
+            relies_on.update(unused(desk, noun, code))
+    desk.faults.refuse()
+
+    def decision(code: str) -> Callable[[S], list[Event]]:
+        def decide(state: S) -> list[Event]:
+            if code not in starts:
+                return [
+                    *_giving(state, given.get(code), to_day, paper, goes_on=code in continuing),
+                    *_taking(state, taken_over.get(code), to_day, paper),
+                ]
+            registered = new(starts[code])(state)
+            first = to_day + ONE_DAY
+            begun = replace(state, from_day=first, names=Names().borne(registered.name, first))
+            return [registered, *_taking(begun, taken_over[code], to_day, paper)]
+
+        return decide
+
+    own = ("successors", "code")  # the decision's names for the other side and for itself
+    acts = [
+        Act(
+            kind,
+            f"{noun}/{code}",
+            named_by("transfers", own, decision(code)),
+            caused_by=0 if n else None,
+        )
+        for n, code in enumerate(_named(transfers))
+    ]
+    return acts, relies_on
+
+
+def _giving(
+    state: Unit | Body,
+    shares: Sequence[Share] | None,
+    to_day: date,
+    paper: DocumentRef,
+    *,
+    goes_on: bool,
+) -> list[Event]:
+    if shares is None:
+        return []
+    if goes_on:
+        return [state.divide(to_day=to_day, shares=shares, document=paper)]
+    return [state.dissolve(to_day=to_day, shares=shares, document=paper)]
+
+
+def _taking(
+    state: Unit | Body, shares: Sequence[Share] | None, to_day: date, paper: DocumentRef
+) -> list[Event]:
+    if shares is None:
+        return []
+    return [state.inherit(from_day=to_day + ONE_DAY, shares=shares, document=paper)]

@@ -1,0 +1,1 @@
+"""Acts on criteria, scorecards, reviews and reprimands."""

@@ -1,0 +1,40 @@
+"""Adjustments (điều chỉnh): one act may change lines of several units, each on its own card."""
+
+from collections.abc import Sequence
+from typing import Annotated
+
+from ledger.acts.needed import NeededWhen, Seen
+from ledger.aggregates.scorecard import Adjustment
+from ledger.aggregates.scorecard.terms import ExplanationAt
+from ledger.kernel.terms import CriterionCode, CriterionPoints, Documents, ReasonText, UnitCode
+from ledger.kernel.values import DocumentRef, Value
+
+
+class Adjusted(Value):
+    """One adjusted line of one unit; `seen` is the figure that the author saw."""
+
+    unit: UnitCode
+    criterion: CriterionCode
+    points: CriterionPoints
+    seen: Seen = None
+    reason: Annotated[ReasonText | None, NeededWhen("khi việc không nêu lý do chung")] = None
+    documents: Documents = ()
+    explanation: ExplanationAt | None = None
+
+
+def adjustments(
+    lines: Sequence[Adjusted], unit: str, reason: str | None, documents: tuple[DocumentRef, ...]
+) -> list[Adjustment]:
+    """Return the lines of one unit; a line without reason or documents gets those of the act."""
+    return [
+        Adjustment(
+            line.criterion,
+            line.points,
+            line.seen,
+            line.reason or reason,
+            line.documents or documents,
+            line.explanation,
+        )
+        for line in lines
+        if line.unit == unit
+    ]

@@ -1,0 +1,229 @@
+"""Acts that lock and settle figures: the cluster agrees, the council verifies or determines."""
+
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import on_card, record_with_reviews
+from ledger.acts.faults import at_places, of_part
+from ledger.acts.lookups import cluster_meeting, with_cards_here
+from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
+from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
+from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
+from ledger.acts.scoring.reprimand_papers import (
+    PaperFound,
+    Withdrawn,
+    paper_for,
+    with_citations,
+    withdrawal_of,
+)
+from ledger.acts.scoring.scorecards import CARD, OF_UNIT
+from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard, ScoresAgreed
+from ledger.aggregates.scorecard.stages import LOCKED, before_agreement, before_council
+from ledger.aggregates.scorecard.terms import (
+    BatchCode,
+    BatchSeason,
+    ReprimandCode,
+    Unsettled,
+    WithdrawnAt,
+)
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
+    ClusterCode,
+    CriterionCode,
+    CriterionPoints,
+    Document,
+    MeetingCode,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.values import Value
+
+AGREED_FOR_GOOD = (
+    "Sau khi thống nhất, cụm, khối không điều chỉnh được điểm nữa; chỉ Hội đồng TĐKT còn quyết "
+    "định được."
+)
+"""What the author of an agreement confirms before it is recorded."""
+
+
+class Agreed(Value):
+    """One card as a preparatory meeting agreed it; lines in `unsettled` wait for the council."""
+
+    unit: UnitCode
+    unsettled: Unsettled = ()
+
+
+@act(
+    "cluster.agree-scores",
+    "seasons/{season}/clusters/{cluster}/agreements",
+    says="Thống nhất kết quả chấm điểm",
+    records="scorecard.scores-agreed",
+    about="score.agree",
+    may=(HEAD, DELEGATED),
+    ends_with_season=True,
+    locks=AGREED_FOR_GOOD,
+    then=("year.report-agreed-scores", "scorecard.verify"),
+    stages={CardStage.REVIEWED},
+    offer=Offering(stages=before_agreement, needs=(AGREEING,), meetings=AT_PREPARATORY),
+)
+def agree(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có họp trừ bị")] = None,
+    cards: Annotated[
+        tuple[Agreed, ...],
+        Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
+        Field(min_length=1),
+    ],
+    document: Document | None = None,
+) -> Receipt:
+    """Agree cards at the cluster's preparatory meeting; this locks them for the cluster."""
+    del cluster  # it is the scope
+    held = cluster_meeting(desk, season, meeting, "PREPARATORY")
+    at, quorate = (held.stream, held.quorate) if held else (None, True)
+    units = [c.unit for c in cards]
+    desk.faults.once(units, field="cards")
+    ours = with_cards_here(desk, units, "cards")
+
+    def agreeing(n: int, agreed: Agreed) -> Act[Scorecard]:
+        def decision(card: Scorecard) -> ScoresAgreed:
+            return card.agree(
+                meeting=at,
+                quorate=quorate,
+                quorum_of=held.quorum_of if held else None,
+                rules=desk.scope.rules,
+                unsettled=agreed.unsettled,
+                document=document,
+            )
+
+        stream = CARD.format(season=season, unit=agreed.unit)
+        return Act(Scorecard, stream, of_part(decision, "cards", n))
+
+    acts = [agreeing(n, card) for n, card in enumerate(cards) if card.unit in ours]
+    return record_with_reviews(
+        desk,
+        season,
+        units,
+        acts,
+        cause="SCORE_MOVED",
+        relies_on={held.stream: held.version} if held else None,
+    )
+
+
+@act(
+    "scorecard.verify",
+    OF_UNIT + "/verifications",
+    says="Thẩm định điểm",
+    records="scorecard.verified",
+    about="score.council",
+    may=(COUNCIL, STANDING_BODY),
+    stream=CARD,
+    stages={CardStage.AGREED},
+    offer=Offering(stages=before_council),
+)
+def verify(
+    desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
+) -> Receipt:
+    """Verify the agreed figures without changing them."""
+    return on_card(
+        desk, season, unit, lambda card: card.verify(document=document, rules=desk.scope.rules)
+    )
+
+
+class Determined(Value):
+    """A criterion as the council determines it; `seen` is the figure the council saw."""
+
+    criterion: CriterionCode
+    points: CriterionPoints
+    seen: Seen = None
+
+
+class Cited(Value):
+    """A reprimand document that the council lets move points, where a batch brought it."""
+
+    batch: BatchCode
+    document: ReprimandCode
+    batch_season: BatchSeason | None = None
+
+
+@act(
+    "scorecard.determine",
+    OF_UNIT + "/determinations",
+    says="Hội đồng quyết định điểm",
+    records="scorecard.council-score-determined",
+    about="score.council",
+    may=(COUNCIL,),
+    stream=CARD,
+    locks=(
+        "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
+        "định khác của Hội đồng thay được."
+    ),
+    offer=Offering(stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED}),
+)
+def determine(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    lines: Annotated[
+        tuple[Determined, ...],
+        Called("Từng tiêu chí", "Các tiêu chí Hội đồng quyết định và số điểm."),
+        Field(min_length=1),
+    ],
+    document: Paper = None,
+    reason: Reason = None,
+    reprimands: Annotated[
+        tuple[Cited, ...],
+        Called("Văn bản phê bình", "Các văn bản phê bình, nhắc nhở làm thay đổi điểm."),
+    ] = (),
+    withdrawals: Annotated[
+        tuple[WithdrawnAt, ...],
+        Called("Văn bản bị thu hồi", "Số của các sự kiện thu hồi văn bản đã trừ điểm."),
+    ] = (),
+) -> Receipt:
+    """Determine lines by a decision of the council; an award resting on them is flagged.
+
+    A reprimand that came after the cluster's lock is cited in `reprimands`. To answer the
+    withdrawal of one that cost points, name the withdrawal's position in `withdrawals` (R-28).
+    """
+    desk.faults.once((line.criterion for line in lines), field="lines")
+    desk.faults.once(map(str, withdrawals), field="withdrawals")
+    at = CARD.format(season=season, unit=unit)
+    relies_on: dict[str, int] = {}
+    if reprimands or withdrawals:
+        relies_on[at] = desk.state(Scorecard, at).version
+    papers: list[PaperFound] = []
+    answered: list[Withdrawn] = []
+    for n, c in enumerate(reprimands):
+        with desk.faults.at("reprimands", n):
+            papers.append(paper_for(desk, unit, c.batch_season or season, c.batch, c.document))
+    for n, w in enumerate(withdrawals):
+        with desk.faults.at("withdrawals", n):
+            answered.append(withdrawal_of(desk, w))
+    if desk.faults:  # with gaps in the list, the decision would report wrong places
+        papers, answered = [], []
+    for reliance in [*(p.relies_on for p in papers), *(w.relies_on for w in answered)]:
+        relies_on |= reliance
+    return on_card(
+        desk,
+        season,
+        unit,
+        at_places(
+            lambda card: with_citations(card, answered).determine(
+                {line.criterion: line.points for line in lines},
+                seen={line.criterion: line.seen for line in lines},
+                document=document,
+                reason=reason,
+                papers=[PaperCited(p.document.printed, p.places) for p in papers],
+                withdrawals=[w.withdrawal for w in answered],
+                rules=desk.scope.rules,
+            ),
+            "lines",
+            [("lines", n) for n in {line.criterion: n for n, line in enumerate(lines)}.values()],
+        ),
+        relies_on=relies_on,
+    )

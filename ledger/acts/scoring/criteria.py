@@ -1,0 +1,358 @@
+"""Acts on the criteria (bộ tiêu chí) of a cluster's groups: the Head decides their issue (B.I)."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.combined import Combined
+from ledger.acts.lookups import of_cluster, registered, rules
+from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.offering import HEADS, Offering
+from ledger.acts.rights import DELEGATED, HEAD
+from ledger.acts.scope import resolve
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import (
+    BonusInside,
+    CriteriaDraft,
+    CriteriaSet,
+    CriterionMarkedNotApplicable,
+    Origin,
+    ReportedTo,
+    SetVersion,
+    TableRows,
+    WhenNotApplicable,
+)
+from ledger.aggregates.scorecard import SCORERS
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event, standing, viet_stream
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.terms import (
+    ClusterCode,
+    CriterionCode,
+    Document,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code, DocumentRef
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import units_in_season
+from ledger.rulebook.regulation import Regulation
+
+CRITERIA = CriteriaSet.stream_template
+OF_GROUP = "seasons/{season}/clusters/{cluster}/criteria/{group}"
+
+IssueReason = Annotated[ReasonText | None, NeededWhen("khi ban hành lại bộ tiêu chí đã có")]
+
+
+@act(
+    "criteria.issue",
+    OF_GROUP + "/issues",
+    says="Ban hành bộ tiêu chí",
+    records="criteria.set-issued",
+    about="criteria.scale",
+    may=(HEAD, DELEGATED),
+    stream=CRITERIA,
+    ends_with_season=True,
+    looks_ahead=True,
+    then=("criteria.report",),
+    offer=Offering(shared=True, creates=("criterion", "group")),
+)
+def issue(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    group: Annotated[Code, NEW_CODE],
+    *,
+    criteria: Annotated[TableRows, Field(min_length=1, max_length=1_000), JUDGES_OTHERS],
+    bonus_inside: BonusInside | None = None,
+    units: tuple[UnitCode, ...] = (),
+    not_applicable: Annotated[
+        WhenNotApplicable | None,
+        NeededWhen("khi còn giữ tiêu chí không áp dụng cho đơn vị"),
+    ] = None,
+    document: Document | None = None,
+    reason: IssueReason = None,
+    keep_exemptions: Annotated[
+        bool,
+        Called(
+            "Giữ các tiêu chí không áp dụng",
+            "Có, nếu tiêu chí không áp dụng cho đơn vị ở lần trước thì lần này cũng vậy.",
+        ),
+    ] = True,
+    all_clusters: Annotated[
+        bool | None,
+        Called(
+            "Dùng cho cả các cụm, khối chưa có bộ tiêu chí",
+            "Chỉ Thường trực Hội đồng chọn được; cụm, khối đã có bộ tiêu chí thì giữ nguyên.",
+        ),
+    ] = None,
+) -> Receipt:
+    """Issue the next version of a group's table, for the units named or for every unit.
+
+    A unit belongs to one group only, so the act relies on the current tables of the other groups.
+    Criteria that did not apply to a unit under the previous version are marked again for this one
+    in the same act (R-10: it must be explicit), unless the Head decides otherwise. Without
+    `bonus_inside`, the bonus is where the regulation puts it.
+
+    Under an issued regulation the standing body may record a table on behalf of the Head, and
+    with `all_clusters` also for each other cluster of the season that has none yet.
+    """
+    scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
+    kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
+    registered(desk, scorers, "criteria", *kinds, under=clause_about("criteria.scale"))
+    draft = CriteriaDraft(
+        criteria=criteria, units=units, bonus_inside=bonus_inside, not_applicable=not_applicable
+    )
+    if not all_clusters:
+        return _issue(
+            _for_head(desk, season, cluster),
+            (season, cluster, group),
+            draft,
+            document=document,
+            reason=reason,
+            keep_exemptions=keep_exemptions,
+        )
+    if desk.mandate.by.role is not Role.STANDING_BODY:
+        raise Refused(
+            f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters"
+        )
+    if units:
+        raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
+    whole, notices = Combined(desk), list[str]()
+    for one in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
+        with whole.part() as part:
+            scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
+            notices += _issue(
+                _for_head(replace(part, scope=scope), season, one),
+                (season, one, group),
+                draft,
+                document=document,
+                reason=reason if one == cluster else None,
+                keep_exemptions=keep_exemptions,
+            ).notices
+        desk.faults.refuse()  # every other cluster would repeat the table's errors
+    receipt = whole.record()
+    return receipt._replace(notices=tuple(dict.fromkeys((*receipt.notices, *notices))))
+
+
+def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
+    """Return the context in which the standing body records on behalf of a cluster's head."""
+    if desk.mandate.by.role is not Role.STANDING_BODY or not desk.scope.rules.scoring.review:
+        return desk
+    state = desk.ledger.state(Cluster, cluster)
+    head = state.holder("HEAD", desk.scope.day(desk.mandate.on), season)
+    return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head))
+
+
+def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
+    """Return the season's other clusters that have members and no table."""
+    sets = [*ledger.states(CriteriaSet, season).values()]
+    served = {but, *(one.code(2) for one in sets if one.latest)}
+    return [cluster for cluster in units_in_season(ledger, season) if cluster not in served]
+
+
+@act(
+    "criteria.clone",
+    OF_GROUP + "/clones",
+    says="Chép bộ tiêu chí của năm trước",
+    about="criteria.scale",
+    may=(HEAD, DELEGATED),
+    stream=CRITERIA,
+    ends_with_season=True,
+    looks_ahead=True,
+)
+def clone(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    group: Annotated[Code, NEW_CODE],
+    *,
+    from_season: Annotated[
+        SeasonCode, Called("Chép từ năm", "Năm thi đua của bộ tiêu chí được chép.", "2023")
+    ],
+    from_cluster: Annotated[
+        ClusterCode | None,
+        Called("Chép từ cụm, khối", "Bỏ trống nếu chép của chính cụm, khối này.", "CUM-06"),
+    ] = None,
+    from_group: Annotated[
+        Code | None,
+        Called("Chép từ nhóm", "Mã nhóm của bộ tiêu chí cũ; bỏ trống nếu cùng nhóm.", "CHUNG"),
+        CodeOf("group"),
+    ] = None,
+    from_version: SetVersion | None = None,
+    units: Annotated[
+        tuple[UnitCode, ...] | None,
+        NeededWhen("khi bản được chép dùng cho mọi đơn vị mà nhóm khác cũng vậy"),
+    ] = None,
+    document: Document | None = None,
+    reason: IssueReason = None,
+) -> Receipt:
+    """Issue a copy of another season's table as this group's next version.
+
+    By default, it is the latest version for the same cluster, group and units. The new version
+    names its original. Marks that a criterion does not apply to a unit are not copied.
+    """
+    named = CRITERIA.format(
+        season=from_season, cluster=from_cluster or cluster, group=from_group or group
+    )
+    source = desk.state(CriteriaSet, named)
+    version = from_version or source.latest
+    if (issued := source.sets.get(version)) is None:
+        which = f", lần {from_version}," if from_version else ""
+        field = "from_version" if from_version and source.latest else "from_season"
+        raise Refused(
+            f"chưa có {viet_stream(named)}{which} để chép",
+            under=clause_about("criteria.scale"),
+            field=field,
+        )
+    draft = CriteriaDraft(
+        criteria=issued.criteria,
+        units=issued.units if units is None else units,
+        bonus_inside=issued.bonus_inside,
+        not_applicable=issued.not_applicable,
+    )
+    return _issue(
+        desk,
+        (season, cluster, group),
+        draft,
+        document=document,
+        reason=reason,
+        origin=Origin(criteria=named, version=version),
+        relies_on={source.stream: source.version},
+    )
+
+
+def _issue(
+    desk: Desk,
+    where: tuple[str, str, str],
+    draft: CriteriaDraft,
+    *,
+    document: DocumentRef | None,
+    reason: str | None,
+    origin: Origin | None = None,
+    keep_exemptions: bool = True,
+    relies_on: Mapping[str, int] | None = None,
+) -> Receipt:
+    """Issue a table for a group, relying on the current tables of the other groups."""
+    season, cluster, group = where
+    stream = CRITERIA.format(season=season, cluster=cluster, group=group)
+    of_cluster(desk, draft.units, "units")
+    streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, cluster))
+    others = desk.states(CriteriaSet, [s for s in streams if s != stream])
+    elsewhere = {u: s.code(3) for s in others if s.latest for u in s.sets[s.latest].units}
+    of_all = [s.code(3) for s in others if s.latest and not s.sets[s.latest].units]
+
+    history = desk.ledger.journal.history(stream)  # with reasons, which are copied
+    marks = [r.facts for r in standing(history)] if keep_exemptions else []
+    marked = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
+
+    def decision(s: CriteriaSet) -> Sequence[Event]:
+        faults = Faults(clause_about("criteria.scale"))
+        with faults.at():
+            issued = s.issue(
+                draft,
+                regulation=rules(desk),
+                document=document,
+                reason=reason,
+                elsewhere=elsewhere,
+                origin=origin,
+            )
+        faults.check(
+            not of_all or draft.units,
+            f"nhóm {', '.join(of_all)} đã dùng cho mọi đơn vị của cụm, khối; "
+            "nhóm khác phải nêu các đơn vị của mình",
+            field="units",
+        )
+        faults.refuse()
+        return issued, *s.carried(issued, marked)
+
+    receipt = desk.decide(
+        CriteriaSet,
+        stream,
+        decision,
+        relies_on={
+            **(relies_on or {}),
+            stream: len(history),
+            **{other.stream: other.version for other in others},
+        },
+    )
+    return receipt._replace(notices=(*receipt.notices, *_bonus_elsewhere(draft, rules(desk))))
+
+
+def _bonus_elsewhere(draft: CriteriaDraft, under: Regulation) -> Iterator[str]:
+    """Yield a warning if a table has its bonus elsewhere than an issued regulation says."""
+    inside = under.scale.bonus_inside
+    if under.is_shipped or draft.bonus_inside in {None, inside}:
+        return
+    if any(row.type == "bonus" for row in draft.criteria):
+        stated, here = ("trong", "ngoài") if inside else ("ngoài", "trong")
+        yield (
+            f"bộ tiêu chí này để điểm thưởng {here} thang điểm, còn quy định để {stated} thang "
+            f"điểm ({under.cited(under.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
+        )
+
+
+@act(
+    "criteria.report",
+    OF_GROUP + "/reports",
+    says="Báo cáo bộ tiêu chí",
+    records="criteria.set-reported",
+    about="criteria.scale",
+    may=(HEAD, DELEGATED),
+    stream=CRITERIA,
+    offer=Offering(needs=(HEADS,), asked=lambda rules: rules.asks_for("criteria.report")),
+)
+def report(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    group: Code,
+    *,
+    to: ReportedTo,
+    version: SetVersion | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Report a version, or the latest, to the district and the council."""
+    return desk.decide(
+        CriteriaSet,
+        CRITERIA.format(season=season, cluster=cluster, group=group),
+        lambda s: s.report(to, version=version, document=document),
+    )
+
+
+@act(
+    "criteria.mark-not-applicable",
+    OF_GROUP + "/exemptions",
+    says="Ghi tiêu chí không áp dụng cho một đơn vị",
+    records="criteria.criterion-marked-not-applicable",
+    about="criteria.scale",
+    may=(HEAD, DELEGATED),
+    stream=CRITERIA,
+    ends_with_season=True,
+    looks_ahead=True,
+)
+def mark_not_applicable(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    group: Code,
+    *,
+    unit: UnitCode,
+    criterion: CriterionCode,
+    reason: Reason = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Record that a criterion does not apply to a unit."""
+    of_cluster(desk, [unit], "unit")
+    return desk.decide(
+        CriteriaSet,
+        CRITERIA.format(season=season, cluster=cluster, group=group),
+        lambda s: s.mark_not_applicable(unit, criterion, reason=reason, document=document),
+    )

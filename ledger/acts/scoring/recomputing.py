@@ -1,0 +1,239 @@
+"""Recompute (tính lại) the lines of other units that depend on what one unit achieved.
+
+Some criteria are scored against the cluster's leader. An act may change what a unit achieved on
+such a criterion: a self-score, a correction, a return, a declaration of error, or leaving the
+cluster. Lines of other cards whose figures change are then recorded in the same transaction, each
+with the event that changed it. Units are compared within one criteria set if they belong to its
+cluster on the season's last day, or on the cluster's last day if it ended before.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Any, NamedTuple
+
+from ledger.acts.act import Desk
+from ledger.acts.judging import would_record
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import LOCKED, RecomputedFigure, Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Act
+from ledger.kernel.events import AnyRecorded, Chronicle, Event
+from ledger.rulebook.formulas import Achieved
+from ledger.rulebook.leaf import Others
+
+Histories = Mapping[str, Sequence[AnyRecorded]]
+Decision = Callable[[int], Event]
+
+
+@dataclass(slots=True)
+class Recomputed:
+    """The acts that recompute or flag lines, the cards concerned, and the versions relied on."""
+
+    acts: list[Act[Any]] = field(default_factory=list)
+    cards: list[tuple[str, str]] = field(default_factory=list)
+    reliance: dict[str, int] = field(default_factory=dict)
+
+
+class Compared(NamedTuple):
+    """The cards under one criteria set, and the units that are compared in it."""
+
+    cards: dict[str, Scorecard]
+    units: frozenset[str]
+
+    def achieved(self) -> dict[str, dict[str, Achieved]]:
+        """Return what the compared units achieved, by criterion and unit."""
+        found: dict[str, dict[str, Achieved]] = {}
+        for unit, card in self.cards.items():
+            if unit in self.units:
+                for criterion, standing in card.achieved().items():
+                    found.setdefault(criterion, {})[unit] = standing
+        return found
+
+    def others_of(self, unit: str) -> dict[str, Others]:
+        """Return what the compared units except one achieved, by criterion."""
+        return _without(self.achieved(), unit)
+
+
+def others_of(
+    desk: Desk, season: str, unit: str, criteria: str
+) -> tuple[dict[str, Others], dict[str, int]]:
+    """Return what the other units achieved, by criterion, and the versions relied on."""
+    histories, reliance = _known(desk, season, criteria)
+    of_set = _set(criteria, histories, _season(desk, season))
+    return of_set.others_of(unit), reliance
+
+
+def others_together(desk: Desk, season: str, criteria: str, acts: Sequence[Act[Any]]) -> Compared:
+    """Return what all units achieved, once several acts on their cards are recorded."""
+    histories, _ = _known(desk, season, criteria)
+    return _set(criteria, _with(histories, imagined(desk, acts)), _season(desk, season))
+
+
+def others_measured(
+    desk: Desk, season: str, unit: str, measured: str | None
+) -> tuple[Mapping[str, Others], Mapping[str, int]]:
+    """Return what the other units achieved, if a measured value could be scored against it."""
+    if measured is None:
+        return {}, {}
+    card = desk.ledger.state(Scorecard, season, unit)
+    if not card.compares:
+        return {}, {}
+    return others_of(desk, season, unit, card.criteria)
+
+
+def recomputations(
+    desk: Desk, season: str, acts: Sequence[Act[Any]], criteria: Collection[str] = ()
+) -> Recomputed:
+    """Return how acts on cards change the lines of the cluster's cards.
+
+    `criteria` are criteria sets, in addition to those of the cards, that are known to compare
+    units.
+    """
+    del season  # each set names its own
+    streams = [act.stream for act in acts if Scorecard.owns(act.stream)]
+    if not streams and not criteria:
+        return Recomputed()
+    before = desk.ledger.journal.histories(streams)
+    sets = dict.fromkeys([*criteria, *_comparing(before)])
+    if not sets and not any(act.kind is Chronicle for act in acts):
+        return Recomputed()
+    made = imagined(desk, acts)
+    sets |= dict.fromkeys(_comparing(_with(before, made)))
+    found = Recomputed(reliance=_versions(before))
+    for of in sets:
+        _recompute(desk, of.split("/")[1], of, made, found)
+    return found
+
+
+def recomputations_of_clusters(
+    desk: Desk, clusters: Collection[str], acts: Sequence[Act[Any]]
+) -> Recomputed:
+    """Return how acts on memberships, and on cards, change lines; closed seasons keep members."""
+    journal = desk.ledger.journal
+    listed = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
+    streams = [s for s in listed if s.split("/")[2] in clusters]
+    comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
+    open_ = [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
+    return recomputations(desk, "", acts, open_)
+
+
+def _recompute(
+    desk: Desk, season: str, criteria: str, made: Sequence[AnyRecorded], found: Recomputed
+) -> None:
+    """Add how the assumed events change the lines under one criteria set."""
+    histories, reliance = _known(desk, season, criteria)
+    found.reliance.update(reliance)
+    year = _season(desk, season)
+    was = _set(criteria, histories, year).achieved()
+    will_be = _set(criteria, _with(histories, made), year)
+    achieved = will_be.achieved()
+    for unit in sorted(will_be.units & will_be.cards.keys()):
+        card = will_be.cards[unit]
+        decisions: list[Decision] = []
+        for due in card.recomputed(_without(achieved, unit)):
+            moved = {
+                other
+                for other in {*was.get(due.criterion, {}), *achieved.get(due.criterion, {})}
+                if was.get(due.criterion, {}).get(other)
+                != achieved.get(due.criterion, {}).get(other)
+            }
+            decisions.append(decision(card, due, *_cause(made, moved, unit)))
+            card = card.with_recomputed(due)
+        if decisions:
+            found.acts.append(Act(Scorecard, card.stream, _decided(decisions)))
+            found.cards.append((season, unit))
+
+
+def decision(card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None) -> Decision:
+    """Return the event caused by the act's nth event, whose position is known once recorded."""
+    made = card.flag_recomputation if card.stage in LOCKED else card.recompute
+    return lambda first: made(due, because_of=first + nth, moved_by=moved_by)
+
+
+def _decided(decisions: Sequence[Decision]) -> Callable[[Scorecard], Sequence[Decision]]:
+    return lambda _: decisions
+
+
+def _cause(made: Sequence[AnyRecorded], moved: set[str], unit: str) -> tuple[int, str | None]:
+    """Return which event of the act changed a line, and which other unit it was about."""
+    for n, recorded in enumerate(made):
+        for whose in _whose(recorded):
+            if whose in moved and whose != unit:
+                return n, whose
+    first = next(iter(_whose(made[0])), None)
+    return 0, None if first == unit else first
+
+
+def _whose(recorded: AnyRecorded) -> tuple[str, ...]:
+    kind, *codes = recorded.stream.split("/")
+    if kind == "unit":  # a merger changes lines only by the departures that follow from it
+        return ()
+    return (codes[1],) if kind == "scorecard" else recorded.facts.concerns()
+
+
+def _known(desk: Desk, season: str, criteria: str) -> tuple[dict[str, Any], dict[str, int]]:
+    """Return the histories of a set's cluster and its units' cards, with their versions."""
+    stream = Cluster.stream_id(criteria.split("/")[2])
+    cluster = desk.state(Cluster, stream)
+    units = dict.fromkeys(b.what for b in cluster.members)
+    histories = desk.ledger.journal.histories(
+        [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
+    )
+    return dict(histories), _versions(histories)
+
+
+def _set(criteria: str, histories: Histories, year: Season) -> Compared:
+    stream = Cluster.stream_id(criteria.split("/")[2])
+    cluster = Cluster.folded(stream, histories[stream])
+    folded = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
+    return compared(criteria, folded, cluster, year.ends_on)
+
+
+def compared(
+    criteria: str, cards: Iterable[Scorecard], cluster: Cluster, last: date | None
+) -> Compared:
+    """Return the cards under a criteria set and the compared units: members on the last day.
+
+    That is the last day of the season, or of the cluster if it ended before.
+    """
+    day = min((d for d in (last, cluster.to_day) if d is not None), default=None)
+    members = frozenset(b.what for b in cluster.members if day is None or b.covers(day))
+    return Compared({c.code(2): c for c in cards if c.criteria == criteria}, members)
+
+
+def _without(achieved: Mapping[str, Mapping[str, Achieved]], unit: str) -> dict[str, Others]:
+    return {
+        criterion: tuple(standing for other, standing in of.items() if other != unit)
+        for criterion, of in achieved.items()
+    }
+
+
+def _comparing(histories: Histories) -> list[str]:
+    cards = (Scorecard.folded(stream, history) for stream, history in histories.items())
+    return [card.criteria for card in cards if card.compares]
+
+
+def _with(histories: Histories, made: Sequence[AnyRecorded]) -> dict[str, Sequence[AnyRecorded]]:
+    after = {stream: tuple(history) for stream, history in histories.items()}
+    for recorded in made:
+        if recorded.stream in after:
+            after[recorded.stream] = (*after[recorded.stream], recorded)
+    return dict(after)
+
+
+def _season(desk: Desk, season: str) -> Season:
+    known = desk.scope.season_state
+    if known is not None and known.code(1) == season:
+        return known
+    return desk.ledger.state(Season, season)
+
+
+def _versions(histories: Histories) -> dict[str, int]:
+    return {stream: len(history) for stream, history in histories.items()}
+
+
+def imagined(desk: Desk, acts: Sequence[Act[Any]]) -> list[AnyRecorded]:
+    """Return the events that the acts would record, with the positions that they would get."""
+    return would_record(desk.ledger.journal, acts, desk.mandate)

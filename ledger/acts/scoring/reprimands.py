@@ -1,0 +1,94 @@
+"""Acts on the office's monthly batches of reprimands and reminders (phê bình, nhắc nhở; C.3-2)."""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import registered_units, rules
+from ledger.acts.needed import Paper, Reason
+from ledger.acts.offering import Offering
+from ledger.acts.rights import FOR_OFFICE, OFFICE
+from ledger.aggregates.reprimand import (
+    Month,
+    NoPapers,
+    PaperCode,
+    PapersForwarded,
+    ReprimandBatch,
+    batch_named,
+)
+from ledger.journal.journal import Receipt
+from ledger.kernel.fields import NEW_CODE, CodeOf
+from ledger.kernel.terms import SeasonCode, SentOn
+from ledger.kernel.values import Code
+from ledger.rulebook.deadlines import in_batch_of
+
+BATCH = ReprimandBatch.stream_template
+
+
+@act(
+    "reprimand.forward",
+    "seasons/{season}/reprimand-batches/{batch}/forwardings",
+    says="Chuyển văn bản phê bình, nhắc nhở hằng tháng",
+    records="reprimand.batch-forwarded",
+    about="reprimand.batch",
+    may=(OFFICE, FOR_OFFICE),
+    stream=BATCH,
+    then=("scorecard.apply-reprimand",),
+    offer=Offering(shared=True, creates=("batch", "reprimand")),
+)
+def forward(
+    desk: Desk,
+    season: SeasonCode,
+    batch: Annotated[Code, NEW_CODE],
+    *,
+    month: Month,
+    sent_on: SentOn | None = None,
+    nil: NoPapers = False,
+    documents: PapersForwarded = (),
+) -> Receipt:
+    """Forward a month's documents, or state that there are none.
+
+    A document of another month is taken, with a notice.
+    """
+    named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
+    registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
+    receipt = desk.decide(
+        ReprimandBatch,
+        BATCH.format(season=season, batch=batch),
+        lambda b: b.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil),
+    )
+    elsewhere = (
+        f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
+        f"{batch_named(month)}; hãy xem lại ô «Tháng»"
+        for paper in documents
+        if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
+    )
+    return receipt._replace(notices=(*receipt.notices, *elsewhere))
+
+
+@act(
+    "reprimand.withdraw",
+    "seasons/{season}/reprimand-batches/{batch}/withdrawals",
+    says="Ghi nhận thu hồi văn bản phê bình, nhắc nhở",
+    records="reprimand.document-withdrawn",
+    about="reprimand.batch",
+    may=(OFFICE, FOR_OFFICE),
+    stream=BATCH,
+    then=("scorecard.reverse-reprimand",),
+    offer=Offering(creates=("reprimand.document-withdrawn.v1",)),
+)
+def withdraw(
+    desk: Desk,
+    season: SeasonCode,
+    batch: Code,
+    *,
+    code: Annotated[PaperCode, CodeOf("reprimand")],
+    document: Paper = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Record that the issuer withdrew a document; acts on the scorecards give the points back."""
+    on = desk.mandate.on if desk.mandate.dated else None
+    return desk.decide(
+        ReprimandBatch,
+        BATCH.format(season=season, batch=batch),
+        lambda b: b.withdraw(code, document=document, reason=reason, on=on),
+    )

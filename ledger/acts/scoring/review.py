@@ -1,0 +1,486 @@
+"""Acts of the review (rà soát) by the Head, the Deputy and the scoring bodies."""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.awarding.award_flags import on_card, record_with_reviews
+from ledger.acts.faults import at_places, of_part
+from ledger.acts.lookups import (
+    cards_here,
+    conflict,
+    meeting_named,
+    of_cluster,
+    with_cards_here,
+)
+from ledger.acts.needed import NeededWhen, Reason, Seen
+from ledger.acts.offering import AT_PREPARATORY, Offering
+from ledger.acts.rights import (
+    DEPUTY,
+    HEAD,
+    SCORING,
+)
+from ledger.acts.scoring.adjustments import Adjusted, adjustments
+from ledger.acts.scoring.recomputing import others_measured
+from ledger.acts.scoring.reprimand_papers import paper_for, with_citations, withdrawal_of
+from ledger.acts.scoring.scorecards import CARD, OF_UNIT
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_HEAD,
+    CardStage,
+    CriterionScored,
+    ResultAddressees,
+    ResultNotified,
+    Scorecard,
+    scorer_named,
+    scorer_of,
+)
+from ledger.aggregates.scorecard.stages import scores_as
+from ledger.aggregates.scorecard.terms import (
+    BatchCode,
+    BatchSeason,
+    ExplanationAt,
+    ReprimandCode,
+    Result,
+    WithdrawnAt,
+)
+from ledger.journal.journal import Act, Decided, Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.terms import (
+    ClusterCode,
+    ComputablePoints,
+    CriterionCode,
+    CriterionPoints,
+    Document,
+    Documents,
+    MeetingCode,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+    WithDeputy,
+)
+from ledger.kernel.topics import clause_about
+from ledger.rulebook.quorum import too_few
+
+OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
+REPRIMANDS = clause_about("reprimand.batch")
+
+
+@act(
+    "scorecard.open-review",
+    OF_UNIT + "/reviews",
+    says="Mở rà soát phiếu",
+    records="scorecard.review-opened",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages={CardStage.SUBMITTED},
+    ends_with_season=True,
+    then=("scorecard.adjust", "scorecard.complete-review"),
+)
+def open_review(desk: Desk, season: SeasonCode, unit: UnitCode) -> Receipt:
+    """Begin the review of the latest submission."""
+    return on_card(desk, season, unit, lambda card: card.open_review())
+
+
+@act(
+    "scorecard.score",
+    OF_UNIT + "/scores",
+    says="Chấm tiêu chí do cơ quan khác chấm",
+    records="scorecard.criterion-scored",
+    about="score.review",
+    may=SCORING,
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+    then=("scorecard.complete-review",),
+)
+def score(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    criterion: CriterionCode,
+    points: Annotated[
+        ComputablePoints, NeededWhen("khi bộ tiêu chí không tính điểm theo công thức")
+    ] = None,
+    measured: Annotated[
+        Result | None, NeededWhen("khi bộ tiêu chí tính điểm theo công thức")
+    ] = None,
+    documents: Documents = (),
+    reason: ReasonText | None = None,
+) -> Receipt:
+    """Give a criterion its first figure, as the body whose figure counts for it.
+
+    If the criteria set computes the points from what was measured, they may be omitted.
+    """
+    others, relies_on = others_measured(desk, season, unit, measured)
+
+    def decision(card: Scorecard) -> CriterionScored:
+        return card.score(
+            criterion,
+            points,
+            scored_by=scorer(desk, card, criterion),
+            measured=measured,
+            others=others.get(criterion, ()),
+            documents=documents,
+            reason=reason,
+            conflict=conflict(desk, unit),
+        )
+
+    return on_card(desk, season, unit, decision, relies_on=relies_on)
+
+
+def scorer(desk: Desk, card: Scorecard, criterion: str) -> str:
+    """Return the body that scores a criterion. NotAllowed: the author belongs to another."""
+    by = desk.mandate.by
+    leaf = card.leaves.get(criterion)
+    named = leaf.scored_by if leaf else "SELF"
+    mine = scorer_of(by)
+    if named not in {"SELF", *scores_as(by, desk.scope.rules)}:
+        raise NotAllowed(
+            f"tiêu chí {criterion} do {scorer_named(named)} chấm, không do {scorer_named(mine)}",
+            under=clause_about("score.review"),
+        )
+    return by.body if named == by.body else mine
+
+
+@act(
+    "scorecard.adjust",
+    OF_UNIT + "/adjustments",
+    says="Điều chỉnh điểm",
+    records="scorecard.criterion-adjusted",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+    then=("scorecard.complete-review",),
+    offer=Offering(meetings=AT_PREPARATORY),
+)
+def adjust(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    criterion: CriterionCode,
+    points: CriterionPoints,
+    seen: Seen = None,
+    reason: Reason = None,
+    measured: Result | None = None,
+    documents: Annotated[Documents, NeededWhen("khi không dẫn cuộc họp hay giải trình")] = (),
+    meeting: MeetingCode | None = None,
+    explanation: ExplanationAt | None = None,
+    with_deputy: WithDeputy = False,
+) -> Receipt:
+    """Set other points on a criterion; `seen` is the figure that the author saw.
+
+    If the criteria set computes the points, they follow from the new measured value.
+    """
+    at, relies_on = _at_meeting(desk, season, meeting)
+    others, versions = others_measured(desk, season, unit, measured)
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: card.adjust(
+            criterion,
+            points,
+            seen=seen,
+            reason=reason,
+            measured=measured,
+            others=others.get(criterion, ()),
+            documents=documents,
+            meeting=at,
+            explanation=explanation,
+            with_deputy=with_deputy,
+            conflict=conflict(desk, unit),
+        ),
+        relies_on={**relies_on, **versions},
+    )
+
+
+@act(
+    "cluster.adjust",
+    OF_CLUSTER + "/adjustments",
+    says="Điều chỉnh điểm nhiều đơn vị trong cụm, khối",
+    records="scorecard.criterion-adjusted",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    ends_with_season=True,
+    then=("cluster.complete-reviews",),
+    offer=Offering(until_agreed=True, meetings=AT_PREPARATORY, shared=True),
+)
+def adjust_all(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[Adjusted, ...],
+        Called("Từng tiêu chí", "Từng tiêu chí của từng đơn vị được điều chỉnh."),
+        Field(min_length=1, max_length=5_000),
+    ],
+    reason: Annotated[ReasonText | None, NeededWhen("khi có dòng không nêu lý do riêng")] = None,
+    documents: Documents = (),
+    meeting: MeetingCode | None = None,
+    with_deputy: WithDeputy = False,
+) -> Receipt:
+    """Adjust lines of several units in one act: all of them or none.
+
+    The act's reason and documents apply to every line that has none of its own.
+    """
+    del cluster  # it is the scope
+    at, relies_on = _at_meeting(desk, season, meeting)
+
+    def adjusting(card: Scorecard) -> Sequence[Decided]:
+        unit = card.code(2)
+        adjusted = adjustments(lines, unit, reason, documents)
+        return card.adjust_all(
+            adjusted, meeting=at, with_deputy=with_deputy, conflict=conflict(desk, unit)
+        )
+
+    return on_lines(desk, season, [line.unit for line in lines], adjusting, relies_on=relies_on)
+
+
+def on_lines(
+    desk: Desk,
+    season: str,
+    units: Sequence[str],
+    decision: Callable[[Scorecard], Sequence[Decided]],
+    *,
+    relies_on: Mapping[str, int] | None = None,
+) -> Receipt:
+    """Record a decision on each card that the lines of an act name; `units` has the unit of each.
+
+    Its errors name the places of the card's lines in the act's `lines`.
+    """
+    acts = acts_on_lines(desk, season, units, decision)
+    named = [act.stream.rpartition("/")[2] for act in acts]
+    return record_with_reviews(desk, season, named, acts, cause="SCORE_MOVED", relies_on=relies_on)
+
+
+def acts_on_lines(
+    desk: Desk,
+    season: str,
+    units: Sequence[str],
+    decision: Callable[[Scorecard], Decided | Sequence[Decided]],
+    *,
+    in_their_stead: bool = False,
+) -> list[Act[Scorecard]]:
+    """Return the acts of `on_lines`; they can be recorded on behalf of each unit."""
+    ours = with_cards_here(desk, units, "lines")
+    return [
+        Act(
+            Scorecard,
+            CARD.format(season=season, unit=unit),
+            at_places(decision, "lines", [("lines", n) for n, u in enumerate(units) if u == unit]),
+            on_behalf_of=unit if in_their_stead else None,
+        )
+        for unit in dict.fromkeys(units)
+        if unit in ours
+    ]
+
+
+def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | None, dict[str, int]]:
+    """Return the preparatory meeting at which an adjustment is made, and the versions relied on.
+
+    A meeting without a quorum agrees nothing, so no figure can be changed at it either (A.I.3,
+    R-05).
+    """
+    if meeting is None:
+        return None, {}
+    stream = Meeting.stream_id(season, meeting)
+    held = meeting_named(desk, season, meeting, MeetingKind.PREPARATORY)
+    desk.faults.check(
+        held is None or held.quorate,
+        f"cuộc họp {too_few(held.quorum_of if held else None)} nên không điều chỉnh điểm được",
+        under=clause_about("cluster.quorum"),
+        field="meeting",
+    )
+    return stream, {stream: held.version} if held else {}
+
+
+@act(
+    "scorecard.apply-reprimand",
+    OF_UNIT + "/reprimand-applications",
+    says="Áp dụng văn bản phê bình, nhắc nhở vào điểm",
+    records="scorecard.reprimand-applied",
+    about="reprimand.batch",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+    then=("scorecard.complete-review",),
+)
+def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    batch: BatchCode,
+    document: ReprimandCode,
+    criterion: CriterionCode,
+    points: CriterionPoints,
+    seen: Seen = None,
+    batch_season: Annotated[BatchSeason | None, JUDGES_OTHERS] = None,
+    reason: ReasonText | None = None,
+    with_deputy: WithDeputy = False,
+) -> Receipt:
+    """Apply a reprimand document of a batch to a criterion's points, before the cluster's lock.
+
+    A document counts in the season of its own date, whichever batch contains it (R-28). A January
+    batch may contain one of December, so `batch_season` may be another season.
+    """
+    at = CARD.format(season=season, unit=unit)
+    seen_card = desk.state(Scorecard, at).version
+    paper = paper_for(desk, unit, batch_season or season, batch, document)
+    (stream, code), *elsewhere = paper.places
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: card.apply_reprimand(
+            criterion,
+            points,
+            seen=seen,
+            reprimand=stream,
+            code=code,
+            document=paper.document,
+            places=elsewhere,
+            reason=reason,
+            with_deputy=with_deputy,
+            conflict=conflict(desk, unit),
+        ),
+        relies_on={at: seen_card, **paper.relies_on},
+    )
+
+
+@act(
+    "scorecard.reverse-reprimand",
+    OF_UNIT + "/reprimand-reversals",
+    says="Trả lại điểm khi văn bản phê bình, nhắc nhở bị thu hồi",
+    records="scorecard.reprimand-reversed",
+    about="reprimand.batch",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+)
+def reverse_reprimand(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    withdrawal: WithdrawnAt,
+    points: CriterionPoints,
+    seen: Seen = None,
+    reason: Reason = None,
+    with_deputy: WithDeputy = False,
+) -> Receipt:
+    """Answer the withdrawal of a document that cost points, before the cluster's lock (R-28).
+
+    The criterion is the one whose points the document changed. After the lock, the council answers
+    with a determination that cites the withdrawal.
+    """
+    at = CARD.format(season=season, unit=unit)
+    seen_card = desk.state(Scorecard, at).version
+    paper = withdrawal_of(desk, withdrawal, "withdrawal")
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: with_citations(card, [paper]).reverse_reprimand(
+            points,
+            seen=seen,
+            withdrawal=paper.withdrawal,
+            withdrawn=paper.document,
+            document=paper.withdrawn_by,
+            reason=reason,
+            with_deputy=with_deputy,
+            conflict=conflict(desk, unit),
+        ),
+        relies_on={at: seen_card, **paper.relies_on},
+    )
+
+
+@act(
+    "scorecard.complete-review",
+    OF_UNIT + "/review-completions",
+    says="Hoàn thành rà soát",
+    records="scorecard.review-completed",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages={CardStage.REVIEW},
+    ends_with_season=True,
+    then=("cluster.notify-results",),
+)
+def complete_review(
+    desk: Desk, season: SeasonCode, unit: UnitCode, *, with_deputy: WithDeputy = False
+) -> Receipt:
+    """Close the review with its total."""
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, unit)),
+    )
+
+
+def _sent_here(desk: Desk, season: str) -> Sequence[str]:
+    """Return the units of the cluster but those that are recorded as having sent no self-score."""
+    here = cards_here(desk)
+    cards = desk.states(Scorecard, [CARD.format(season=season, unit=unit) for unit in here])
+    return [card.code(2) for card in cards if card.stage is not CardStage.MISSING] or here
+
+
+@act(
+    "cluster.notify-results",
+    OF_CLUSTER + "/result-notices",
+    says="Thông báo kết quả rà soát",
+    records="scorecard.result-notified",
+    about="score.notice",
+    may=(HEAD, DEPUTY),
+    then=("cluster.agree-scores",),
+    offer=Offering(asked=lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice")),
+)
+def notify(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    units: tuple[UnitCode, ...] = (),
+    addressees: ResultAddressees,
+    document: Document | None = None,
+) -> Receipt:
+    """Notify the addressees of the figures of these units, or of the whole cluster, in one act."""
+    del cluster  # it is the scope
+    desk.faults.once(units, field="units")
+    ours = with_cards_here(desk, units, "units")
+    of_cluster(desk, (a.code if a.kind == "UNIT" else None for a in addressees), "addressees")
+    for n, addressee in enumerate(addressees):
+        desk.faults.check(
+            addressee.kind != "COUNCIL" or addressee.code == desk.scope.council,
+            f"{addressee.code} không phải Hội đồng phụ trách",
+            under=clause_about("score.review"),
+            path=("addressees", n),
+        )
+
+    def telling(card: Scorecard) -> ResultNotified:
+        return card.notify(addressees, document=document)
+
+    return desk.record(
+        [
+            Act(
+                Scorecard,
+                CARD.format(season=season, unit=unit),
+                of_part(telling, "units", n) if units else telling,
+            )
+            for n, unit in enumerate(units or _sent_here(desk, season))
+            if not units or unit in ours
+        ]
+    )

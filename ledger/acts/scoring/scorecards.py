@@ -1,0 +1,339 @@
+"""Acts of a unit on its scorecard (phiếu chấm điểm), and the acts that return and close it."""
+
+from collections.abc import Sequence
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import on_card
+from ledger.acts.lookups import criteria_for, registered_units
+from ledger.acts.needed import Needed, NeededWhen, Reason
+from ledger.acts.offering import NO_SELF_SCORING, SELF_SCORING, Offering
+from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
+from ledger.acts.scoring.recomputing import others_of
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_HEAD,
+    OPEN_FOR_UNIT,
+    CardStage,
+    LineNote,
+    Notes,
+    ReviewOpened,
+    Scorecard,
+    SelfScored,
+    scorer_of,
+)
+from ledger.aggregates.scorecard.terms import (
+    Accepted,
+    ClosedAs,
+    Explanation,
+    ExplanationAt,
+    RequestedAt,
+    Successor,
+)
+from ledger.aggregates.unit import Unit
+from ledger.aggregates.year import ClusterYear
+from ledger.journal.journal import Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
+from ledger.kernel.values import DocumentRef
+from ledger.rulebook.deadlines import due_in_season, yearly_day
+
+CARD = Scorecard.stream_template
+OF_UNIT = "seasons/{season}/units/{unit}/scorecard"
+FirstLines = Annotated[
+    tuple[SelfScored, ...],
+    Called("Từng tiêu chí", "Điểm hoặc kết quả của mọi tiêu chí, gửi cùng một lần."),
+    Field(min_length=1, max_length=1_000),
+]
+
+
+@act(
+    "scorecard.submit",
+    OF_UNIT + "/submissions",
+    says="Gửi điểm tự chấm",
+    records="scorecard.self-score-submitted",
+    about="score.self",
+    may=(UNIT,),
+    stream=CARD,
+    stages=OPEN_FOR_UNIT,
+    ends_with_season=True,
+    then=("scorecard.open-review",),
+    offer=Offering(
+        needs=(SELF_SCORING,), shared=True, creates=("scorecard.",), latest_criteria=True
+    ),
+)
+def submit(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    lines: FirstLines,
+    notes: Notes = (),
+    document: Document | None = None,
+) -> Receipt:
+    """Send the unit's self-score, every criterion at once.
+
+    If the criteria set computes the points from a measured value, a count or a key, they may be
+    omitted. Lines of other cards that change as a result are recorded in the same transaction.
+    """
+    return _first_points(desk, season, unit, lines, notes, document)
+
+
+@act(
+    "scorecard.enter",
+    OF_UNIT + "/first-scores",
+    says="Chấm điểm đơn vị không tự chấm",
+    records="scorecard.self-score-submitted",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    ends_with_season=True,
+    then=("scorecard.complete-review",),
+    offer=Offering(stages=lambda _: OPEN_FOR_UNIT, needs=(NO_SELF_SCORING,), latest_criteria=True),
+)
+def enter(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    lines: FirstLines,
+    document: Document | None = None,
+) -> Receipt:
+    """Give a unit its first points where units do not score themselves; this opens the review.
+
+    The points on a line that another body scores are a proposal, and count only once it has scored.
+    """
+    return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
+
+
+def _first_points(
+    desk: Desk,
+    season: str,
+    unit: str,
+    lines: Sequence[SelfScored],
+    notes: Sequence[LineNote],
+    document: DocumentRef | None,
+    entered_by: str | None = None,
+) -> Receipt:
+    criteria, leaves = criteria_for(desk, season, unit)
+    compared = any(leaf.compares for leaf in leaves.values())
+    others, versions = others_of(desk, season, unit, criteria.stream) if compared else ({}, {})
+
+    def decision(card: Scorecard) -> Event | Sequence[Event]:
+        sent = card.submit(
+            lines,
+            leaves,
+            criteria=criteria.stream,
+            criteria_version=criteria.latest,
+            rescaling=criteria.rescaling(unit),
+            scale=criteria.scale(),
+            others=others,
+            notes=notes,
+            document=document,
+            entered_by=entered_by,
+        )
+        return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
+
+    return on_card(
+        desk,
+        season,
+        unit,
+        decision,
+        relies_on={criteria.stream: criteria.version, **versions},
+        criteria=[criteria.stream] if compared else (),
+    )
+
+
+@act(
+    "scorecard.miss",
+    OF_UNIT + "/missing-submissions",
+    says="Ghi nhận đơn vị không gửi điểm tự chấm",
+    records="scorecard.self-score-missing",
+    about="score.self",
+    may=(HEAD, DEPUTY, STANDING_BODY),
+    stream=CARD,
+    stages={CardStage.EMPTY},
+    ends_with_season=True,
+    offer=Offering(needs=(SELF_SCORING,)),
+)
+def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
+    """Record that the unit sent no self-score, once the last day for it is over."""
+    year = desk.ledger.state(ClusterYear, season, desk.scope.cluster)
+    due, of = year.self_score_due, desk.scope.season_state
+    last, set_by = None, "quy chế của cụm, khối"
+    if of and of.starts_on and of.ends_on:
+        days, school = (of.starts_on, of.ends_on), of.kind == "SCHOOL"
+        if by_rules := due_in_season(
+            "SELF_SCORE", *days, school=school, regulation=desk.scope.rules
+        ):
+            last, set_by = by_rules.last, "quy định"
+        elif due:
+            last = yearly_day(due[0], *days)
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: card.miss(
+            reason=reason, on=desk.mandate.on, due=last, set_by=set_by, no_head=_no_head(desk)
+        ),
+        relies_on={year.stream: year.version},
+    )
+
+
+@act(
+    "scorecard.return",
+    OF_UNIT + "/returns",
+    says="Trả lại phiếu tự chấm",
+    records="scorecard.returned",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages={CardStage.SUBMITTED},
+    ends_with_season=True,
+    then=("scorecard.submit",),
+    offer=Offering(needs=(SELF_SCORING,)),
+)
+def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
+    """Send the card back to the unit before the review."""
+    return on_card(
+        desk, season, unit, lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
+    )
+
+
+@act(
+    "scorecard.request-explanation",
+    OF_UNIT + "/explanation-requests",
+    says="Yêu cầu giải trình",
+    records="scorecard.explanation-requested",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+    then=("scorecard.explain",),
+    offer=Offering(creates=("scorecard.explanation-requested.v1",)),
+)
+def request_explanation(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    criterion: CriterionCode,
+    reason: Reason = None,
+) -> Receipt:
+    """Ask the unit to explain a criterion."""
+    return desk.decide(
+        Scorecard,
+        CARD.format(season=season, unit=unit),
+        lambda card: card.request_explanation(criterion, reason=reason),
+    )
+
+
+@act(
+    "scorecard.explain",
+    OF_UNIT + "/explanations",
+    says="Giải trình",
+    records="scorecard.explanation-given",
+    about="score.review",
+    may=(UNIT,),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+    then=("scorecard.answer-explanation",),
+    offer=Offering(creates=("scorecard.explanation-given.v1",)),
+)
+def explain(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    criterion: CriterionCode,
+    explanation: Annotated[Explanation | None, Needed("phải ghi nội dung giải trình")] = None,
+    request: RequestedAt | None = None,
+    documents: Documents = (),
+) -> Receipt:
+    """Explain a criterion, asked or not."""
+    return desk.decide(
+        Scorecard,
+        CARD.format(season=season, unit=unit),
+        lambda card: card.explain(
+            criterion, explanation=explanation, request=request, documents=documents
+        ),
+    )
+
+
+@act(
+    "scorecard.answer-explanation",
+    OF_UNIT + "/explanation-answers",
+    says="Trả lời giải trình",
+    records="scorecard.explanation-answered",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    stream=CARD,
+    stages=OPEN_FOR_HEAD,
+    ends_with_season=True,
+)
+def answer_explanation(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    explanation: ExplanationAt,
+    accepted: Accepted,
+    reason: Annotated[ReasonText | None, NeededWhen("khi không chấp nhận giải trình")] = None,
+) -> Receipt:
+    """Answer an explanation; a changed figure is an adjustment that cites it."""
+    return desk.decide(
+        Scorecard,
+        CARD.format(season=season, unit=unit),
+        lambda card: card.answer_explanation(
+            explanation, accepted=accepted, reason=reason, no_head=_no_head(desk)
+        ),
+    )
+
+
+@act(
+    "scorecard.close",
+    OF_UNIT + "/closings",
+    says="Đóng phiếu",
+    records="scorecard.closed",
+    about="score.council",
+    may=(STANDING_BODY, COUNCIL),
+    stream=CARD,
+    stages={*CardStage} - {CardStage.CLOSED},
+    locks="Sau khi đóng phiếu, đơn vị và cụm, khối không sửa được gì trong phiếu nữa.",
+)
+def close(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    outcome: ClosedAs,
+    reason: Reason = None,
+    successor: Annotated[
+        Successor | None, NeededWhen("khi chuyển phiếu cho đơn vị kế thừa")
+    ] = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Close a card; its figures stay as they are. Only a successor of the unit can take it over."""
+    relies_on: dict[str, int] = {}
+    if successor is not None:
+        registered_units(desk, [successor], "successor")
+        ended = desk.ledger.state(Unit, unit)
+        relies_on[ended.stream] = ended.version
+        if outcome == "CARRIED":
+            with desk.faults.at():
+                ended.must_be_succeeded_by(successor)
+    return on_card(
+        desk,
+        season,
+        unit,
+        lambda card: card.close(outcome, reason=reason, successor=successor, document=document),
+        relies_on=relies_on,
+    )
+
+
+def _no_head(desk: Desk) -> bool:
+    return not desk.scope.rules.scoring.review

@@ -1,0 +1,135 @@
+"""Acts that support the standing body: other offices' evidence, and reports to the district.
+
+Văn phòng HĐND và UBND, phòng Tài chính - Kế hoạch and Thanh tra collect results together with the
+standing body (C.3-1), which aggregates them and reports to the district (C.2-2).
+"""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import criteria_for, registered
+from ledger.acts.needed import Paper
+from ledger.acts.offering import Offering
+from ledger.acts.organising.seasons import SEASON
+from ledger.acts.rights import COUNCIL, FINANCE, FOR_ANYBODY, INSPECTORATE, OFFICE, STANDING_BODY
+from ledger.acts.working_year.meetings import MANY
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.evidence import Evidence
+from ledger.aggregates.season import RecipientBody, Season
+from ledger.journal.journal import Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
+    ClusterCode,
+    Content,
+    CriterionCode,
+    SeasonCode,
+    SentOn,
+    Subject,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+
+EVIDENCE = Evidence.stream_template
+
+
+@act(
+    "evidence.provide",
+    "seasons/{season}/units/{unit}/evidence",
+    says="Cung cấp kết quả thực hiện nhiệm vụ của đơn vị",
+    records="evidence.provided",
+    about="evidence.provide",
+    may=(OFFICE, FINANCE, INSPECTORATE, FOR_ANYBODY),
+    stream=EVIDENCE,
+    offer=Offering(latest_criteria=True),
+)
+def provide(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    subject: Subject,
+    criterion: CriterionCode | None = None,
+    document: Paper = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Hand over a document on a unit's results, for an office; it may concern one criterion."""
+    desk.faults.check(
+        criterion is None or criterion in criteria_for(desk, season, unit)[1],
+        f"tiêu chí {criterion} không chấm cho đơn vị {unit}",
+        under=clause_about("criteria.scale"),
+        field="criterion",
+    )
+    source = desk.mandate.on_behalf_of or desk.mandate.by.body
+    return desk.decide(
+        Evidence,
+        EVIDENCE.format(season=season, unit=unit),
+        lambda e: e.provide(
+            source, subject, document=document, criterion=criterion, content=content
+        ),
+    )
+
+
+@act(
+    "season.report-results",
+    "seasons/{season}/result-reports",
+    says="Báo cáo tổng hợp kết quả",
+    records="season.results-aggregated",
+    about="council.results",
+    may=(STANDING_BODY, COUNCIL),
+    stream=SEASON,
+)
+def report_results(
+    desk: Desk,
+    season: SeasonCode,
+    *,
+    to: RecipientBody,
+    clusters: Annotated[
+        tuple[ClusterCode, ...],
+        Called(
+            "Cụm, khối",
+            "Mã của từng cụm, khối; bỏ trống là tất cả cụm, khối của Hội đồng.",
+            ["CUM-06"],
+        ),
+        MANY,
+    ] = (),
+    sent_on: SentOn | None = None,
+    document: Paper = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Report the results of the clusters named, or of all the council's, to the district."""
+    registered(desk, [to], "to", "body")
+    desk.faults.once(clusters, field="clusters")
+    units = units_by_cluster(desk)
+    for n, code in enumerate(clusters):
+        desk.faults.check(
+            code in units,
+            f"{code} không phải là cụm, khối của Hội đồng trong năm thi đua này",
+            under=clause_about("cluster.members"),
+            path=("clusters", n),
+        )
+    of = clusters or tuple(units)
+    return desk.decide(
+        Season,
+        SEASON.format(season=season),
+        lambda s: s.report_results(
+            of,
+            tuple(dict.fromkeys(u for c in of for u in units.get(c, ()))),
+            to=to,
+            sent_on=sent_on or desk.mandate.on,
+            document=document,
+            content=content,
+        ),
+    )
+
+
+def units_by_cluster(desk: Desk) -> dict[str, list[str]]:
+    """Return the council's clusters that had members in the season, with these."""
+    season = desk.scope.season_state
+    if season is None or season.starts_on is None:
+        return {}
+    found = {}
+    for cluster in desk.states_below(Cluster, Cluster.stream_prefix()):
+        members = [b.what for b in cluster.members if b.overlaps(season.starts_on, season.ends_on)]
+        if cluster.council == season.council and members:
+            found[cluster.code(1)] = members
+    return found

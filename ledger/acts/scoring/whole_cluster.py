@@ -1,0 +1,326 @@
+"""Acts on many cards of a cluster at once (cả cụm, khối), by one document or meeting.
+
+Each does what an act on one card does, for every card or line that it names: all of them or none.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.faults import of_part
+from ledger.acts.lookups import cards_here, conflict, criteria_for, with_cards_here
+from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import SELF_SCORING, Offering
+from ledger.acts.rights import (
+    COUNCIL,
+    DEPUTY,
+    HEAD,
+    SCORING,
+    STANDING_BODY,
+)
+from ledger.acts.scoring.recomputing import others_together
+from ledger.acts.scoring.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
+from ledger.acts.scoring.scorecards import CARD
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_UNIT,
+    CardStage,
+    LineNote,
+    Scorecard,
+    Scoring,
+    SelfScored,
+)
+from ledger.aggregates.scorecard.stages import before_council
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import (
+    ClusterCode,
+    CriterionCode,
+    CriterionPoints,
+    Document,
+    Documents,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+    WithDeputy,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Text, Value
+from ledger.rulebook.leaf import Others
+
+Units = Annotated[
+    tuple[UnitCode, ...],
+    Called(
+        "Đơn vị",
+        "Từng đơn vị; bỏ trống là mọi đơn vị của cụm, khối có phiếu đang chờ việc này.",
+        ["PA", "PB"],
+    ),
+]
+
+
+@act(
+    "cluster.open-reviews",
+    OF_CLUSTER + "/reviews",
+    says="Mở rà soát phiếu của nhiều đơn vị",
+    records="scorecard.review-opened",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    ends_with_season=True,
+    then=("cluster.adjust", "cluster.complete-reviews"),
+    stages={CardStage.SUBMITTED},
+)
+def open_reviews(
+    desk: Desk, season: SeasonCode, cluster: ClusterCode, *, units: Units = ()
+) -> Receipt:
+    """Begin the review of several cards."""
+    del cluster  # it is the scope
+    return _each(desk, season, units, _at(CardStage.SUBMITTED), lambda card: card.open_review())
+
+
+@act(
+    "cluster.complete-reviews",
+    OF_CLUSTER + "/review-completions",
+    says="Hoàn thành rà soát phiếu của nhiều đơn vị",
+    records="scorecard.review-completed",
+    about="score.review",
+    may=(HEAD, DEPUTY),
+    ends_with_season=True,
+    then=("cluster.notify-results",),
+    stages={CardStage.REVIEW},
+)
+def complete_reviews(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    units: Units = (),
+    with_deputy: WithDeputy = False,
+) -> Receipt:
+    """Close the reviews of several cards, each with its total."""
+    del cluster  # it is the scope
+
+    def closing(card: Scorecard) -> Event:
+        return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
+
+    return _each(desk, season, units, _at(CardStage.REVIEW), closing)
+
+
+@act(
+    "cluster.verify-scores",
+    OF_CLUSTER + "/verifications",
+    says="Thẩm định điểm của nhiều đơn vị",
+    records="scorecard.verified",
+    about="score.council",
+    may=(COUNCIL, STANDING_BODY),
+    stages={CardStage.AGREED},
+    offer=Offering(stages=before_council),
+)
+def verify_scores(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    units: Units = (),
+    document: Document | None = None,
+) -> Receipt:
+    """Verify the agreed figures of several cards without changing them."""
+    del cluster  # it is the scope
+    rules = desk.scope.rules
+    return _each(
+        desk,
+        season,
+        units,
+        lambda card: card.waits_for_council(rules),
+        lambda card: card.verify(document=document, rules=rules),
+    )
+
+
+class ScoredLine(Value):
+    """The first figure of one criterion of one unit, given by the body that scores it."""
+
+    unit: UnitCode
+    criterion: CriterionCode
+    points: CriterionPoints
+    documents: Documents = ()
+    reason: ReasonText | None = None
+
+
+@act(
+    "cluster.score",
+    OF_CLUSTER + "/scores",
+    says="Chấm tiêu chí do cơ quan khác chấm cho nhiều đơn vị",
+    records="scorecard.criterion-scored",
+    about="score.review",
+    may=SCORING,
+    ends_with_season=True,
+    offer=Offering(until_agreed=True, shared=True),
+)
+def score_all(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[ScoredLine, ...],
+        Called("Từng tiêu chí", "Từng tiêu chí của từng đơn vị được chấm."),
+        Field(min_length=1, max_length=5_000),
+    ],
+    documents: Documents = (),
+    reason: Annotated[ReasonText | None, NeededWhen("khi cần giải thích chung")] = None,
+) -> Receipt:
+    """Give several lines of several units their first points.
+
+    The act's documents and reason apply to every line that has none of its own. Criteria that a
+    formula computes from a measured value are scored one by one.
+    """
+    del cluster  # it is the scope
+
+    def scoring(card: Scorecard) -> Sequence[Event]:
+        unit = card.code(2)
+        return card.score_all(
+            [
+                Scoring(
+                    line.criterion,
+                    line.points,
+                    scorer(desk, card, line.criterion),
+                    line.documents or documents,
+                    line.reason or reason,
+                )
+                for line in lines
+                if line.unit == unit
+            ],
+            conflict=conflict(desk, unit),
+        )
+
+    return on_lines(desk, season, [line.unit for line in lines], scoring)
+
+
+class SentLine(SelfScored):
+    """A criterion as a unit scored it on paper or in a file, with the unit's note."""
+
+    unit: UnitCode
+    note: Annotated[
+        Text | None, Called("Ghi chú", "Điều đơn vị nói thêm về tiêu chí này.", "Chờ số liệu.")
+    ] = None
+
+    @property
+    def scored(self) -> SelfScored:
+        """Return the line as the unit itself would send it."""
+        given = {name: getattr(self, name) for name in SelfScored.model_fields}
+        return SelfScored(**{name: value for name, value in given.items() if value is not None})
+
+
+@act(
+    "cluster.submit-scores",
+    OF_CLUSTER + "/submissions",
+    says="Nhập điểm tự chấm mà các đơn vị đã gửi",
+    records="scorecard.self-score-submitted",
+    about="score.self",
+    may=(STANDING_BODY,),
+    ends_with_season=True,
+    stages=OPEN_FOR_UNIT,
+    then=("cluster.open-reviews",),
+    offer=Offering(needs=(SELF_SCORING,), latest_criteria=True),
+)
+def submit_scores(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    lines: Annotated[
+        tuple[SentLine, ...],
+        Called("Từng tiêu chí", "Mọi tiêu chí của từng đơn vị, như đơn vị đã gửi."),
+        Field(min_length=1, max_length=5_000),
+    ],
+    document: Document | None = None,
+) -> Receipt:
+    """Record the self-scores of several units, each on the unit's behalf: all of them or none.
+
+    Units that are scored against the cluster's leader are compared with what this act records, too.
+    """
+    del cluster  # it is the scope
+    units = [line.unit for line in lines]
+    sets = {unit: criteria_for(desk, season, unit)[0].stream for unit in dict.fromkeys(units)}
+
+    def sending(others: Callable[[str], Mapping[str, Others]]) -> list[Act[Scorecard]]:
+        def decision(card: Scorecard) -> Event:
+            unit = card.code(2)
+            own = [line for line in lines if line.unit == unit]
+            criteria, leaves = criteria_for(desk, season, unit)
+            with _naming(unit):
+                return card.submit(
+                    [line.scored for line in own],
+                    leaves,
+                    criteria=criteria.stream,
+                    criteria_version=criteria.latest,
+                    rescaling=criteria.rescaling(unit),
+                    scale=criteria.scale(),
+                    others=others(unit),
+                    notes=[LineNote(criterion=n.criterion, note=n.note) for n in own if n.note],
+                    document=document,
+                )
+
+        return acts_on_lines(desk, season, units, decision, in_their_stead=True)
+
+    acts = sending(lambda _: {})
+    comparing = {s.stream for s in desk.states(CriteriaSet, sorted({*sets.values()})) if s.compares}
+    if comparing:
+        known = {of: others_together(desk, season, of, acts) for of in comparing}
+        acts = sending(
+            lambda unit: known[sets[unit]].others_of(unit) if sets[unit] in known else {}
+        )
+    named = [act.stream.rpartition("/")[2] for act in acts]
+    return record_with_reviews(
+        desk, season, named, acts, cause="SCORE_MOVED", criteria=sorted(comparing)
+    )
+
+
+@contextmanager
+def _naming(unit: str) -> Iterator[None]:
+    """Name the unit in errors that are about its card and not about one of its lines."""
+    try:
+        yield
+    except Refused as refused:
+        refused.tell(
+            [
+                fault if len(fault.path) > 1 else fault._replace(says=f"{unit}: {fault.says}")
+                for fault in refused.errors
+            ]
+        )
+        raise
+
+
+def _at(stage: CardStage) -> Callable[[Scorecard], bool]:
+    return lambda card: card.stage is stage
+
+
+def _each(
+    desk: Desk,
+    season: str,
+    units: Sequence[str],
+    waits: Callable[[Scorecard], bool],
+    decision: Callable[[Scorecard], Event],
+) -> Receipt:
+    """Record one decision on each card; without units, on all that wait for it."""
+    desk.faults.once(units, field="units")
+    ours = with_cards_here(desk, units, "units")
+    named = [(unit, of_part(decision, "units", n)) for n, unit in enumerate(units) if unit in ours]
+    if not units:
+        cards = desk.states(
+            Scorecard, [CARD.format(season=season, unit=unit) for unit in cards_here(desk)]
+        )
+        named = [(card.code(2), decision) for card in cards if waits(card)]
+        if not named:
+            raise Refused(
+                "cụm, khối không có phiếu nào đang chờ việc này",
+                under=clause_about("score.review"),
+                field="units",
+            )
+    acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in named]
+    return record_with_reviews(desk, season, [u for u, _ in named], acts, cause="SCORE_MOVED")

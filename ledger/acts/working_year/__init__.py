@@ -1,0 +1,1 @@
+"""Acts on a cluster's working year: meetings, duties and reports."""

@@ -1,0 +1,73 @@
+"""Acts on a cluster's calendar: the secret addresses at which it is subscribed to."""
+
+from typing import Annotated
+
+from ledger.acts.act import Desk, act
+from ledger.acts.offering import Offering
+from ledger.acts.rights import HEAD, MEMBER, STANDING_BODY
+from ledger.aggregates.calendar_feed import AddressLabel, CalendarFeed, SecretHash
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import CodeOf
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.terms import ClusterCode, SeasonCode
+
+FEED = CalendarFeed.stream_template
+OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
+
+
+@act(
+    "calendar.issue-address",
+    OF_CLUSTER + "/calendar-addresses",
+    says="Cấp địa chỉ bí mật để theo dõi lịch nghĩa vụ",
+    may=(HEAD, MEMBER, STANDING_BODY),
+    stream=FEED,
+    offer=Offering(creates=("calendar-address",)),
+)
+def issue_address(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    secret_sha256: SecretHash,
+    label: AddressLabel | None = None,
+) -> Receipt:
+    """Issue an address whose secret only the author knows; the ledger gets its SHA-256."""
+    return desk.decide(
+        CalendarFeed,
+        FEED.format(season=season, cluster=cluster),
+        lambda feed: feed.issue(secret_sha256, issued_to=desk.mandate.by.body, label=label),
+    )
+
+
+@act(
+    "calendar.revoke-address",
+    OF_CLUSTER + "/calendar-address-revocations",
+    says="Thu hồi địa chỉ bí mật của lịch nghĩa vụ",
+    may=(HEAD, MEMBER, STANDING_BODY),
+    stream=FEED,
+    locks="Địa chỉ đã thu hồi không dùng lại được; cần thì cấp địa chỉ khác.",
+)
+def revoke_address(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    secret_sha256: Annotated[SecretHash, CodeOf("calendar-address")],
+) -> Receipt:
+    """Revoke an address; its own body or unit, the Head and the standing body may do so."""
+    stream = FEED.format(season=season, cluster=cluster)
+    feed = desk.state(CalendarFeed, stream)
+    issued_to = dict(feed.in_use).get(secret_sha256)
+    by = desk.mandate.by
+    if issued_to not in {None, by.body} and by.role not in {Role.HEAD, Role.STANDING_BODY}:
+        raise NotAllowed(
+            f"địa chỉ này cấp cho {issued_to}; chỉ {issued_to}, cụm, khối trưởng và Thường trực "
+            "Hội đồng TĐKT được thu hồi"
+        )
+    return desk.decide(
+        CalendarFeed,
+        stream,
+        lambda known: known.revoke(secret_sha256),
+        relies_on={stream: feed.version},
+    )

@@ -1,0 +1,398 @@
+"""Meetings with what they decided (kỳ họp và kết quả), each recorded as one act.
+
+The preparatory meeting agrees the scores; the year-end conference votes, nominates units for awards
+and introduces next year's leadership. What each of them does is done by the acts that exist for it.
+"""
+
+from collections.abc import Sequence
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.awarding.award_procedure import CountedVotes, record_cluster_ballot
+from ledger.acts.awarding.awards import must_be_award, nominate
+from ledger.acts.combined import Combined
+from ledger.acts.disagreements.disputes import settle
+from ledger.acts.lookups import registered
+from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.offering import CONFERRING, PREPARING, Offering
+from ledger.acts.organising.clusters_leadership import introduce
+from ledger.acts.rights import DELEGATED, HEAD
+from ledger.acts.scope import resolve
+from ledger.acts.scoring.adjustments import Adjusted
+from ledger.acts.scoring.agreement import AGREED_FOR_GOOD, Agreed, agree
+from ledger.acts.scoring.review import OF_CLUSTER, adjust_all
+from ledger.acts.working_year.meeting_details import UnitCame, detail, record_content
+from ledger.acts.working_year.meetings import MANY, hold
+from ledger.aggregates.award.terms import Against, Blank, InFavour, NominatedLevel
+from ledger.aggregates.dispute.terms import Settlement
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.meeting.terms import (
+    Chair,
+    Guests,
+    ItemsTreated,
+    Minutes,
+    ObserverCame,
+    PartsCame,
+    StandingBodyCame,
+)
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.journal.journal import Receipt
+from ledger.kernel.fields import NEW_CODE, Called
+from ledger.kernel.refusals import Conflict
+from ledger.kernel.terms import (
+    ClusterCode,
+    Content,
+    DisputeCode,
+    Document,
+    MeetingCode,
+    ReasonText,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, Points, Value, viet
+from ledger.rulebook.leadership import LeadingRole
+from ledger.rulebook.sessions import AgendaItem, lacking
+
+MEMBERS = clause_about("cluster.members")
+
+
+class Attended(Value):
+    """A member of the cluster on the day of a meeting: who came from it, if anyone."""
+
+    unit: UnitCode
+    came: PartsCame = ()
+    in_writing: Annotated[
+        bool, Called("Vắng, có ý kiến bằng văn bản", "Đơn vị vắng mặt nhưng đã gửi ý kiến.")
+    ] = False
+
+
+class AgreedAsSeen(Agreed):
+    """A card as agreed; `seen` is the total that was before the meeting."""
+
+    seen: Annotated[
+        Points | None,
+        Called("Tổng điểm đã xem", "Tổng điểm của phiếu mà cuộc họp đã xem.", "938.50"),
+    ] = None
+
+
+class SettledHere(Value):
+    """A disagreement that the units settled at the meeting."""
+
+    dispute: DisputeCode
+    outcome: Settlement
+
+
+class Elected(Value):
+    """How the conference voted on a unit's award, and whether it nominated the unit."""
+
+    unit: UnitCode
+    level: NominatedLevel
+    in_favour: InFavour | None = None
+    against: Against = 0
+    blank: Blank = 0
+    nominated: Annotated[
+        bool, Called("Suy tôn", "Hội nghị có suy tôn đơn vị ở mức này hay không.")
+    ] = True
+    titles: Annotated[
+        tuple[NominatedLevel, ...],
+        Called("Kèm danh hiệu", "Danh hiệu xét riêng mà hội nghị cũng suy tôn, nếu quy định có."),
+    ] = ()
+
+
+class IntroducedHere(Value):
+    """A unit introduced to lead the cluster next year."""
+
+    unit: UnitCode
+    role: LeadingRole
+
+
+NewMeeting = Annotated[MeetingCode, NEW_CODE]
+_NO_CHAIR = "phải ghi đơn vị chủ trì"
+Chairing = Annotated[Chair | None, Needed(_NO_CHAIR)]
+Attendance = Annotated[
+    tuple[Attended, ...],
+    Called("Dự họp", "Từng đơn vị thành viên; đơn vị không ghi ở đây là vắng."),
+    Field(min_length=1, max_length=1_000),
+    JUDGES_OTHERS,
+]
+Treated = Annotated[tuple[AgendaItem, ...], *ItemsTreated.__metadata__[:1], Field(max_length=50)]
+Concluded = Annotated[
+    Content | None, NeededWhen("khi ghi nội dung đã bàn mà không dẫn biên bản cuộc họp")
+]
+Invited = Annotated[Guests, MANY]
+
+
+@act(
+    "cluster.hold-preparatory",
+    OF_CLUSTER + "/preparatory-meetings",
+    says="Họp trừ bị: ghi cuộc họp và thống nhất điểm",
+    records="meeting.held meeting.attendance-detailed scorecard.scores-agreed",
+    about="score.agree",
+    may=(HEAD, DELEGATED),
+    ends_with_season=True,
+    locks=AGREED_FOR_GOOD,
+    then=("dispute.escalate", "year.report-agreed-scores", "cluster.hold-conference"),
+    offer=Offering(needs=(PREPARING,), shared=True, outsiders=True),
+)
+def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    meeting: NewMeeting,
+    chair: Chairing = None,
+    attendance: Attendance,
+    guests: Invited = (),
+    standing_body_present: StandingBodyCame = False,
+    minutes: Minutes | None = None,
+    items: Treated = (),
+    content: Concluded = None,
+    lines: Annotated[
+        tuple[Adjusted, ...],
+        Called("Điểm sửa tại cuộc họp", "Các tiêu chí mà cuộc họp thống nhất điểm khác."),
+        Field(max_length=5_000),
+    ] = (),
+    reason: Annotated[
+        ReasonText | None, NeededWhen("khi có điểm sửa không nêu lý do riêng")
+    ] = None,
+    settled: Annotated[
+        tuple[SettledHere, ...],
+        Called("Ý kiến đã thống nhất", "Các ý kiến khác nhau đã thống nhất tại cuộc họp."),
+    ] = (),
+    cards: Annotated[
+        tuple[AgreedAsSeen, ...],
+        Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
+        Field(max_length=1_000),
+    ] = (),
+) -> Receipt:
+    """Record the preparatory meeting: who came, the figures changed at it, and the cards agreed.
+
+    Lines that are `unsettled` stay open for the council. Figures changed at the meeting rest on its
+    minutes if they name no document of their own.
+    """
+    whole = Combined(desk)
+    _meet(
+        whole, desk, season, cluster, MeetingKind.PREPARATORY, meeting, attendance,
+        chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
+        items=items, content=content,
+    )  # fmt: skip
+    _as_seen(desk, season, cards)
+    if lines:
+        with whole.part() as part:
+            adjust_all(
+                part, season, cluster, lines=lines, reason=reason, meeting=meeting,
+                documents=(minutes,) if minutes else (),
+            )  # fmt: skip
+    for n, one in enumerate(settled):
+        at = resolve(
+            desk.ledger, {"season": season, "dispute": one.dispute}, desk.mandate.on, strict=False
+        )
+        says = f"ý kiến {one.dispute} không thuộc cụm, khối {cluster}"
+        if desk.faults.check(at.cluster == cluster, says, under=MEMBERS, path=("settled", n)):
+            with whole.part("settled", n) as part:
+                settle(part, season, one.dispute, outcome=one.outcome, meeting=meeting)
+    if cards:
+        with whole.part() as part:
+            agree(part, season, cluster, meeting=meeting, cards=cards, document=minutes)
+    return whole.record()
+
+
+@act(
+    "cluster.hold-conference",
+    OF_CLUSTER + "/year-end-conferences",
+    says="Hội nghị tổng kết: ghi hội nghị, bỏ phiếu, suy tôn",
+    records="meeting.held meeting.attendance-detailed award.nominated",
+    about="meeting.yearend",
+    may=(HEAD, DELEGATED),
+    ends_with_season=True,
+    then=("year.report", "award.receive-file"),
+    offer=Offering(needs=(CONFERRING,), shared=True, outsiders=True),
+)
+def hold_conference(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    meeting: NewMeeting,
+    chair: Chairing = None,
+    attendance: Attendance,
+    guests: Invited = (),
+    standing_body_present: StandingBodyCame = False,
+    council_observer: ObserverCame = False,
+    minutes: Minutes | None = None,
+    items: Treated = (),
+    content: Concluded = None,
+    elected: Annotated[
+        tuple[Elected, ...],
+        Called("Bỏ phiếu, suy tôn", "Từng đơn vị được bỏ phiếu hoặc suy tôn."),
+        Field(max_length=1_000),
+    ] = (),
+    document: Annotated[
+        Document | None,
+        Called("Biên bản kiểm phiếu", "Để trống nếu kết quả ghi trong biên bản hội nghị."),
+        NeededWhen("khi ghi số phiếu mà không dẫn biên bản hội nghị"),
+    ] = None,
+    introduced: Annotated[
+        tuple[IntroducedHere, ...],
+        Called("Cụm trưởng, cụm phó năm sau", "Các đơn vị được giới thiệu."),
+    ] = (),
+    for_season: Annotated[
+        SeasonCode | None, NeededWhen("khi giới thiệu cụm, khối trưởng, cụm, khối phó năm sau")
+    ] = None,
+) -> Receipt:
+    """Record the year-end conference: who came, the ballots, the nominations, the next leadership.
+
+    Those who are absent and sent their opinion in writing count as voting in writing. Ballots rest
+    on the minutes of the conference if there is no paper of their own.
+    """
+    whole = Combined(desk)
+    if items and introduced:
+        items = tuple(dict.fromkeys((*items, "LEADERSHIP_INTRODUCED")))
+    _meet(
+        whole, desk, season, cluster, MeetingKind.YEAREND, meeting, attendance,
+        chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
+        items=items, content=content, observer=council_observer,
+    )  # fmt: skip
+    paper, in_writing = document or minutes, sum(one.in_writing for one in attendance)
+    desk.faults.once((one.unit for one in elected), field="elected")
+    rules = desk.scope.rules
+    for n, one in enumerate(elected):
+        if one.in_favour is not None:
+            votes = CountedVotes(
+                unit=one.unit, in_favour=one.in_favour, against=one.against, blank=one.blank
+            )
+            with whole.part("elected", n) as part:
+                record_cluster_ballot(
+                    part, season, cluster, level=one.level, meeting=meeting,
+                    in_writing=in_writing, results=(votes,), document=paper,
+                )  # fmt: skip
+        if one.nominated:
+            with whole.part("elected", n) as part:
+                nominate(part, season, one.unit, level=one.level, meeting=meeting, document=minutes)
+        for title in dict.fromkeys(title for title in one.titles if title != one.level):
+            with whole.part("elected", n) as part:
+                must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
+                nominate(part, season, one.unit, level=title, meeting=meeting, document=minutes)
+    says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
+    if introduced and desk.faults.check(for_season, says, field="for_season"):
+        for n, leader in enumerate(introduced):
+            with whole.part("introduced", n) as part:
+                introduce(
+                    part, season, cluster, unit=leader.unit, role=leader.role,
+                    for_season=for_season or "", meeting=meeting, document=minutes,
+                )  # fmt: skip
+    return whole.record()
+
+
+def _meet(  # noqa: PLR0913 — each is a fact of the meeting
+    whole: Combined,
+    desk: Desk,
+    season: str,
+    cluster: str,
+    kind: MeetingKind,
+    meeting: str,
+    attendance: Sequence[Attended],
+    *,
+    chair: str | None,
+    guests: Sequence[str],
+    standing_body: bool,
+    minutes: DocumentRef | None,
+    items: Sequence[AgendaItem],
+    content: str | None,
+    observer: bool = False,
+) -> None:
+    """Add the meeting itself: the attendance, the delegates of each unit, and what was treated.
+
+    If the meeting is refused, it is supposed to have been held by all members, so that what it
+    decided is checked too and all errors are reported together.
+    """
+    state, day = desk.scope.cluster_state, desk.mandate.on
+    members = state.roster(day) if state else ()
+    _are_members(desk, members, attendance)
+    registered(desk, guests, "guests")
+    desk.faults.check(chair, _NO_CHAIR, under=kind.clause, field="chair")
+    present = [one.unit for one in attendance if one.came and one.unit in members]
+    held = False
+    with whole.part() as part:
+        hold(
+            part, season, meeting, kind=kind, cluster=cluster,
+            chair=chair or next(iter(present), ""),
+            present=(*present, *(g for g in guests if g not in members)),
+            absent_in_writing=tuple(
+                one.unit
+                for one in attendance
+                if one.in_writing and not one.came and one.unit in members
+            ),
+            standing_body_present=standing_body, minutes=minutes,
+        )  # fmt: skip
+        held = True
+    if members and not held:
+        with whole.supposed() as part:
+            hold(
+                part, season, meeting, kind=kind, cluster=cluster, chair=members[0], present=members
+            )
+        present = [*members]
+    head = state.holder("HEAD", day, season) if state else None
+    host = desk.ledger.state(Meeting, season, meeting).host
+    parts = {one.unit: one.came for one in attendance}
+    with whole.part() as part:
+        detail(
+            part, season, meeting, council_observer=observer,
+            delegates=tuple(
+                UnitCame(
+                    unit=unit,
+                    came=(came := (parts.get(unit) or ("OTHER",)) if unit in present else ()),
+                    right=not lacking(
+                        kind.value, unit, came, head=head, host=host, rules=desk.scope.rules
+                    )
+                    if came
+                    else None,
+                )
+                for unit in members
+            ),
+        )  # fmt: skip
+    if items or content:
+        with whole.part() as part:
+            record_content(
+                part, season, meeting, items=tuple(items) or ("OTHER",), content=content,
+                document=minutes,
+            )  # fmt: skip
+
+
+def _are_members(desk: Desk, members: Sequence[str], attendance: Sequence[Attended]) -> None:
+    """Refuse units that are no members on that day, twice there, or both present and absent."""
+    desk.faults.once((one.unit for one in attendance), field="attendance")
+    for n, one in enumerate(attendance):
+        desk.faults.check(
+            one.unit in members,
+            f"{one.unit} không phải thành viên cụm, khối ngày họp; cơ quan, đơn vị khác ghi ở "
+            "khách mời",
+            under=MEMBERS,
+            path=("attendance", n, "unit"),
+        )
+        desk.faults.check(
+            not (one.came and one.in_writing),
+            f"{one.unit} vừa dự họp vừa ghi vắng",
+            under=clause_about("cluster.quorum"),
+            path=("attendance", n, "in_writing"),
+        )
+
+
+def _as_seen(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -> None:
+    """Refuse cards whose total is no longer the one that the meeting saw."""
+    known = desk.states(Scorecard, [Scorecard.stream_id(season, card.unit) for card in cards])
+    totals = {card.code(2): card.sum(Layer.AGREED)[0] for card in known}
+    for n, card in enumerate(cards):
+        total = totals[card.unit]
+        if card.seen is not None and card.seen != total:
+            moved = Conflict(
+                f"tổng điểm của phiếu nay là {viet(total)}, không còn là {viet(card.seen)} như "
+                "cuộc họp đã xem",
+                under=clause_about("score.agree"),
+                field="seen",
+                standing="" if total is None else str(total),
+            )
+            desk.faults.add(moved, "cards", n)

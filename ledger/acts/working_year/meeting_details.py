@@ -1,0 +1,208 @@
+"""Acts on the details of a meeting (kỳ họp): objections, host and guests, delegates, content."""
+
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import of_cluster, registered
+from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.offering import Offering
+from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
+from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, whose
+from ledger.aggregates.meeting import Delegates, Meeting
+from ledger.aggregates.meeting.terms import (
+    CouncilObjection,
+    Guests,
+    HostUnit,
+    ItemsTreated,
+    ObserverCame,
+    PartsCame,
+    PlannedFor,
+    RightParts,
+)
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.terms import Content, Document, MeetingCode, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Value
+
+
+class UnitCame(Value):
+    """Who came from a unit, if anyone, and whether they were the right people."""
+
+    unit: UnitCode
+    came: PartsCame = ()
+    right: RightParts | None = None
+
+
+@act(
+    "meeting.withhold",
+    OF_MEETING + "/objections",
+    says="Chưa thống nhất, đề nghị điều chỉnh cuộc họp",
+    records="meeting.concurrence-withheld",
+    about="meeting.concurrence",
+    may=(COUNCIL, STANDING_BODY),
+    stream=MEETING,
+    offer=Offering(before_meeting=True),
+)
+def withhold(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    outcome: CouncilObjection,
+    on_day: Annotated[
+        PlannedFor | None,
+        Called("Ngày được yêu cầu", "Ngày khác mà Hội đồng yêu cầu, nếu có.", "2024-12-27"),
+    ] = None,
+    document: Document | None = None,
+    reason: Reason = None,
+) -> Receipt:
+    """Withhold the council's agreement to a proposed meeting, or ask for another day or content."""
+    return desk.decide(
+        Meeting,
+        MEETING.format(season=season, meeting=meeting),
+        lambda m: m.withhold(outcome, on_day=on_day, document=document, reason=reason),
+    )
+
+
+@act(
+    "meeting.arrange",
+    OF_MEETING + "/arrangements",
+    says="Ghi đơn vị đăng cai, khách mời của cuộc họp",
+    records="meeting.arranged",
+    about="meeting.guests",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=MEETING,
+)
+def arrange(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    host: Annotated[HostUnit | None, NeededWhen("khi không nêu khách mời")] = None,
+    guests: Annotated[Guests, MANY] = (),
+    document: Document | None = None,
+) -> Receipt:
+    """Name the member that hosts a meeting, and the bodies or units invited in addition."""
+    stream = _of_whom(desk, season, meeting)
+    of_cluster(desk, [host] if host else [], "host")
+    desk.faults.once(guests, field="guests")
+    registered(desk, guests, "guests")
+    return desk.decide(
+        Meeting, stream, lambda m: m.arrange(host=host, guests=guests, document=document)
+    )
+
+
+@act(
+    "meeting.detail-attendance",
+    OF_MEETING + "/delegates",
+    says="Ghi thành phần đại biểu dự họp",
+    records="meeting.attendance-detailed",
+    about="meeting.attendance",
+    may=(HEAD, DELEGATED),
+    stream=MEETING,
+    offer=Offering(when=lambda meeting: meeting.held_on),
+)
+def detail(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    delegates: Annotated[
+        tuple[UnitCame, ...],
+        Called("Thành phần", "Mỗi dòng ghi một đơn vị và những người của đơn vị đã dự."),
+        Field(min_length=1, max_length=1_000),
+    ],
+    council_observer: ObserverCame = False,
+    document: Document | None = None,
+) -> Receipt:
+    """Record who came from each unit; who else should have come is computed from the guidance."""
+    stream = MEETING.format(season=season, meeting=meeting)
+    of = desk.scope.cluster_state
+    held_on = desk.state(Meeting, stream).held_on
+    head = of.holder("HEAD", held_on, season) if of and held_on else None
+    came = [Delegates(d.unit, d.came, d.right) for d in delegates]
+    return desk.decide(
+        Meeting,
+        stream,
+        lambda m: m.detail(
+            came,
+            head=head,
+            council_observer=council_observer,
+            document=document,
+            rules=desk.scope.rules,
+        ),
+        relies_on={of.stream: of.version} if of else {},
+    )
+
+
+@act(
+    "meeting.explain-absence",
+    OF_MEETING + "/absences",
+    says="Nêu lý do vắng họp",
+    records="meeting.absence-explained",
+    about="meeting.attendance",
+    may=(HEAD, DELEGATED, MEMBER),
+    stream=MEETING,
+)
+def explain_absence(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    unit: UnitCode | None = None,
+    reason: Reason = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Record why a member did not come; the member itself or the Head may do so."""
+    by = desk.mandate.by
+    if by.role is Role.MEMBER and unit not in {None, by.body}:
+        raise NotAllowed(
+            f"lý do vắng của {unit} do chính đơn vị hoặc cụm, khối trưởng ghi",
+            under=clause_about("meeting.attendance"),
+        )
+    return desk.decide(
+        Meeting,
+        MEETING.format(season=season, meeting=meeting),
+        lambda m: m.explain_absence(unit or by.body, reason=reason, document=document),
+    )
+
+
+@act(
+    "meeting.record-content",
+    OF_MEETING + "/contents",
+    says="Ghi nội dung, kết quả cuộc họp",
+    records="meeting.content-recorded",
+    about="cluster.quorum",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=MEETING,
+    offer=Offering(when=lambda meeting: meeting.held_on),
+)
+def record_content(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    items: Annotated[ItemsTreated, Field(max_length=50)],
+    content: Annotated[
+        Content | None, NeededWhen("khi không dẫn văn bản, biên bản có kết quả")
+    ] = None,
+    document: Annotated[Document | None, NeededWhen("khi không ghi kết quả")] = None,
+) -> Receipt:
+    """Record the items and the results of a meeting."""
+    stream = _of_whom(desk, season, meeting)
+    return desk.decide(
+        Meeting, stream, lambda m: m.treat(items, content=content, document=document)
+    )
+
+
+def _of_whom(desk: Desk, season: str, meeting: str) -> str:
+    """Return the meeting's stream. NotAllowed: the author may not act on this kind of meeting."""
+    stream = MEETING.format(season=season, meeting=meeting)
+    if (kind := desk.state(Meeting, stream).kind) is not None:
+        whose(desk, kind)
+    return stream

@@ -1,0 +1,182 @@
+"""Acts on meetings (kỳ họp): a cluster's by its Head, the council's by its standing body."""
+
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
+from ledger.acts.lookups import registered, rules
+from ledger.acts.needed import NeededWhen
+from ledger.acts.offering import Offering
+from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
+from ledger.aggregates.meeting import Attendance, Meeting, MeetingKind
+from ledger.aggregates.meeting.terms import (
+    AbsentInWriting,
+    Chair,
+    EndedOn,
+    HeldOn,
+    KindOfMeeting,
+    Members,
+    Minutes,
+    PlannedFor,
+    Present,
+    StandingBodyCame,
+)
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import NEW_CODE
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import Code
+from ledger.questions.organising.directory import roles_of
+from ledger.rulebook.quorum import share_needed
+
+MEETING = Meeting.stream_template
+OF_MEETING = "seasons/{season}/meetings/{meeting}"
+MANY = Field(max_length=1_000)
+"""The limit of a list of codes in a request."""
+Codes = Annotated[tuple[Code, ...], MANY]
+
+
+@act(
+    "meeting.propose",
+    OF_MEETING + "/proposals",
+    says="Báo cáo nội dung, thời gian cuộc họp",
+    records="meeting.proposed",
+    about="meeting.concurrence",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=MEETING,
+    names=("cluster",),
+    then=("meeting.concur",),
+    offer=Offering(before_meeting=True),
+)
+def propose(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: Annotated[MeetingCode, NEW_CODE],
+    *,
+    kind: KindOfMeeting,
+    on_day: PlannedFor,
+    cluster: Annotated[ClusterCode | None, NeededWhen("trừ phiên họp của Hội đồng")] = None,
+    content: Content | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Report to the council what a meeting is to be about, and on which day."""
+    whose(desk, kind)
+    return desk.decide(
+        Meeting,
+        MEETING.format(season=season, meeting=meeting),
+        lambda m: m.propose(
+            kind, cluster=cluster, on_day=on_day, content=content, document=document
+        ),
+    )
+
+
+@act(
+    "meeting.concur",
+    OF_MEETING + "/concurrences",
+    says="Thống nhất nội dung, thời gian cuộc họp",
+    records="meeting.council-concurrence-given",
+    about="meeting.concurrence",
+    may=(COUNCIL, STANDING_BODY),
+    stream=MEETING,
+    then=("meeting.hold",),
+    offer=Offering(before_meeting=True),
+)
+def concur(
+    desk: Desk,
+    season: SeasonCode,
+    meeting: MeetingCode,
+    *,
+    on_day: PlannedFor,
+    content: Content | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Agree, for the council, to a proposed meeting's content and to a day."""
+    return desk.decide(
+        Meeting,
+        MEETING.format(season=season, meeting=meeting),
+        lambda m: m.concur(on_day=on_day, content=content, document=document),
+    )
+
+
+@act(
+    "meeting.hold",
+    OF_MEETING + "/minutes",
+    says="Ghi nhận cuộc họp đã tổ chức",
+    records="meeting.held",
+    about="cluster.quorum",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=MEETING,
+    names=("cluster",),
+    then=("meeting.record-content",),
+    offer=Offering(before_meeting=True, creates=("meeting",)),
+)
+def hold(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    meeting: Annotated[MeetingCode, NEW_CODE],
+    *,
+    kind: KindOfMeeting,
+    chair: Chair,
+    present: Annotated[Present, MANY, JUDGES_OTHERS],
+    cluster: Annotated[ClusterCode | None, NeededWhen("trừ phiên họp của Hội đồng")] = None,
+    held_on: HeldOn | None = None,
+    ended_on: EndedOn | None = None,
+    members: Annotated[Members, MANY, JUDGES_OTHERS] = (),
+    absent_in_writing: Annotated[AbsentInWriting, MANY] = (),
+    standing_body_present: StandingBodyCame = False,
+    minutes: Minutes | None = None,
+) -> Receipt:
+    """Record a meeting with its attendance, by the roster of the day it was held.
+
+    The members of a cluster are taken from the ledger; only a session of the council lists them.
+    """
+    whose(desk, kind)
+    day = held_on or desk.mandate.on
+    relies_on = {}
+    if kind is not MeetingKind.COUNCIL:
+        desk.faults.check(
+            not members,
+            "thành viên cụm, khối lấy theo sổ cái, không ghi trong biên bản",
+            under=clause_about("cluster.quorum"),
+            field="members",
+        )
+        if of := desk.scope.cluster_state:
+            members, relies_on = of.roster(day), {of.stream: of.version}
+    strangers = [None if code in members else code for code in present]
+    quorum = clause_about("cluster.quorum")
+    for n, code in enumerate(strangers):
+        if code and any(roles_of(desk.ledger, code).bindings):
+            says = "người có mặt phải có trong danh sách thành viên"
+            desk.faults.check(code in members, says, under=quorum, path=("present", n))
+            strangers[n] = None
+    registered(desk, strangers, "present", under=quorum)
+    share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
+    attendance = Attendance(members, present, chair, absent_in_writing, standing_body_present)
+    return desk.decide(
+        Meeting,
+        MEETING.format(season=season, meeting=meeting),
+        lambda m: m.hold(
+            kind,
+            cluster=cluster,
+            held_on=day,
+            attendance=attendance,
+            quorum_of=share,
+            ended_on=ended_on,
+            minutes=minutes,
+        ),
+        relies_on=relies_on,
+    )
+
+
+def whose(desk: Desk, kind: MeetingKind) -> None:
+    """Raise NotAllowed if the author may not act on this kind of meeting.
+
+    Sessions of the council belong to the standing body, all others to the Head, if there is one.
+    """
+    of_council = kind is MeetingKind.COUNCIL or not desk.scope.rules.scoring.review
+    if of_council != (desk.mandate.by.role is Role.STANDING_BODY):
+        whose = Role.STANDING_BODY if of_council else Role.HEAD
+        raise NotAllowed(f"{kind.viet} do {whose.viet} báo cáo, ghi nhận", under=kind.clause)

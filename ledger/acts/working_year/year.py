@@ -1,0 +1,230 @@
+"""Acts in a cluster's working year (năm hoạt động): what it adopts, registers, introduces."""
+
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import meeting_named, of_cluster
+from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.offering import AT_ANY_MEETING, Offering
+from ledger.acts.rights import DELEGATED, HEAD, MEMBER
+from ledger.acts.working_year.meetings import MANY
+from ledger.aggregates.year import ClusterSession, ClusterYear, PaperDraft
+from ledger.aggregates.year.terms import (
+    AdoptedOn,
+    KindOfModel,
+    KindOfPaper,
+    ModelAt,
+    OpinionAbout,
+    Recipients,
+    RegisteredOn,
+    ReplacedPaperAt,
+    SelfScoreDue,
+    Signers,
+    Title,
+)
+from ledger.journal.journal import Receipt
+from ledger.kernel.refusals import Refused
+from ledger.kernel.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode, UnitCode
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet_day
+
+YEAR = ClusterYear.stream_template
+OF_YEAR = "seasons/{season}/clusters/{cluster}/year"
+Units = Annotated[tuple[UnitCode, ...], MANY]
+SomeUnits = Annotated[tuple[UnitCode, ...], Field(min_length=1, max_length=1_000)]
+
+
+@act(
+    "year.adopt-document",
+    OF_YEAR + "/documents",
+    says="Thông qua quy chế, chương trình, kế hoạch; ký giao ước thi đua",
+    records="year.document-adopted",
+    about="year.programme",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+    offer=Offering(meetings=AT_ANY_MEETING, creates=("year.document-adopted.v1",)),
+)
+def adopt(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    kind: KindOfPaper,
+    document: Paper = None,
+    adopted_on: AdoptedOn | None = None,
+    meeting: MeetingCode | None = None,
+    signers: Annotated[Signers, MANY] = (),
+    replaces: Annotated[
+        ReplacedPaperAt | None,
+        NeededWhen("khi cụm, khối đã có quy chế: ghi sự kiện được thay"),
+    ] = None,
+    self_score_due: SelfScoreDue | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Record a document that the cluster adopted, or the pledge that its units signed.
+
+    The day is that of the meeting if one is named, else the act's. Members are those of that day.
+    """
+    held = meeting_named(desk, season, meeting)
+    session = None
+    if held and held.held_on:
+        session = ClusterSession(held.stream, held.held_on, held.ended_on, held.quorate)
+    day = adopted_on or (session.held_on if session else desk.mandate.on)
+    of = desk.scope.cluster_state
+    members = of.roster(day) if of else ()
+    if of is None or not members:
+        raise Refused(
+            f"ngày {viet_day(day)} cụm, khối {cluster} không có thành viên nào",
+            under=clause_about("cluster.members"),
+            field="adopted_on",
+        )
+    draft = PaperDraft(document, day, signers, replaces, self_score_due, content)
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.adopt(kind, draft, members=members, session=session),
+        relies_on={of.stream: of.version, **({held.stream: held.version} if held else {})},
+    )
+
+
+@act(
+    "year.register-model",
+    OF_YEAR + "/models",
+    says="Đăng ký mô hình, chuyên đề thi đua",
+    records="year.model-registered",
+    about="model.register",
+    may=(MEMBER,),
+    stream=YEAR,
+    offer=Offering(creates=("year.model-registered.v1",)),
+)
+def register(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    kind: KindOfModel,
+    title: Title,
+    sent_to: Recipients = (
+        "COUNCIL",
+        "HEAD",
+    ),
+    registered_on: RegisteredOn | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Register, as a member, a model or topic with the council and the Head."""
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.register(
+            desk.mandate.by.body,
+            kind,
+            title,
+            registered_on=registered_on or desk.mandate.on,
+            sent_to=sent_to,
+            document=document,
+            content=content,
+        ),
+    )
+
+
+@act(
+    "year.introduce-model",
+    OF_YEAR + "/introductions",
+    says="Giới thiệu mô hình, điển hình tiên tiến, cách làm mới",
+    records="year.model-introduced",
+    about="model.introduce",
+    may=(MEMBER, HEAD, DELEGATED),
+    stream=YEAR,
+    offer=Offering(meetings=AT_ANY_MEETING),
+)
+def introduce(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    title: Annotated[Title | None, NeededWhen("khi không dẫn mô hình đã đăng ký")] = None,
+    unit: UnitCode | None = None,
+    model: ModelAt | None = None,
+    meeting: MeetingCode | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Introduce a model of the unit itself or of another member."""
+    of_cluster(desk, [unit] if unit else [], "unit")
+    held = meeting_named(desk, season, meeting)
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.introduce(
+            title,
+            by_unit=acting(desk),
+            unit=unit,
+            model=model,
+            meeting=held.stream if held else None,
+            document=document,
+            content=content,
+        ),
+        relies_on={held.stream: held.version} if held else {},
+    )
+
+
+@act(
+    "year.spread-model",
+    OF_YEAR + "/spreads",
+    says="Nhân rộng mô hình, điển hình tiên tiến",
+    records="year.model-spread",
+    about="model.spread",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+)
+def spread(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    model: ModelAt,
+    units: SomeUnits,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Record that members adopted a model that was registered or introduced."""
+    of_cluster(desk, units, "units")
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.spread(model, units, document=document, content=content),
+    )
+
+
+@act(
+    "year.give-opinion",
+    OF_YEAR + "/opinions",
+    says="Góp ý xây dựng quy chế, chương trình, tiêu chí",
+    records="year.opinion-given",
+    about="year.opinion",
+    may=(MEMBER,),
+    stream=YEAR,
+)
+def give_opinion(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    about: OpinionAbout,
+    content: Annotated[Content | None, NeededWhen("khi không dẫn văn bản góp ý")] = None,
+    document: Annotated[Document | None, NeededWhen("khi không ghi nội dung góp ý")] = None,
+) -> Receipt:
+    """Comment, as a member, on a draft of the cluster's rules, programme or criteria."""
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.give_opinion(desk.mandate.by.body, about, content=content, document=document),
+    )
+
+
+def acting(desk: Desk) -> str:
+    """Return the unit for which the author acts; by delegation, a Deputy acts for the Head."""
+    return desk.mandate.on_behalf_of or desk.mandate.by.body

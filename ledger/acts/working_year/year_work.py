@@ -1,0 +1,383 @@
+"""Further acts in a cluster's working year: reports, appraisals, activities, reminders."""
+
+from collections.abc import Sequence
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.lookups import held_meeting, of_cluster, registered, roster
+from ledger.acts.needed import Paper
+from ledger.acts.offering import AGREEING, AT_PREPARATORY, HEADS, Offering
+from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
+from ledger.acts.working_year.meetings import MANY
+from ledger.acts.working_year.year import OF_YEAR, YEAR, SomeUnits, Units, acting
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.scorecard import Scorecard, ScoresAgreed
+from ledger.aggregates.year import FOLLOWING, URGING, ClusterYear, DutyId
+from ledger.aggregates.year.terms import (
+    ActivityOn,
+    AppraisingBodies,
+    Direction,
+    ReportPeriod,
+    StayedAway,
+    Title,
+    TookPart,
+)
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event, standing
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import Faults
+from ledger.kernel.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode, SentOn
+from ledger.kernel.values import DocumentRef, PastDay, Value
+from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.working_year.dossier import Upto, dossier
+from ledger.questions.working_year.duties import duties as duties_of
+from ledger.questions.working_year.duties import must_be_named
+
+
+@act(
+    "year.report",
+    OF_YEAR + "/reports",
+    says="Báo cáo định kỳ kết quả thi đua của cụm, khối",
+    records="year.report-submitted",
+    about="year.report",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+)
+def report(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    period: ReportPeriod,
+    sent_on: SentOn | None = None,
+    document: Paper = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Send the cluster's report of six months or a year to the council, by its standing body."""
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.report(
+            period,
+            unit=acting(desk),
+            of_cluster=True,
+            sent_on=sent_on or desk.mandate.on,
+            through=_channel(desk),
+            document=document,
+            content=content,
+        ),
+    )
+
+
+@act(
+    "year.report-unit",
+    OF_YEAR + "/unit-reports",
+    says="Báo cáo định kỳ của đơn vị thành viên",
+    records="year.report-submitted",
+    about="year.opinion",
+    may=(MEMBER,),
+    stream=YEAR,
+)
+def report_unit(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    period: ReportPeriod,
+    sent_on: SentOn | None = None,
+    document: Paper = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Send, as a member, the unit's own report of six months or a year to the Head."""
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.report(
+            period,
+            unit=desk.mandate.by.body,
+            of_cluster=False,
+            sent_on=sent_on or desk.mandate.on,
+            document=document,
+            content=content,
+        ),
+    )
+
+
+@act(
+    "year.appraise",
+    OF_YEAR + "/appraisals",
+    says="Thẩm định thành tích các thành viên",
+    records="year.achievements-appraised",
+    about="award.nominate",
+    may=(HEAD, DELEGATED, STANDING_BODY),
+    stream=YEAR,
+)
+def appraise(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    units: SomeUnits,
+    bodies: Annotated[AppraisingBodies, MANY] = (),
+    document: Paper = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Record that the Head, the council and other bodies appraised members' achievements."""
+    of_cluster(desk, units, "units")
+    registered(desk, bodies, "bodies")
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.appraise(
+            units,
+            council=desk.scope.council or "",
+            bodies=bodies,
+            document=document,
+            content=content,
+        ),
+    )
+
+
+@act(
+    "year.report-agreed-scores",
+    OF_YEAR + "/agreed-score-reports",
+    says="Báo cáo Thường trực Hội đồng kết quả chấm điểm đã thống nhất",
+    records="year.agreed-scores-reported",
+    about="meeting.concurrence",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+    offer=Offering(
+        needs=(HEADS, AGREEING),
+        asked=lambda rules: rules.asks_for("score.report"),
+        meetings=AT_PREPARATORY,
+    ),
+)
+def report_agreed(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    meeting: MeetingCode,
+    sent_on: SentOn | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Report the scores agreed at a preparatory meeting before the year-end conference."""
+    at = Meeting.stream_id(season, meeting)
+    held = held_meeting(desk, at, MeetingKind.PREPARATORY, own=sent_on, field="sent_on")
+    units = _agreed_at(desk, season, held.stream)
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.report_agreed(
+            held.stream,
+            units,
+            sent_on=sent_on or desk.mandate.on,
+            through=_channel(desk),
+            document=document,
+        ),
+        relies_on={held.stream: held.version},
+    )
+
+
+@act(
+    "year.hold-activity",
+    OF_YEAR + "/activities",
+    says="Ghi nhận hoạt động khác của cụm, khối",
+    records="year.activity-held",
+    about="meeting.thematic",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+)
+def hold_activity(  # noqa: PLR0913 — each is a field of the body
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    title: Title,
+    took_part: Annotated[TookPart, MANY] = (),
+    stayed_away: Annotated[StayedAway, MANY] = (),
+    held_on: ActivityOn | None = None,
+    direction: Direction | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Record an activity other than a conference, and which members took part in it."""
+    of_cluster(desk, took_part, "took_part")
+    of_cluster(desk, stayed_away, "stayed_away")
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        lambda y: y.hold_activity(
+            title,
+            held_on=held_on or desk.mandate.on,
+            took_part=took_part,
+            stayed_away=stayed_away,
+            direction=direction,
+            document=document,
+            content=content,
+        ),
+    )
+
+
+@act(
+    "year.urge",
+    OF_YEAR + "/urgings",
+    says="Bộ phận giúp việc đôn đốc đơn vị thành viên",
+    records="year.reminder-sent",
+    about="year.follow-up",
+    may=(HEAD, DELEGATED),
+    stream=YEAR,
+    offer=Offering(needs=(HEADS,)),
+)
+def urge(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    duty: DutyId,
+    units: SomeUnits,
+    sent_on: SentOn | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Remind members of a duty, as the Head's helper section."""
+    of_cluster(desk, units, "units")
+    owed = OwedDuty(duty=duty, units=units)
+    return _remind(desk, season, cluster, [owed], sent_on, document, content)
+
+
+@act(
+    "year.remind",
+    OF_YEAR + "/reminders",
+    says="Thường trực Hội đồng đôn đốc cụm, khối hoặc đơn vị",
+    records="year.reminder-sent",
+    about="year.remind",
+    may=(STANDING_BODY,),
+    stream=YEAR,
+)
+def remind(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    duty: DutyId,
+    units: Units = (),
+    sent_on: SentOn | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Remind units of a duty, or the whole cluster through its Head, as the standing body."""
+    of_cluster(desk, units, "units")
+    owed = OwedDuty(duty=duty, units=units)
+    return _remind(desk, season, cluster, [owed], sent_on, document, content)
+
+
+class OwedDuty(Value):
+    """A duty of the cluster's calendar, and the units that owe it."""
+
+    duty: DutyId
+    units: Units = ()
+
+
+@act(
+    "year.remind-all",
+    OF_YEAR + "/reminder-letters",
+    says="Đôn đốc nhiều việc của cụm, khối bằng một thư",
+    about="year.remind",
+    may=(STANDING_BODY,),
+    stream=YEAR,
+)
+def remind_all(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    duties: Annotated[
+        tuple[OwedDuty, ...],
+        Called("Việc được nhắc", "Từng việc, và đơn vị chưa làm; bỏ trống đơn vị là cả cụm, khối."),
+        Field(min_length=1, max_length=1_000),
+    ],
+    sent_on: SentOn | None = None,
+    document: Document | None = None,
+    content: Content | None = None,
+) -> Receipt:
+    """Remind a cluster of several duties by one letter, as the standing body."""
+    desk.faults.once((owed.duty for owed in duties), field="duties")
+    units = [(n, unit) for n, owed in enumerate(duties) for unit in owed.units]
+    of_cluster(desk, [unit for _, unit in units], "duties", [n for n, _ in units])
+    return _remind(desk, season, cluster, duties, sent_on, document, content, within="duties")
+
+
+def _remind(
+    desk: Desk,
+    season: str,
+    cluster: str,
+    owed: Sequence[OwedDuty],
+    sent_on: PastDay | None,
+    document: DocumentRef | None,
+    content: str | None,
+    *,
+    within: str = "",
+) -> Receipt:
+    """Remind units, or the cluster through its Head, of duties that its calendar has.
+
+    `within` is the field that lists the duties; empty if the act is about one.
+    """
+    of, on = desk.scope.cluster_state, desk.mandate.on
+    by_helper = desk.mandate.by.role is not Role.STANDING_BODY
+    now, _ = desk.ledger.cut(None)
+    read = Upto(desk.ledger.journal, now)
+    asked = duties_of(dossier(read, season, cluster, on, regulations=desk.ledger.regulations))
+    places = [(within, n) if within else () for n in range(len(owed))]
+    for one, place in zip(owed, places, strict=True):
+        with desk.faults.at(*place):
+            must_be_named(one.duty, asked, under=FOLLOWING if by_helper else URGING)
+    head = of.holder("HEAD", on, season) if of else None
+
+    def decision(year: ClusterYear) -> Sequence[Event]:
+        faults, found = Faults(), []
+        for one, place in zip(owed, places, strict=True):
+            with faults.at(*place):
+                found.append(
+                    year.remind(
+                        one.duty,
+                        one.units or ((head,) if head else ()),
+                        by_helper=by_helper,
+                        whole_cluster=not one.units,
+                        sent_on=sent_on or on,
+                        document=document,
+                        content=content,
+                    )
+                )
+        faults.refuse()
+        return found
+
+    to_all = any(not one.units for one in owed)
+    return desk.decide(
+        ClusterYear,
+        YEAR.format(season=season, cluster=cluster),
+        decision,
+        relies_on={of.stream: of.version} if of and to_all else {},
+    )
+
+
+def _channel(desk: Desk) -> str | None:
+    """Return the standing body through which the council receives reports (R-30)."""
+    return standing_bodies(desk.ledger, desk.mandate.on).get(desk.scope.council or "")
+
+
+def _agreed_at(desk: Desk, season: str, meeting: str) -> tuple[str, ...]:
+    """Return the units whose scores were agreed at a meeting."""
+    cards = {Scorecard.stream_id(season, unit): unit for unit in roster(desk)}
+    histories = desk.ledger.journal.histories(list(cards))
+    return tuple(
+        unit
+        for stream, unit in cards.items()
+        if any(
+            isinstance(r.facts, ScoresAgreed) and r.facts.meeting == meeting
+            for r in standing(histories[stream])
+        )
+    )

@@ -1,0 +1,1 @@
+"""What an inspector checks with: signals, evidence bundles, and the verification of a ledger."""

@@ -1,0 +1,235 @@
+"""Create a bundle from the ledger, for the event that recorded its making.
+
+The bundle contains the streams up to the ends that this event recorded, and the first published
+checkpoint that covers all of them. So the same bundle can be created again at any time, byte for
+byte, until a part of it is lawfully erased.
+"""
+
+import json
+from bisect import bisect_left
+from collections.abc import Sequence
+from contextlib import suppress
+from importlib.resources import files
+from typing import Any
+
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
+from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
+from ledger.aggregates.issued_regulation import regulation_stream
+from ledger.aggregates.season import Season
+from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
+from ledger.audit.evidence.awards import rules_name
+from ledger.audit.evidence.selection import positions_referred_to
+from ledger.audit.evidence.stamps import STAMP
+from ledger.journal.journal import Cut
+from ledger.journal.signed_events import SealedEvent, erasures, heads, sealed, stream_keys
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.ledger import Ledger
+from ledger.log.view import LogView, TrustedCheckpoint
+from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.reading import NoteError, base64_of
+from ledger.proofs.merkle.tiles import WIDTH, unpack_entries
+from ledger.questions.inspecting.proof import published_log
+from ledger.questions.scoring.scorecard import ScorecardView, scorecard
+from ledger.rulebook.eligibility import CaseVerdict
+from ledger.rulebook.regulation import SHIPPED
+
+_LAYERS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
+
+
+def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
+    """Return the last event of each stream; streams without events are left out.
+
+    Refused: the events have no entries yet, so nothing could be proven.
+    """
+    with ledger.reading() as connection:
+        found = heads(connection, streams)
+    stream_ends = []
+    for stream in sorted(found):
+        last = found[stream]
+        if last.leaf is None:
+            raise Refused(
+                "sổ cái chưa có mục nhật ký cho các sự kiện này nên chưa lập được gói chứng cứ; "
+                "mở bằng «thidua log begin»"
+            )
+        stream_ends.append(
+            StreamHead(stream=stream, version=last.version, leaf=base64_of(last.leaf))
+        )
+    return stream_ends
+
+
+def made_at(ledger: Ledger, position: int) -> AnyRecorded:
+    """Return the event that recorded a bundle. Unknown: the event there is another one."""
+    made = ledger.journal.at(position)
+    if not isinstance(made.facts, EvidenceBundleMade):
+        raise Unknown(f"sự kiện số {position} không phải là việc lập gói chứng cứ")
+    return made
+
+
+def council_of(ledger: Ledger, position: int) -> str | None:
+    """Return the council whose season a bundle is about. Raises Unknown like `made_at`."""
+    return ledger.state(Season, made_at(ledger, position).facts.season).council or None
+
+
+def bundle(ledger: Ledger, position: int) -> bytes:
+    """Return the bundle recorded at a position.
+
+    Unknown: there is none, or no published checkpoint covers it yet.
+    """
+    made = made_at(ledger, position)
+    facts: EvidenceBundleMade = made.facts
+    log = published_log(ledger)
+    whole = [head.stream for head in facts.streams]
+    with ledger.reading() as connection:
+        rows = sealed(connection, whole, position, [position])
+        rows = sealed(connection, whole, position, [position, *positions_referred_to(rows)])
+        orders = erasures(connection, _gone(rows))
+        rows = [*{row.position: row for row in (*rows, *orders.values())}.values()]
+        keys = stream_keys(connection, {row.stream for row in rows})
+    rows.sort(key=lambda row: row.position)
+    erased = {position: orders[position].position for position in sorted(orders)}
+    if facts.without_reasons:
+        rows = [row._replace(erasable=None, erasable_salt=None) for row in rows]
+    size = _covering(log, rows[-1].position)
+    return assembled(
+        Materials(
+            about=_about(facts),
+            made=position,
+            rows=[_row(row) for row in rows],
+            keys=keys,
+            whole=frozenset(whole),
+            size=size,
+            sizes=log.sizes(),
+            note_at=lambda at: _note(log, at),
+            read=log.tile,
+            entry_at=lambda position: _entry(log, position),
+            policy=log.policy_text() or b"",
+            result=result_of(ledger, _about(facts), position),
+            withheld=tuple(p for p in _gone(rows) if p not in erased and facts.without_reasons),
+            erased=erased,
+            extra=_rules(rows) | _stamp(log, size),
+        )
+    )
+
+
+def _about(facts: EvidenceBundleMade) -> dict[str, str]:
+    about = {"season": facts.season, "unit": facts.unit}
+    return about | {"dispute": facts.dispute} if facts.dispute else about
+
+
+def _row(of: SealedEvent) -> StoredRow:
+    if of.entry is None:
+        raise Refused(f"sự kiện số {of.position} chưa có mục nhật ký nên chưa chứng minh được")
+    return StoredRow(
+        of.position, of.stream, of.entry, of.state, of.salt, of.erasable, of.erasable_salt
+    )
+
+
+def _gone(rows: Sequence[SealedEvent]) -> tuple[int, ...]:
+    """Return the positions whose erasable part is missing."""
+    return tuple(
+        row.position
+        for row in rows
+        if row.erasable is None and "commitment" in json.loads(row.state)
+    )
+
+
+def _covering(log: LogView, position: int) -> int:
+    """Return the size of the first valid published checkpoint that covers a position."""
+    sizes = log.sizes()
+    for size in sizes[bisect_left(sizes, position) :]:
+        if _note(log, size) is not None:
+            return size
+    raise Unknown(f"chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây")
+
+
+def _note(log: LogView, size: int) -> Note | None:
+    """Return the checkpoint of a size; None if the current policy does not accept it."""
+    found: TrustedCheckpoint | None = None
+    with suppress(NoteError):
+        found = log.checkpoint(size)
+    return None if found is None else found.note
+
+
+def _entry(log: LogView, position: int) -> bytes | None:
+    """Return the published entry at a position; None if its bundle of entries is missing."""
+    n, within = divmod(position - 1, WIDTH)
+    entries = log.bundle(n, within + 1)
+    return None if entries is None else unpack_entries(entries)[within]
+
+
+def result_of(ledger: Ledger, about: dict[str, str], position: int) -> dict[str, Any]:
+    """Return score and verdicts as the ledger had them at a position. Unknown: no scorecard."""
+    card = scorecard(ledger, about["season"], about["unit"], as_of=position)
+    result = {"about": about, "score": score_result(card)}
+    result |= _eligibility(ledger, about["season"], about["unit"], Cut(position))
+    if "dispute" in about:
+        result |= _decision(ledger, Dispute.stream_id(about["season"], about["dispute"]), position)
+    return result
+
+
+def _eligibility(ledger: Ledger, season: str, unit: str, cut: Cut) -> dict[str, Any]:
+    """Return the verdicts that a unit's own facts give; empty before a regulation is adopted."""
+    histories = ledger.journal.histories(streams_about(ledger.journal, season, unit, cut), cut)
+    known = known_in_memory(histories, season, unit)
+    if known is None or (of := case(known)).since is None:
+        return {}
+    found = verdicts(of, ledger.regulations.by_id(of.regulation))
+    said = {requested: _verdict(verdict) for requested, verdict in found}
+    return {"eligibility": {"regulation": of.regulation, "verdicts": said}}
+
+
+def _decision(ledger: Ledger, stream: str, position: int) -> dict[str, Any]:
+    """Return the council's last decision on a disagreement; empty if there is none."""
+    history = standing(ledger.journal.histories([stream], Cut(position))[stream])
+    decided = [r for r in history if isinstance(r.facts, CouncilDecisionIssued)]
+    if not decided:
+        return {}
+    facts: CouncilDecisionIssued = decided[-1].facts
+    effects = [e.model_dump(mode="json", exclude_none=True) for e in facts.effects]
+    decision = {"effects": effects, "outcome": facts.outcome, "position": decided[-1].position}
+    return {"decision": decision}
+
+
+def _verdict(verdict: CaseVerdict) -> dict[str, str]:
+    words = {"headline": verdict.headline, "award": verdict.award, "merit": verdict.merit}
+    return {name: word for name, word in words.items() if word is not None}
+
+
+def score_result(card: ScorecardView) -> dict[str, Any]:
+    """Return a scorecard in the format of a bundle's result."""
+    layers: dict[str, Any] = {}
+    for layer, name in _LAYERS.items():
+        lines = {
+            line.criterion: str(points)
+            for line in card.lines
+            if not line.heading and (points := getattr(line, name)) is not None
+        }
+        total = getattr(card.totals, name)
+        if lines or total is not None:
+            layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
+    # In this format VERIFIED means that the council's layer is reached; kept verifiers compare it.
+    determined = card.stage == "AGREED" and "COUNCIL" in layers
+    return {"layers": layers, "stage": "VERIFIED" if determined else card.stage}
+
+
+def _stamp(log: LogView, size: int) -> dict[str, bytes]:
+    """Return the timestamp of the checkpoint, if an authority issued one."""
+    answer = log.timestamp(size)
+    return {} if answer is None else {STAMP: answer}
+
+
+def _rules(rows: Sequence[SealedEvent]) -> dict[str, bytes]:
+    """Return the regulations that the season adopted: as they were issued, or as shipped."""
+    facts = [(row.stream, json.loads(row.state)["facts"]) for row in rows]
+    named = {of.get("regulation") for _, of in facts}
+    shipped = files("ledger.rulebook")
+    texts = {
+        name: (shipped / f"{SHIPPED[name]}.toml").read_bytes() for name in SHIPPED.keys() & named
+    }
+    for name in filter(None, named):
+        for stream, of in facts:
+            if stream == regulation_stream(name) and "text" in of:
+                texts[name] = of["text"].encode()
+    return {rules_name(name): texts[name] for name in sorted(texts)}

@@ -1,0 +1,246 @@
+"""Recompute a score from the bundle's events, without code of the ledger.
+
+A score has four layers: the unit's own score, the review, the preparatory meeting, the council.
+Each layer starts with the figures of the one below it and changes some. The review starts with the
+unit's figures only on lines that the unit itself scores (B.II). A total is the exact sum of its
+lines within the limits of the card's scale, rescaled if some criteria do not apply (R-10).
+Events declared entered in error do not count. This does not share code with the ledger on purpose,
+so that two independent programs must agree.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from fractions import Fraction
+from math import floor
+from typing import Any
+
+from ledger.audit.evidence.events import Shown
+
+LAYERS = ("SELF", "REVIEW", "AGREED", "COUNCIL")
+
+_ERROR = "fact.entered-in-error.v1"
+_STAGES = {
+    "self-score-missing.v1": ("MISSING", None),
+    "returned.v1": ("RETURNED", 1),
+    "review-opened.v1": ("REVIEW", 2),
+    "review-completed.v1": ("REVIEWED", 2),
+    "scores-agreed.v1": ("AGREED", 3),
+    "verified.v1": ("VERIFIED", 4),
+    "closed.v1": ("CLOSED", None),
+}
+_REPRIMANDS = ("reprimand-applied.v1", "reprimand-reversed.v1")
+_LAYER_TOLD = ("criterion-adjusted.v1", "line-recomputed.v1")
+_MOVES = ("criterion-scored.v1", "criterion-adjusted.v1", *_REPRIMANDS)
+_TOTALS = {
+    "self-score-submitted.v1": "SELF",
+    "criterion-scored.v1": "REVIEW",
+    "review-completed.v1": "REVIEW",
+    "scores-agreed.v1": "AGREED",
+    "verified.v1": "COUNCIL",
+    "council-score-determined.v1": "COUNCIL",
+}
+_OPEN = ("SUBMITTED", "REVIEW", "REVIEWED")
+
+_POINTS = re.compile(r"-?[0-9]{1,6}\.[0-9]{2}")
+_NO_CARD = "chưa có điểm"
+_SHIPPED_SCALE = {"total": "1000.00"}
+"""The scale of a card whose self-score names none."""
+_ZERO = Decimal("0.00")
+_APART = ("bonus", "penalty")
+
+
+def points(given: str) -> Decimal:
+    """Return points as written in events. ValueError: another format, such as a huge exponent."""
+    if not _POINTS.fullmatch(given):
+        raise ValueError(f"không phải số điểm: {given[:20]!r}")
+    return Decimal(given)
+
+
+def counting(history: Sequence[Shown]) -> list[Shown]:
+    """Return the events of a stream that count; the last declaration about an error applies."""
+    gone: set[object] = set()
+    for event in reversed(history):
+        if event.topic == _ERROR and event.position not in gone:
+            gone.add(event.facts["position"])
+    return [event for event in history if event.topic != _ERROR and event.position not in gone]
+
+
+class ReplayedCard:
+    """The state of a scorecard after its events; `set_in` has what each layer itself set."""
+
+    def __init__(self) -> None:
+        self.stage = "EMPTY"
+        self.reached = 0
+        self.lines: dict[str, dict[str, Any]] = {}
+        self.own: dict[str, Decimal] = {}
+        self.set_in: dict[str, dict[str, Decimal]] = {}
+        self.computed: set[str] = set()
+        self.rescaling: dict[str, Any] | None = None
+        self.scale: dict[str, Any] = _SHIPPED_SCALE
+
+    def figures(self, layer: str) -> dict[str, Decimal]:
+        """Return the known points of each line in a layer."""
+        if layer == "SELF":
+            return dict(self.own)
+        known = {
+            code: own for code, own in self.own.items() if self.lines[code]["scored_by"] == "SELF"
+        }
+        for one in LAYERS[1 : LAYERS.index(layer) + 1]:
+            known.update(self.set_in.get(one, {}))
+        return known
+
+    def total(self, layer: str) -> Decimal | None:
+        """Return a layer's total; None while a line has no figure."""
+        known = self.figures(layer)
+        if not self.lines or not self.lines.keys() <= known.keys():
+            return None
+        return self._summed({code: known[code] for code in self.lines})
+
+    def has_zero(self, layer: str) -> bool:
+        """Tell whether a criterion other than bonus or deduction has 0 in a layer."""
+        known = self.figures(layer)
+        ordinary = (code for code, line in self.lines.items() if line.get("type") not in _APART)
+        return any(known.get(code) == 0 for code in ordinary)
+
+    def _summed(self, figures: dict[str, Decimal]) -> Decimal:
+        """Return a total: parts within their limits, rescaled, rounded down once, and cut once.
+
+        What a line has above its maximum exceeds its plan, and is bonus.
+        """
+        scale, surplus = self.scale, _ZERO
+        for code, line in self.lines.items():
+            if line.get("rule", {}).get("surplus_percent"):
+                over = max(figures[code] - points(line["max"]), _ZERO)
+                figures[code] -= over
+                surplus += over
+        for group in scale.get("caps", ()):
+            if below := [code for code in group["criteria"] if code in figures]:
+                together = sum((figures[code] for code in below), _ZERO)
+                figures |= dict.fromkeys(below, _ZERO) | {below[0]: _within(together, group["cap"])}
+        bonus, penalty = (
+            sum((p for code, p in figures.items() if self.lines[code].get("type") == kind), _ZERO)
+            for kind in _APART
+        )
+        base = sum(figures.values(), _ZERO) - bonus - penalty
+        added = bonus + _within(surplus, scale.get("surplus_highest"))
+        added = _within(added, scale.get("bonus_highest"))
+        total = base + added + _within(penalty, scale.get("penalty_highest"))
+        if self.rescaling is not None:
+            outside = {self.lines[code].get("type") for code in self.rescaling.get("outside", ())}
+            inside = base if "bonus" in outside else base + min(bonus, added)
+            ratio = Fraction(points(scale["total"])) / Fraction(points(self.rescaling["reach"]))
+            exact = Fraction(inside) * ratio + Fraction(total - inside)
+            total = Decimal(floor(exact * 100)).scaleb(-2)
+        return min(max(total, _ZERO), points(scale.get("highest", scale["total"])))
+
+    def take(self, event: Shown) -> None:
+        """Apply the next event."""
+        topic, facts = event.topic.removeprefix("scorecard."), event.facts
+        if topic == "self-score-submitted.v1":
+            self._submitted(facts)
+        elif topic == "line-recomputed.v1":
+            self._recomputed(facts)
+        elif topic == "council-score-determined.v1":
+            for line in facts["lines"]:
+                self._set("COUNCIL", line["criterion"], line["after"])
+            self.stage, self.reached = "VERIFIED", 4
+        elif topic in _MOVES:
+            self._set(str(layer_of(event, self)), facts["criterion"], facts["after"])
+            self._how(topic, facts)
+        elif topic in _STAGES:
+            self.stage, reached = _STAGES[topic]
+            self.reached = self.reached if reached is None else reached
+
+    def where(self, criterion: str) -> str:
+        """Return the layer in which a reprimand changes a line: the current one."""
+        return "AGREED" if criterion in self.set_in.get("AGREED", {}) else "REVIEW"
+
+    def _submitted(self, facts: dict[str, Any]) -> None:
+        self.stage, self.reached = "SUBMITTED", 1
+        self.lines = {line["criterion"]: line for line in facts["lines"]}
+        self.own = {code: points(line["points"]) for code, line in self.lines.items()}
+        self.set_in = {}
+        self.computed = {code for code, line in self.lines.items() if line.get("computed")}
+        self.rescaling = facts.get("rescaling")
+        self.scale = facts.get("scale", _SHIPPED_SCALE)
+
+    def _set(self, layer: str, criterion: str, given: str) -> None:
+        self.set_in.setdefault(layer, {})[criterion] = points(given)
+
+    def _how(self, topic: str, facts: dict[str, Any]) -> None:
+        """Record whether a line's points were computed or entered by a person."""
+        if topic in _REPRIMANDS:
+            by_hand = topic == _REPRIMANDS[0] or facts["after"] != facts["before"]
+        elif facts.get("computed") and facts.get("measured") is not None:
+            self.computed.add(facts["criterion"])
+            return
+        else:
+            by_hand = True
+        if by_hand:
+            self.computed.discard(facts["criterion"])
+
+    def _recomputed(self, facts: dict[str, Any]) -> None:
+        """Change a line scored against the leader while the card is open, unless set by hand."""
+        criterion = facts["criterion"]
+        if criterion not in self.computed or self.stage not in _OPEN:
+            return
+        if self.stage == "SUBMITTED":
+            self.own[criterion] = points(facts["after"])
+        else:
+            self._set("REVIEW", criterion, facts["after"])
+
+    def as_result(self) -> dict[str, Any]:
+        """Return the scorecard in the format of a bundle's result, with all layers reached."""
+        layers = {}
+        for layer in LAYERS[: self.reached] if self.lines else ():
+            known, total = self.figures(layer), self.total(layer)
+            lines = {code: str(known[code]) for code in self.lines if code in known}
+            layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
+        return {"layers": layers, "stage": self.stage}
+
+
+def _within(summed: Decimal, limit: str | None) -> Decimal:
+    """Return a sum of points or of deductions, no further from zero than a limit."""
+    return (
+        summed if limit is None or abs(summed) <= points(limit) else points(limit).copy_sign(summed)
+    )
+
+
+def card_of(history: Sequence[Shown]) -> ReplayedCard:
+    """Return the state of a scorecard after its stream's events."""
+    card = ReplayedCard()
+    for event in counting(history):
+        card.take(event)
+    return card
+
+
+def figures_recorded(history: Sequence[Shown]) -> Iterator[tuple[int, str]]:
+    """Yield, by position, each recorded total that does not follow from its stream.
+
+    Each event is judged by the events recorded before it. Later declarations of errors count only
+    for the events after them.
+    """
+    card = ReplayedCard()
+    for n, event in enumerate(history, start=1):
+        layer = layer_of(event, card)
+        if event.topic == _ERROR:
+            card = card_of(history[:n])
+        else:
+            card.take(event)
+        recorded = event.facts.get("total")
+        if layer is None or recorded is None:
+            continue
+        again = card.total(layer)
+        if again is None or points(recorded) != again:
+            yield event.position, f"tổng ghi là {recorded}, tính lại là {again or _NO_CARD}"
+
+
+def layer_of(event: Shown, card: ReplayedCard) -> str | None:
+    """Return the layer in which an event changed the card, or whose total it recorded."""
+    topic = event.topic.removeprefix("scorecard.")
+    if topic in _REPRIMANDS:
+        return card.where(event.facts["criterion"])
+    if topic in _LAYER_TOLD:
+        return str(event.facts.get("layer", "REVIEW"))
+    return _TOTALS.get(topic)

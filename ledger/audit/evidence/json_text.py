@@ -1,0 +1,73 @@
+"""Parse canonical JSON strictly, so that each content has only one valid form.
+
+Keys are sorted and unique, there are no spaces, the text is UTF-8, numbers are whole and points are
+strings: the format in which the journal stores its events.
+"""
+
+import json
+from typing import Any, NoReturn
+
+from ledger.proofs.merkle.reading import MalformedText
+
+JSON_BYTES = 16_000_000
+"""The longest JSON text that is accepted, in bytes."""
+
+_DIGITS = 19
+
+
+def canonical_json(value: object) -> bytes:
+    r"""Return canonical JSON of JSON-ready values.
+
+    >>> canonical_json({"b": "đ", "a": [1]})
+    b'{"a":[1],"b":"\xc4\x91"}'
+    """
+    return json.dumps(
+        value, sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False
+    ).encode()
+
+
+def json_object(data: bytes, place: str) -> dict[str, Any]:
+    """Return the object in canonical JSON. MalformedText: it is anything else."""
+    if len(data) > JSON_BYTES:
+        raise MalformedText(place, f"dài quá {JSON_BYTES} byte")
+    try:
+        value = json.loads(
+            data.decode("utf-8"),
+            parse_int=_whole,
+            parse_float=_refused,
+            parse_constant=_refused,
+            object_pairs_hook=_once_each,
+        )
+        again = canonical_json(value)
+    except UnicodeDecodeError as error:
+        raise MalformedText(f"{place}, byte {error.start}", "không phải UTF-8") from None
+    except json.JSONDecodeError as error:
+        raise MalformedText(f"{place}, ký tự {error.pos}", "không phải JSON") from None
+    except RecursionError:
+        raise MalformedText(place, "JSON lồng nhau quá sâu") from None
+    except ValueError as error:
+        raise MalformedText(place, f"JSON không dùng được: {error}") from None
+    if again != data:
+        raise MalformedText(place, "JSON không ở dạng chuẩn")
+    if not isinstance(value, dict):
+        raise MalformedText(place, "không phải một đối tượng JSON")
+    return value
+
+
+def _whole(digits: str) -> int:
+    if len(digits) > _DIGITS:
+        raise ValueError("số quá lớn")
+    return int(digits)
+
+
+def _refused(written: str) -> NoReturn:
+    raise ValueError(f"số {written[:20]} không được dùng")
+
+
+def _once_each(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for key, value in pairs:
+        if key in found:
+            raise ValueError(f"khóa {key[:40]!r} có hai lần")
+        found[key] = value
+    return found

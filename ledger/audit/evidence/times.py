@@ -1,0 +1,164 @@
+"""Check when events were recorded, using the witnesses' clocks.
+
+An event was recorded before the tree that contains it was cosigned. The tree before it limits how
+early it can have been recorded, in two ways:
+
+- The journal's times never decrease, so it is not older than the last entry of that tree.
+- The log counts the events only after it has published the checkpoint before. Events that it did
+  not find then were recorded after that checkpoint was cosigned.
+
+An event may still be older than the cosignature of the tree before it, because people continue
+recording while the log signs and asks its witnesses. If entries were made later than their events
+(in ledgers older than entries), they prove the time only from then on, and a remark says so.
+"""
+
+from bisect import bisect_left
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from datetime import UTC, datetime, timedelta
+from typing import NamedTuple
+
+from ledger.audit.evidence.checkpoint_checks import Bound
+from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.findings import TAMPERED, BundleFindings
+
+SKEW = 5
+"""The largest expected difference between synchronised clocks, in seconds."""
+WRONG = 300
+"""How wrong an unsynchronised clock may be, in seconds, before it is reported."""
+
+BEGUN = "log.entries-begun.v1"
+_SECOND = 1_000_000
+
+
+class RecordingWindow(NamedTuple):
+    """When the events between two sizes of the log were recorded.
+
+    In microseconds of POSIX time. None: the log had no such size yet, or the time is unknown.
+    """
+
+    after: int
+    upto: int | None
+    earliest: int | None
+    latest: int | None
+
+
+def windows(
+    bounds: Iterable[Bound], recorded: Callable[[int], int | None], slow: int
+) -> Iterator[RecordingWindow]:
+    """Yield, in order, when all events were recorded according to the cosigned sizes.
+
+    `recorded` returns when the event at a position was recorded, in microseconds; None: unknown.
+    `slow` is how far the witnesses' clocks may be behind, in seconds.
+    """
+    cosigned: dict[int, int] = {}
+    for size, at in bounds:
+        cosigned[size] = min(at, cosigned.get(size, at))
+    known = sorted(cosigned.items())
+    for n in range(len(known) + 1):
+        after, earliest = 0, list[int]()
+        if n:
+            after, at = known[n - 1]
+            if (last := recorded(after)) is not None:
+                earliest.append(min(last, at * _SECOND))
+        if n > 1:
+            earliest.append((known[n - 2][1] - WRONG) * _SECOND)
+        upto, latest = None, None
+        if n < len(known):
+            upto, at = known[n]
+            latest = (at + slow) * _SECOND
+        yield RecordingWindow(after, upto, max(earliest, default=None), latest)
+
+
+def check_times(
+    events: list[Shown],
+    bounds: tuple[Bound, ...],
+    ends: Mapping[int, datetime],
+    findings: BundleFindings,
+) -> None:
+    """Report events whose time contradicts the checkpoints around them, or decreases.
+
+    `ends` are the times of the last entries of earlier trees, by position.
+    """
+    begun = _begun(events, findings)
+    times = {event.position: microseconds(event.entry.at) for event in events}
+    times |= {position: microseconds(at) for position, at in ends.items()}
+    slow = _slow(bounds, times)
+    around = list(windows(bounds, times.get, slow))
+    sizes = [window.upto for window in around if window.upto is not None]
+    latest = None
+    widths: list[int] = []
+    open_ended = 0
+    for event in events:
+        at = times[event.position]
+        where = f"sự kiện {event.position}"
+        if latest is not None and at < latest:
+            says = f"ghi sớm hơn {_seconds(latest - at)} giây so với một sự kiện đứng trước"
+            findings.add(TAMPERED, where, says)
+        latest = at if latest is None else max(at, latest)
+        if event.position <= begun:
+            continue
+        window = around[bisect_left(sizes, event.position)]
+        if window.latest is not None and at > window.latest:
+            cosigned = moment(window.latest // _SECOND - slow)
+            findings.add(TAMPERED, where, f"mang giờ muộn hơn lúc đã được đồng ký ({cosigned})")
+        if window.earliest is not None and at < window.earliest:
+            before = moment(window.earliest // _SECOND)
+            findings.add(TAMPERED, where, f"mang giờ sớm hơn lúc chưa có nó ({before})")
+        if window.earliest is None or window.latest is None:
+            open_ended += 1
+        else:
+            widths.append(window.latest - slow * _SECOND - window.earliest)
+    if widths:
+        says = f"{len(widths)} sự kiện có giờ ghi được chặn cả hai phía, rộng nhất"
+        findings.remark("thời gian", f"{says} {_seconds(max(widths))} giây")
+    if open_ended:
+        says = f"{open_ended} sự kiện không có đủ mốc giờ của nhân chứng ở cả hai phía"
+        findings.remark("thời gian", says)
+
+
+def _slow(bounds: Iterable[Bound], times: Mapping[int, int]) -> int:
+    """Return how far the witnesses' clocks may be behind, in seconds.
+
+    If a clock is slow, every tree seems to be cosigned before its last entry was recorded. A single
+    case may be a forgery; if it happens twice, the clock is slow.
+    """
+    seen = sum(times.get(size, 0) > (at + 1) * _SECOND for size, at in set(bounds))
+    return WRONG if seen > 1 else SKEW
+
+
+def microseconds(at: datetime) -> int:
+    """Return an instant in microseconds of POSIX time."""
+    return (at - _EPOCH) // _MICROSECOND
+
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_MICROSECOND = timedelta(microseconds=1)
+
+
+def _seconds(microseconds_: int) -> int:
+    """Return whole seconds, rounded up."""
+    return max(-(-microseconds_ // _SECOND), 0)
+
+
+def _begun(events: list[Shown], findings: BundleFindings) -> int:
+    """Return the last position whose entry was made later than its event; 0 if there is none."""
+    last = 0
+    for event in events:
+        first, end = event.facts.get("first"), event.facts.get("last")
+        if event.topic != BEGUN or not isinstance(first, int) or not isinstance(end, int):
+            continue
+        if first <= end < event.position:
+            since = moment(int(event.entry.at.timestamp()))
+            findings.remark(
+                "thời gian", f"sự kiện {first} tới {end} được chứng thực từ {since}, không sớm hơn"
+            )
+            last = max(last, end)
+    return last
+
+
+def moment(at: int) -> str:
+    """Return a time in POSIX seconds as text for people, in UTC."""
+    try:
+        return f"{datetime.fromtimestamp(at, UTC):%H:%M:%S %d/%m/%Y} UTC"
+    except (OverflowError, OSError, ValueError):
+        return f"giây thứ {at}"

@@ -1,0 +1,211 @@
+"""The verifier of evidence bundles: all checks in order, and the command line.
+
+    python verify.py GÓI.zip --policy CHÍNH_SÁCH [--pin ĐIỂM_KIỂM] [--max-age NGÀY] [--json]
+
+It checks the manifest, the checkpoint, the reader's own checkpoint, each event, the streams, the
+times, the timestamp, and the recomputed score. It checks everything that can be read, and trusts
+nothing in the bundle.
+"""
+
+import argparse
+import sys
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from hashlib import sha256
+from pathlib import Path
+from typing import NamedTuple
+
+from ledger.audit.evidence.app_keys import check_keys, with_announced
+from ledger.audit.evidence.checkpoint_checks import (
+    CHECKPOINT,
+    Tree,
+    bounds,
+    check_age,
+    check_pin,
+    tree_of,
+    trust_of,
+)
+from ledger.audit.evidence.claims import check_erased, check_made
+from ledger.audit.evidence.ends import check_ends
+from ledger.audit.evidence.events import EventChecks, Shown, check_streams
+from ledger.audit.evidence.findings import SOUND, TAMPERED, UNDECIDED, BundleFindings
+from ledger.audit.evidence.manifest import MANIFEST, Manifest
+from ledger.audit.evidence.result import check_result
+from ledger.audit.evidence.stamps import check_stamp
+from ledger.audit.evidence.times import check_times, moment
+from ledger.audit.evidence.zip import BUNDLE_BYTES, unpacked
+from ledger.kernel.system_errors import why
+from ledger.proofs.merkle.policy import printable
+from ledger.proofs.merkle.reading import TEXT_BYTES, MalformedText
+from ledger.proofs.signing.entry import ledger_of
+from ledger.proofs.signing.signatures import verify
+
+LIMITS = (
+    "gói chứng minh các sự kiện đã trình là thật, đúng thứ tự, không bị sửa; không chứng minh rằng "
+    "ngoài các chuỗi đã trình đủ thì không còn sự kiện nào khác, cũng không chứng minh điều người "
+    "ghi đã ghi là đúng sự thật"
+)
+"""What such a proof cannot show; printed with every verdict."""
+
+
+@dataclass(frozen=True)
+class VerifierInput:
+    """What the reader provides from outside the bundle: trusted keys and an earlier checkpoint.
+
+    `max_age` and `now` are in seconds, `now` in POSIX time; `tsa` are the certificates (PEM) of
+    time-stamping authorities.
+    """
+
+    policy: bytes
+    pin: bytes | None = None
+    consistency: bytes | None = None
+    max_age: int | None = None
+    now: int = 0
+    tsa: bytes | None = None
+
+
+def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
+    """Return all findings about a bundle. Never raises because of its content."""
+    findings = BundleFindings()
+    try:
+        trust = trust_of(asked.policy, verify)
+    except MalformedText as malformed:
+        findings.add(UNDECIDED, "chính sách", malformed)
+        return findings
+    for warning in trust.policy.warnings():
+        findings.remark("chính sách", warning)
+    try:
+        parts = unpacked(data)
+        manifest = Manifest.parse(parts.get(MANIFEST, b""))
+    except MalformedText as malformed:
+        findings.add(UNDECIDED, "gói", malformed)
+        return findings
+    _check_files(parts, manifest, findings)
+    tree = None
+    if CHECKPOINT in parts:
+        tree = tree_of(parts[CHECKPOINT], CHECKPOINT, trust, findings)
+    if tree is not None:
+        _check_named(tree, manifest, findings)
+        if asked.max_age is not None:
+            check_age(tree, asked.now, asked.max_age, findings)
+        if asked.pin is not None:
+            check_pin(asked.pin, asked.consistency, parts, tree, trust, findings)
+    known = with_announced(parts, ledger_of(manifest.origin), trust)
+    events = EventChecks(parts, manifest, known, tree, findings).shown()
+    check_keys(events, findings)
+    check_streams(events, manifest, findings)
+    check_made(events, manifest, findings)
+    check_erased(events, manifest, findings)
+    if tree is None:
+        check_times(events, (), {}, findings)
+    else:
+        ends = check_ends(parts, tree, known, findings)
+        check_times(events, bounds(parts, tree, trust, findings), ends, findings)
+        check_stamp(parts, tree, asked.tsa, findings)
+    check_result(parts, events, manifest, findings)
+    if tree is not None:
+        _sum_up(tree, events, findings)
+    return findings
+
+
+def _check_files(parts: dict[str, bytes], manifest: Manifest, findings: BundleFindings) -> None:
+    """Report parts that are missing, not listed, or different from the manifest."""
+    for name in sorted((parts.keys() | manifest.files.keys()) - {MANIFEST}):
+        if name not in parts:
+            findings.add(TAMPERED, name, "danh mục nêu mà gói không có")
+        elif name not in manifest.files:
+            findings.add(TAMPERED, name, "gói có mà danh mục không nêu")
+        elif sha256(parts[name]).hexdigest() != manifest.files[name]:
+            findings.add(TAMPERED, name, "khác với mã SHA-256 trong danh mục")
+    if CHECKPOINT not in parts:
+        findings.add(TAMPERED, CHECKPOINT, "gói không có điểm kiểm")
+
+
+def _check_named(tree: Tree, manifest: Manifest, findings: BundleFindings) -> None:
+    """Compare the log and size in the manifest with those of the checkpoint."""
+    checkpoint = tree.checkpoint
+    if (checkpoint.origin, checkpoint.size) != (manifest.origin, manifest.size):
+        findings.add(TAMPERED, MANIFEST, "nhật ký hoặc kích thước khác với điểm kiểm")
+
+
+def _sum_up(tree: Tree, events: Sequence[Shown], findings: BundleFindings) -> None:
+    """Add remarks on what was checked, who vouches for it, and what it does not prove."""
+    checkpoint = tree.checkpoint
+    findings.remark(
+        "gói",
+        f"{len(events)} sự kiện, dưới điểm kiểm {checkpoint.size} sự kiện của {checkpoint.origin}",
+    )
+    witnessed = tree.opened.witnessed if tree.opened is not None else {}
+    for name, at in witnessed.items():
+        findings.remark("nhân chứng", f"{printable(name)} đồng ký lúc {moment(at)}")
+    if tree.opened is not None and not witnessed:
+        findings.remark("nhân chứng", "chính sách không đòi hỏi nhân chứng nào: chỉ nhật ký tự ký")
+    findings.remark("giới hạn", LIMITS)
+
+
+def main(given: Sequence[str] | None = None) -> int:
+    """Verify the bundle named on the command line; return the exit status."""
+    sys.stdout.reconfigure(encoding="utf-8", errors="replace")  # type: ignore[union-attr]
+    asking = argparse.ArgumentParser(
+        prog="verify.py",
+        description="Kiểm chứng một gói chứng cứ của Sổ cái thi đua, không cần mạng.",
+        epilog="Mã thoát: 0 đúng; 1 đã bị sửa; 2 không kết luận được; 3 không đáng tin; "
+        "4 nhật ký rẽ nhánh hoặc lùi lại; 5 đúng, có phần đã xóa theo quyết định.",
+    )
+    asking.add_argument("bundle", metavar="GÓI.zip")
+    asking.add_argument("--policy", required=True, help="tệp chính sách, lấy từ ngoài gói")
+    asking.add_argument("--pin", help="điểm kiểm người kiểm chứng đã giữ từ trước")
+    asking.add_argument("--consistency", help="bằng chứng nhất quán giữa điểm kiểm đó và gói")
+    asking.add_argument("--max-age", type=_days, help="điểm kiểm cũ nhất được nhận, tính bằng ngày")
+    asking.add_argument("--tsa", help="chứng thư gốc (PEM) của nơi cấp dấu thời gian được tin cậy")
+    asking.add_argument("--json", action="store_true", help="in kết quả dạng JSON")
+    asked = asking.parse_args(given)
+    outside = Outside(asked.policy, asked.pin, asked.consistency, asked.tsa)
+    findings = verified(asked.bundle, outside, asked.max_age, int(time.time()))
+    sys.stdout.write(findings.as_json() if asked.json else findings.text())
+    return findings.code
+
+
+class Outside(NamedTuple):
+    """The files that the reader provides."""
+
+    policy: str
+    pin: str | None = None
+    consistency: str | None = None
+    tsa: str | None = None
+
+
+def verified(bundle: str, outside: Outside, max_age: int | None, now: int) -> BundleFindings:
+    """Return the findings about a bundle's file; an unreadable file is a finding too.
+
+    `max_age` is in days, `now` in seconds of POSIX time.
+    """
+    unread = BundleFindings()
+
+    def content(path: str | None, most: int) -> bytes | None:
+        if path is None:
+            return None
+        try:
+            with Path(path).open("rb") as file:
+                data = file.read(most + 1)
+        except (OSError, ValueError) as error:
+            says = why(error) if isinstance(error, OSError) else error
+            unread.add(UNDECIDED, path, f"không đọc được: {says}")
+            return None
+        if len(data) > most:
+            unread.add(UNDECIDED, path, f"lớn quá {most} byte")
+        return data
+
+    data = content(bundle, BUNDLE_BYTES)
+    trusted, kept, proof, roots = (content(path, TEXT_BYTES) for path in outside)
+    if unread.code != SOUND or data is None or trusted is None:
+        return unread
+    seconds = None if max_age is None else max_age * 86_400
+    return check_bundle(data, VerifierInput(trusted, kept, proof, seconds, now, roots))
+
+
+def _days(written: str) -> int:
+    if not written.isascii() or not written.isdigit() or len(written) > 6:  # noqa: PLR2004 - ages
+        raise argparse.ArgumentTypeError(f"không phải số ngày: {written!r}")
+    return int(written)

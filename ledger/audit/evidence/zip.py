@@ -1,0 +1,92 @@
+"""Write and read a bundle's zip file, so that the same parts always give the same bytes.
+
+Parts are ordered by name, stored without compression, with one fixed date, and without extra
+fields, comments or gaps. Any other file is refused. So nothing can be hidden in a bundle, no name
+leads outside of it, and it does not grow when unpacked. Every zip program can read it. (PKWARE
+APPNOTE 6.3.10, sections 4.3.7, 4.3.12 and 4.3.16.)
+"""
+
+import re
+import struct
+from collections.abc import Mapping
+from io import BytesIO
+from zipfile import ZipFile, ZipInfo
+
+from ledger.proofs.merkle.reading import MalformedText, shown
+
+BUNDLE_BYTES = 256_000_000
+"""The largest bundle that is accepted; one with a thousand events has about 5 MB."""
+
+PARTS = 60_000
+"""The most parts in a bundle; the format's 16 bits can count no more than 65,535."""
+
+_NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}(?:/[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}){0,3}")
+_LOCAL = struct.Struct("<4sHHHHHIIIHH")
+_FIRST_MOMENT = (1980, 1, 1, 0, 0, 0)  # the earliest that the format can write
+_UNIX = 3  # the system whose file attributes a part has
+_PLAIN_FILE = 0o100644 << 16
+
+
+def packed(parts: Mapping[str, bytes]) -> bytes:
+    """Return the zip file of parts by name. The same parts give the same bytes."""
+    if len(parts) > PARTS:
+        raise MalformedText("gói", f"quá {PARTS} tệp")
+    written = BytesIO()
+    with ZipFile(written, "w") as archive:
+        for name in sorted(parts):
+            _check_name(name, "gói")
+            part = ZipInfo(name, _FIRST_MOMENT)
+            part.create_system, part.external_attr = _UNIX, _PLAIN_FILE
+            archive.writestr(part, parts[name])
+            if written.tell() > BUNDLE_BYTES:
+                raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
+    return written.getvalue()
+
+
+def unpacked(data: bytes) -> dict[str, bytes]:
+    """Return the parts of a bundle. MalformedText: not exactly as `packed` would write it."""
+    if len(data) > BUNDLE_BYTES:
+        raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
+    parts: dict[str, bytes] = {}
+    at = 0
+    while data[at : at + 4] == b"PK\3\4":
+        name, body, after = _part(data, at)
+        if parts and name <= next(reversed(parts)):
+            raise MalformedText(f"byte {at}", f"tệp {name} trùng tên hoặc sai thứ tự")
+        if len(parts) == PARTS:
+            raise MalformedText(f"byte {at}", f"quá {PARTS} tệp")
+        parts[name], at = body, after
+    if not parts:
+        raise MalformedText("byte 0", "không phải tệp zip của một gói chứng cứ")
+    again = packed(parts)
+    if again != data:
+        first = next((i for i, (a, b) in enumerate(zip(again, data, strict=False)) if a != b), None)
+        place = min(len(again), len(data)) if first is None else first
+        raise MalformedText(
+            f"byte {place}", "tệp zip bị cắt, bị sửa, hoặc đã được nén lại: không ở dạng chuẩn"
+        )
+    return parts
+
+
+def _part(data: bytes, at: int) -> tuple[str, bytes, int]:
+    """Return name and content of the part that begins here, and where the next one begins."""
+    head = data[at : at + _LOCAL.size]
+    if len(head) != _LOCAL.size:
+        raise MalformedText(f"byte {at}", "tệp zip bị cắt")
+    _, _, flags, method, _, _, _, stored, size, length, extra = _LOCAL.unpack(head)
+    if flags or method or extra or stored != size:
+        raise MalformedText(f"byte {at}", "tệp nén, mã hóa hoặc có trường phụ: không được dùng")
+    begin = at + _LOCAL.size
+    written = data[begin : begin + length]
+    name = written.decode("ascii", "backslashreplace")
+    _check_name(name, f"byte {begin}")
+    body = data[begin + length : begin + length + size]
+    if len(body) != size:
+        raise MalformedText(f"byte {begin}", f"tệp {name} bị cắt")
+    return name, body, begin + length + size
+
+
+def _check_name(name: str, place: str) -> None:
+    """Refuse a name that leads outside the bundle or that programs interpret differently."""
+    if not _NAME.fullmatch(name):
+        raise MalformedText(place, f"tên tệp không được dùng: {shown(name)}")

@@ -1,0 +1,63 @@
+"""AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
+
+Nothing is judged here: the act that changes a granted award's grounds flags it with a new verdict.
+"""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.award.terms import CAUSES
+from ledger.audit.signals.grants import standing_grants
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
+from ledger.kernel.values import viet
+
+AWARD_MOVED = SignalKind(
+    "AWARD_MOVED",
+    "Căn cứ thay đổi sau khi đã khen thưởng",
+    "Cấp quyết định đã xem lại và giữ nguyên khen thưởng.",
+)
+
+
+def award_moved(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one signal for each such award; strong if the change takes or gives an award.
+
+    A change that was undone is none.
+    """
+    for grant in standing_grants(record):
+        at, then = grant.decided.position, grant.decided.facts.verdict
+        flags = [
+            r
+            for r in grant.history
+            if isinstance(r.facts, AwardReviewFlagged) and r.facts.decided == at
+        ]
+        last = flags[-1].facts if flags else None
+        unit = record.units.get(grant.unit)
+        changes = [change for change in unit.changes if change.position > at] if unit else []
+        gained = unit.total - then.points if unit and then.points is not None else NO_POINTS
+        if last and (last.after.headline, last.after.award) != (then.headline, then.award):
+            now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
+            since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
+        elif unit and gained and (changes or flags):
+            since = f"tổng điểm nay là {viet(unit.total)}"
+        else:
+            continue
+        stake = record.stakes(unit).of_points(unit, gained) if unit and gained else NO_STAKE
+        if last and last.contradicts and not grant.decided.facts.against_rules:
+            stake = stake._replace(level="AWARD", says=f"Không còn đủ điều kiện: {grant.award}")
+        total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
+        yield AWARD_MOVED.seen(
+            f"{grant.name} được tặng {grant.award}{total}; {since}.",
+            cluster=grant.cluster,
+            units=[grant.unit],
+            about=[grant.unit, grant.decided.facts.level],
+            positions=[
+                at,
+                *(change.position for change in changes),
+                *(position for r in flags for position in (r.facts.because_of, r.position)),
+            ],
+            strong=stake.is_award,
+            points=gained,
+            stake=stake,
+            figures=[*grant.figures(), *(unit.figures(changes) if unit else ())],
+        )

@@ -1,0 +1,43 @@
+"""BACKDATED: changes recorded after the notice of a result, but dated before it.
+
+The order of positions counts, never the delay until recording: a season that is entered afterwards
+is late throughout.
+"""
+
+from collections.abc import Iterator
+
+from ledger.audit.signals.changes import points_of
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.stake import signed
+from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.kernel.values import viet_day
+
+BACKDATED = SignalKind(
+    "BACKDATED",
+    "Ghi sau thông báo, đề ngày trước",
+    "Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo.",
+)
+
+
+def backdated(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit with such changes; strong if they decide an award."""
+    for unit in record.units.values():
+        if (notice := unit.notice) is None:
+            continue
+        changes = [c for c in unit.changes if c.position > notice.position and c.on < notice.on]
+        if not changes:
+            continue
+        points, stake = points_of(changes), record.stakes(unit).of_changes(unit, changes)
+        days = sorted({change.on for change in changes})
+        dated = " đến ".join(map(viet_day, dict.fromkeys((days[0], days[-1]))))
+        yield BACKDATED.seen(
+            f"Thay đổi {signed(points)} điểm của {unit.name} đề ngày {dated} nhưng được ghi vào sổ "
+            f"sau thông báo kết quả ngày {viet_day(notice.on)}.",
+            cluster=unit.cluster,
+            units=[unit.code],
+            positions=[notice.position, *(change.position for change in changes)],
+            strong=stake.is_award,
+            points=points,
+            stake=stake,
+            figures=unit.figures(changes),
+        )

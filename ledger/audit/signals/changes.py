@@ -1,0 +1,243 @@
+"""A unit's record: its self-score, each change of its points, and what reprimands cost it."""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    ExplanationGiven,
+    Layer,
+    LineRecomputed,
+    Paper,
+    ResultNotified,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.audit.signals.view import NO_POINTS, SignalFigure
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Recorded
+from ledger.kernel.values import SCALE, DocumentRef
+from ledger.questions.answer import documents_of
+from ledger.questions.scoring.reprimand_deductions import DeductedBy, deductions, given_back
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.rulebook.regulation import Regulation
+
+
+class ScoreChange(NamedTuple):
+    """One line that an event moved; first points count against the self-score.
+
+    `deduction`: it rests on a reprimand that stands. `judged`: it is the reviewer's own judgement,
+    neither for a reprimand nor its reversal. `prompted`: it was made at the meeting, or after the
+    unit's explanation or disagreement on the line. `late`: it is judged, unprompted, and recorded
+    after the first notice of the result. `explained`: it has a reason, even an erased one, or a
+    document.
+    """
+
+    event: AnyRecorded
+    criterion: str
+    before: Decimal
+    after: Decimal
+    deduction: bool
+    judged: bool
+    prompted: bool
+    late: bool
+    explained: bool
+
+    @property
+    def position(self) -> int:
+        """The position of its event."""
+        return self.event.position
+
+    @property
+    def on(self) -> date:
+        """The effective date of its event."""
+        return self.event.on
+
+    @property
+    def points(self) -> Decimal:
+        """The points that the line gained; below zero if it lost some."""
+        return self.after - self.before
+
+
+class PaperCost(NamedTuple):
+    """The points, above zero, that one event took for a reprimand, and from which lines."""
+
+    position: int
+    by: DeductedBy
+    points: Decimal
+    criteria: tuple[str, ...]
+
+
+class UnitPaper(NamedTuple):
+    """A forwarded reprimand that names a unit and stands; `forwarded` is its batch's position.
+
+    `deductions` are in order, without those that were given back.
+    """
+
+    batch: str
+    code: str
+    kind: str
+    document: DocumentRef
+    forwarded: int
+    deductions: tuple[PaperCost, ...]
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnitRecord:
+    """A unit since its last self-score. `left`: it left its cluster before the season's end.
+
+    `lines` are its present points, with the self-score where nobody has scored a line yet; `total`
+    is their total, and `net` the sum of its judged changes. `notice` is the first of its result.
+    """
+
+    code: str
+    name: str
+    cluster: str
+    left: bool
+    card: Scorecard
+    self_score: Recorded[SelfScoreSubmitted]
+    notice: Recorded[ResultNotified] | None
+    lines: Mapping[str, Decimal]
+    total: Decimal
+    net: Decimal
+    changes: tuple[ScoreChange, ...]
+    papers: tuple[UnitPaper, ...]
+
+    @property
+    def judged(self) -> list[ScoreChange]:
+        """Its judged changes."""
+        return [change for change in self.changes if change.judged]
+
+    def scaled(self, points: int) -> Decimal:
+        """Return on this card's scale what so many points are of 1000."""
+        return points * self.card.scale.total / SCALE
+
+    def per_cent(self, points: Decimal) -> Decimal:
+        """Return points in per cent of this card's scale, by which units are compared."""
+        return points * 100 / (self.card.scale.total or 1)
+
+    def among(self, peers: Iterable["UnitRecord"]) -> Iterator[SignalFigure]:
+        """Yield its net, then that of each of the units it is compared with."""
+        for unit in (self, *peers):
+            yield SignalFigure(
+                name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net,
+                part="OWN" if unit is self else "PEER", unit=unit.code,
+            )  # fmt: skip
+
+    def figures(self, changes: Iterable[ScoreChange]) -> Iterator[SignalFigure]:
+        """Yield the recorded points that each of some changes set."""
+        for change in changes:
+            yield SignalFigure(
+                name=f"Điểm tiêu chí {change.criterion} sau thay đổi", value=change.after,
+                position=change.position, unit=self.code, criterion=change.criterion,
+            )  # fmt: skip
+
+
+def points_of(changes: Iterable[ScoreChange]) -> Decimal:
+    """Return the sum of changes."""
+    return sum((change.points for change in changes), NO_POINTS)
+
+
+def unit_record(
+    card: Scorecard,
+    rules: Regulation,
+    *,
+    name: str,
+    cluster: str,
+    left: bool,
+    papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
+    disputed: Mapping[str, int],
+    reasoned: Collection[str | None] = (),
+) -> UnitRecord:
+    """Return the record of a card that has a self-score.
+
+    `papers` are the reprimands that name the unit, each with its places in batches. `disputed` has
+    for a line the position of the unit's first disagreement on it. `reasoned` are the commands
+    whose author gave a reason on the check page.
+    """
+    self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
+    notice = next((r for r in since if type(r.facts) is ResultNotified), None)
+    moves = list(_moves(self_score, since))
+    moved = {(r.position, criterion): after - before for r, criterion, before, after in moves}
+    charged = tuple(_paper(card, paper, places, moved) for paper, places in papers)
+    deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
+    spoke = dict(disputed)
+    for r in since:
+        if type(r.facts) is ExplanationGiven:
+            spoke[r.facts.criterion] = min(r.position, spoke.get(r.facts.criterion, r.position))
+    reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
+    changes = []
+    for r, criterion, before, after in moves:
+        facts = r.facts
+        deduction = (r.position, criterion) in deducted
+        by_hand = type(facts) in {CriterionScored, CriterionAdjusted}
+        judged = by_hand and r.by.role in reviewers and not deduction
+        prompted = (
+            (type(facts) is CriterionAdjusted and facts.layer == "AGREED")
+            or (type(facts) is CouncilScoreDetermined and facts.dispute is not None)
+            or spoke.get(criterion, r.position) < r.position
+        )
+        late = judged and not prompted and notice is not None and r.position > notice.position
+        explained = bool(
+            r.commitment or facts.reason or documents_of(facts) or r.command in reasoned
+        )
+        changes.append(
+            ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
+        )
+    lines = {**card.own, **card.figures(Layer.COUNCIL)}
+    return UnitRecord(
+        code=card.code(2), name=name, cluster=cluster, left=left, card=card, self_score=self_score,
+        notice=notice, lines=lines, total=card.summing.total(lines), changes=tuple(changes),
+        net=points_of(change for change in changes if change.judged), papers=charged,
+    )  # fmt: skip
+
+
+def _moves(
+    self_score: Recorded[SelfScoreSubmitted], since: Sequence[AnyRecorded]
+) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:
+    """Yield each line that somebody moved, with its points before and after.
+
+    A formula's recomputation is nobody's change. Neither are a line's first points where units do
+    not score themselves.
+    """
+    now = {line.criterion: line.points for line in self_score.facts.lines}
+    scored = set()
+    for r in since:
+        for _, criterion, stated, after, _ in lines_set(r.facts):
+            first = type(r.facts) is CriterionScored
+            before = now.get(criterion) if first or stated is None else stated
+            now[criterion] = after
+            provisional = first and r.facts.no_self_score and criterion not in scored
+            scored.add(criterion)
+            if type(r.facts) is LineRecomputed or provisional:
+                continue
+            if before is not None and before != after:
+                yield r, criterion, before, after
+
+
+def _paper(
+    card: Scorecard,
+    paper: ReprimandView,
+    places: Sequence[Paper],
+    moved: Mapping[tuple[int, str], Decimal],
+) -> UnitPaper:
+    """Return what a reprimand cost. Confirmed self-scores count from the full points."""
+    costs = []
+    for one in deductions(card, paper.document, places):
+        lost = {
+            line.criterion: -moved.get((one.position, line.criterion), line.after - was)
+            for line in one.lines
+            if (was := one.lowered.get(line.criterion)) is not None
+        }
+        lost = {criterion: points for criterion, points in lost.items() if points > 0}
+        if lost and given_back(card, one) is None:
+            costs.append(PaperCost(one.position, one.by, sum(lost.values(), NO_POINTS), (*lost,)))
+    return UnitPaper(
+        paper.batch, paper.code, paper.kind, paper.document, paper.forwarded, tuple(costs)
+    )

@@ -1,0 +1,97 @@
+"""COPIED: two self-scores on one table that are nearly the same, also where points were lost.
+
+Clusters that issued the same criteria have one table. A unit is reported once, with the earlier
+self-score that is closest to its own, so ten equal forms give nine signals and not forty-five.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from itertools import combinations
+
+from ledger.aggregates.criteria import Criterion
+from ledger.audit.signals.changes import UnitRecord
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.scored_tables import scored_tables
+from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
+
+COPIED = SignalKind(
+    "COPIED",
+    "Hai bảng tự chấm trùng nhau",
+    "Mẫu tự chấm được điền sẵn; tiêu chí chỉ có ít mức điểm.",
+)
+_FEWEST_PARTIAL = 5
+_STRONG_PARTIAL, _STRONG_DIFFERING = 8, 2
+
+_Marks = frozenset[int]
+"""A self-score: one number for each line with its points."""
+
+
+def copied(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit whose self-score is nearly an earlier one."""
+    tables: dict[object, tuple[list[Criterion], list[UnitRecord]]] = {}
+    for leaves, units in scored_tables(record):
+        same = tuple((leaf.code, leaf.name, leaf.max) for leaf in leaves)
+        own = (unit for unit in units if unit.card.entered_by is None)
+        tables.setdefault(same, (leaves, []))[1].extend(own)
+    for leaves, units in tables.values():
+        for unit, earlier, differing, partial in _alike(leaves, units):
+            agreeing = len(leaves) - differing
+            where = f"{agreeing} trong {len(leaves)}" if differing else f"cả {agreeing}"
+            yield COPIED.seen(
+                f"Bảng tự chấm của {unit.name} và {earlier.name} trùng nhau ở {where} tiêu chí, "
+                f"trong đó {partial} tiêu chí không đạt điểm tối đa.",
+                cluster=unit.cluster,
+                units=[unit.code, earlier.code],
+                about=sorted((unit.code, earlier.code)),
+                positions=[unit.self_score.position, earlier.self_score.position],
+                strong=differing <= _STRONG_DIFFERING and partial >= _STRONG_PARTIAL,
+                figures=[
+                    SignalFigure(name=name, value=Decimal(count), is_count=True)
+                    for name, count in (
+                        ("Số tiêu chí", len(leaves)),
+                        ("Số tiêu chí trùng điểm", agreeing),
+                        ("Số tiêu chí trùng điểm mà không đạt tối đa", partial),
+                    )
+                ],
+            )
+
+
+def _alike(
+    leaves: Sequence[Criterion], units: Sequence[UnitRecord]
+) -> Iterator[tuple[UnitRecord, UnitRecord, int, int]]:
+    """Yield a unit, the closest earlier one, the lines that differ, and equal ones below full.
+
+    Not all pairs are compared. Two self-scores that differ on at most `most` lines share two of
+    their `most + 2` rarest marks below full points, so only those that do are looked at.
+    """
+    most = len(leaves) // 5
+    numbers: dict[tuple[str, Decimal | None], int] = {}
+    forms: list[tuple[UnitRecord, _Marks, _Marks]] = []
+    for unit in sorted(units, key=lambda unit: unit.self_score.position):
+        marks, partial = set(), set()
+        for leaf in leaves:
+            points = unit.card.own.get(leaf.code)
+            marks.add(mark := numbers.setdefault((leaf.code, points), len(numbers)))
+            if points and leaf.max and 0 < points < leaf.max:
+                partial.add(mark)
+        if len(partial) >= _FEWEST_PARTIAL:
+            forms.append((unit, frozenset(marks), frozenset(partial)))
+    times = Counter(mark for _, _, partial in forms for mark in partial)
+    having: dict[tuple[int, int], list[int]] = defaultdict(list)
+    for n, (unit, own, own_partial) in enumerate(forms):
+        rarest = sorted(own_partial, key=lambda mark: (times[mark], mark))[: most + 2]
+        pairs = [*combinations(rarest, 2)]
+        near = [
+            (differing, -shared, other)
+            for other in {other for pair in pairs for other in having.get(pair, ())}
+            if (differing := len(own - forms[other][1])) <= most
+            and (shared := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
+        ]
+        if near:
+            differing, shared, other = min(near)
+            yield unit, forms[other][0], differing, -shared
+            if not differing:  # the earlier one stands for both
+                continue
+        for pair in pairs:
+            having[pair].append(n)

@@ -1,0 +1,62 @@
+"""RIVAL: a unit that scored itself just above the head's was cut most, and now stands below it."""
+
+from collections.abc import Iterator
+from decimal import Decimal
+from statistics import median
+
+from ledger.audit.signals.changes import UnitRecord
+from ledger.audit.signals.record import ClusterRecord, SeasonRecord
+from ledger.audit.signals.view import NO_POINTS, SignalKind, SignalView
+from ledger.kernel.values import viet
+
+RIVAL = SignalKind(
+    "RIVAL",
+    "Đơn vị sát điểm bị giảm nhiều nhất",
+    "Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không.",
+)
+NEAREST = 2
+UNDER_MEDIAN = 5
+LEAST_CUT = 10
+
+
+def rival(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield a signal for such a unit; `units` are the rival, then the head's."""
+    for cluster in record.clusters.values():
+        head = record.units.get(cluster.head or "")
+        if head is None or head.cluster != cluster.code:
+            continue
+        above = [u for u in cluster.units if u is not head and _claimed(u) >= _claimed(head)]
+        for unit in sorted(above, key=_claimed)[:NEAREST]:
+            if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
+                yield signal
+
+
+def _claimed(unit: UnitRecord) -> Decimal:
+    return unit.per_cent(unit.self_score.facts.total)
+
+
+def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
+    others = [u for u in cluster.units if u is not unit and u is not head]
+    nets = [u.net for u in others]
+    if not nets or unit.net > min(nets) or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
+        return None
+    stake = cluster.stakes.of_changes(unit, unit.judged)
+    without = unit.per_cent(stake.without or NO_POINTS)
+    if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
+        return None
+    lead = (_claimed(unit) - _claimed(head)) * unit.card.scale.total / 100
+    claimed = f"cao hơn {head.name} (cụm, khối trưởng) {viet(lead.quantize(NO_POINTS))} điểm"
+    if not lead:
+        claimed = f"bằng {head.name} (cụm, khối trưởng)"
+    cut = -unit.net
+    return RIVAL.seen(
+        f"{unit.name} tự chấm {claimed}, bị giảm {viet(cut)} điểm, nhiều nhất trong các thành "
+        "viên, và nay xếp sau.",
+        cluster=cluster.code,
+        units=[unit.code, head.code],
+        positions=(change.position for change in unit.judged),
+        strong=stake.is_award and cut >= max(unit.scaled(LEAST_CUT), -2 * min(nets)),
+        points=cut,
+        stake=stake,
+        figures=(*unit.among([head, *others]), *unit.figures(unit.judged)),
+    )

@@ -1,0 +1,56 @@
+"""SAME_FILE: one file is evidence in the self-scores of two or three units.
+
+With more units it is a common table. A reprimand is left out for the units that it names.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from itertools import combinations
+
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.kernel.values import DocumentRef, fold_marks
+
+SAME_FILE = SignalKind(
+    "SAME_FILE", "Một tệp, nhiều đơn vị dùng", "Việc các đơn vị làm chung; gửi nhầm tệp."
+)
+_MOST_UNITS = 3
+_KEY_DIGITS = 16
+
+
+def same_file(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one signal for each such file; strong if two units cite it as different documents.
+
+    The unit that sent it last comes first.
+    """
+    citing: dict[str, dict[str, list[DocumentRef]]] = defaultdict(dict)
+    for unit in sorted(record.units.values(), key=lambda unit: -unit.self_score.position):
+        reprimands = {paper.document.file for paper in unit.papers}
+        for line in unit.self_score.facts.lines:
+            for document in line.evidence:
+                if document.file and document.file not in reprimands:
+                    citing[document.file].setdefault(unit.code, []).append(document)
+    for file, by_unit in citing.items():
+        if not 1 < len(by_unit) <= _MOST_UNITS:
+            continue
+        units = [record.units[code] for code in by_unit]
+        titles = [{title for one in cited for title in _titles(one)} for cited in by_unit.values()]
+        differ = any(one.isdisjoint(other) for one, other in combinations(titles, 2))
+        named = f"{', '.join(unit.name for unit in units[:-1])} và {units[-1].name}"
+        printed = dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())
+        how = f"dưới tên khác nhau: {', '.join(printed)}" if differ else f"là {next(iter(printed))}"
+        yield SAME_FILE.seen(
+            f"Cùng một tệp là minh chứng của {named}, {how}.",
+            cluster=units[0].cluster,
+            units=[*by_unit],
+            about=[file[:_KEY_DIGITS]],
+            positions=(unit.self_score.position for unit in units),
+            strong=differ,
+        )
+
+
+def _titles(document: DocumentRef) -> Iterator[object]:
+    """Yield what two references to one document have in common: the printed text or the key."""
+    yield " ".join(fold_marks(document.printed).split())
+    if key := document.key():
+        yield key

@@ -1,0 +1,46 @@
+"""TWICE: two events deduct for one reprimand on one card.
+
+A paper is applied only once, but an adjustment, a decision of the council or a self-score can also
+cite it as a plain document.
+"""
+
+from collections.abc import Iterator
+
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.kernel.values import viet
+
+TWICE = SignalKind(
+    "TWICE", "Một văn bản, trừ điểm hai lần", "Một văn bản nêu hai lỗi khác nhau của đơn vị."
+)
+
+
+def twice(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one strong signal for each such paper and unit, of the points after the first."""
+    for unit in record.units.values():
+        for paper in unit.papers:
+            taken = dict.fromkeys((one.position for one in paper.deductions), NO_POINTS)
+            for one in paper.deductions:
+                taken[one.position] += one.points
+            if len(taken) <= 1:
+                continue
+            first, *again = taken.values()
+            points = sum(again, NO_POINTS)
+            lines = {c for d in paper.deductions if d.position > min(taken) for c in d.criteria}
+            line = min(lines) if len(lines) == 1 else None
+            yield TWICE.seen(
+                f"{paper.document.printed} được dẫn ở {len(taken)} lần trừ điểm của {unit.name}: "
+                f"lần đầu {viet(first)} điểm, sau đó thêm {viet(points)} điểm.",
+                cluster=unit.cluster,
+                units=[unit.code],
+                about=[unit.code, paper.batch, paper.code],
+                positions=taken,
+                strong=True,
+                points=points,
+                stake=record.stakes(unit).of_points(unit, -points, line),
+                figures=[
+                    SignalFigure(name="Điểm trừ lần đầu", value=first, unit=unit.code),
+                    SignalFigure(name="Điểm trừ thêm", value=points, unit=unit.code),
+                    *unit.figures(change for change in unit.changes if change.position in taken),
+                ],
+            )

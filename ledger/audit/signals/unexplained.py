@@ -1,0 +1,44 @@
+"""UNEXPLAINED: changes with neither a reason nor a document."""
+
+from collections.abc import Iterator
+
+from ledger.audit.signals.changes import points_of
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.stake import signed
+from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.kernel.values import viet
+
+UNEXPLAINED = SignalKind(
+    "UNEXPLAINED", "Thay đổi điểm không ghi lý do", "Lý do có trong biên bản giấy, chưa ghi vào sổ."
+)
+LEAST = 5
+
+
+def unexplained(record: SeasonRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit with such changes; strong if enough points decide an award."""
+    for unit in record.units.values():
+        changes = [change for change in unit.changes if not change.explained]
+        if not changes:
+            continue
+        points, stake = points_of(changes), record.stakes(unit).of_changes(unit, changes)
+        criteria = {change.criterion for change in changes}
+        what = f"{len(criteria)} tiêu chí của {unit.name} được chấm khác tự chấm, cộng lại "
+        what += signed(points)
+        if len(changes) == 1:
+            how = "cao" if points > 0 else "thấp"
+            what = f"Tiêu chí {changes[0].criterion} của {unit.name} được chấm {how} hơn tự chấm "
+            what += viet(abs(points))
+        crossing = ""
+        if stake.mark is not None:
+            way = "lên" if points > 0 else "xuống"
+            crossing = f", tổng từ {viet(stake.without)} {way} {viet(unit.total)}"
+        yield UNEXPLAINED.seen(
+            f"{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
+            cluster=unit.cluster,
+            units=[unit.code],
+            positions=(change.position for change in changes),
+            strong=stake.is_award and abs(points) >= unit.scaled(LEAST),
+            points=points,
+            stake=stake,
+            figures=unit.figures(changes),
+        )

@@ -1,0 +1,121 @@
+"""What a signal says: its kind, its sentence, its events, its stake and its figures."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Literal, NamedTuple
+
+from ledger.kernel.code_names import name_codes
+
+Strength = Literal["STRONG", "WEAK"]
+STRENGTHS: dict[Strength, str] = {"STRONG": "mạnh", "WEAK": "yếu"}
+name_codes(Strength, STRENGTHS)
+
+StakeLevel = Literal["AWARD", "PLACE", "NONE"]
+STAKES: dict[StakeLevel, str] = {
+    "AWARD": "ảnh hưởng đến khen thưởng",
+    "PLACE": "ảnh hưởng đến thứ hạng",
+    "NONE": "không ảnh hưởng",
+}
+name_codes(StakeLevel, STAKES)
+
+FigurePart = Literal["BEFORE", "AFTER", "MARK", "OWN", "PEER", "OTHER"]
+NO_POINTS = Decimal("0.00")
+
+
+@dataclass(frozen=True, kw_only=True)
+class SignalFigure:
+    """A named number behind a signal. It is recorded in the event at `position`, or else computed.
+
+    `part` says how a graphic shows it: a total BEFORE and AFTER with a threshold as MARK, or the
+    OWN figure of the observed unit among those of each PEER. `is_count`: it is not in points.
+    """
+
+    name: str
+    value: Decimal
+    position: int | None = None
+    part: FigurePart = "OTHER"
+    unit: str | None = None
+    criterion: str | None = None
+    is_count: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class SignalView:
+    """One signal. `key` names it within its season, whatever events come later.
+
+    `units` are those observed, the main one first; `cluster` is the first unit's. `positions` are
+    the events to open, ascending. `points` is its size, never negative. `at_stake` says the stake
+    in words, and is empty where none is computed. `rule_out` is the innocent explanation.
+    """
+
+    signal: str
+    strength: Strength
+    units: tuple[str, ...]
+    cluster: str
+    positions: tuple[int, ...]
+    says: str
+    key: str
+    title: str
+    stake: StakeLevel
+    at_stake: str
+    points: Decimal
+    rule_out: str
+    figures: tuple[SignalFigure, ...] = ()
+    routine: bool = False
+    """Honest review often does this; it is weak, and comes after all other signals."""
+
+
+class Stake(NamedTuple):
+    """What some points decide for a unit, and the figures that show it.
+
+    `without` is its total without them, `mark` the threshold that lies between the two totals.
+    """
+
+    level: StakeLevel = "NONE"
+    says: str = ""
+    without: Decimal | None = None
+    mark: Decimal | None = None
+    figures: tuple[SignalFigure, ...] = ()
+
+    @property
+    def is_award(self) -> bool:
+        """Whether a threshold or a limited place depends on the points."""
+        return self.level == "AWARD"
+
+
+NO_STAKE = Stake()
+"""For signals whose stake is not computed."""
+
+
+class SignalKind(NamedTuple):
+    """A kind of signal: its code, its Vietnamese name, and the innocent explanation to rule out."""
+
+    code: str
+    title: str
+    rule_out: str
+
+    def seen(  # noqa: PLR0913 — the fields of a signal
+        self,
+        says: str,
+        *,
+        cluster: str,
+        units: Sequence[str],
+        positions: Iterable[int],
+        strong: bool,
+        points: Decimal = NO_POINTS,
+        stake: Stake = NO_STAKE,
+        figures: Iterable[SignalFigure] = (),
+        about: Sequence[str] = (),
+    ) -> SignalView:
+        """Return a signal of this kind, with the stake's figures after its own.
+
+        `about` are the codes that tell it from others of the kind; by default the first unit.
+        """
+        return SignalView(
+            signal=self.code, strength="STRONG" if strong else "WEAK", units=tuple(units),
+            cluster=cluster, positions=tuple(sorted({*positions})), says=says,
+            key="~".join((self.code, *(about or units[:1] or (cluster,)))), title=self.title,
+            stake=stake.level, at_stake=stake.says, points=abs(points), rule_out=self.rule_out,
+            figures=(*figures, *stake.figures),
+        )  # fmt: skip

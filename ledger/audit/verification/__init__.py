@@ -1,0 +1,29 @@
+"""Verification (kiểm tra sổ): whether the ledger is what was recorded, and its figures add up."""
+
+from ledger.audit.verification.documents import check_bundles
+from ledger.audit.verification.files import check_named_files
+from ledger.audit.verification.finding import REMARK, SIGNED, Discrepancy
+from ledger.audit.verification.replaying import replay
+from ledger.audit.verification.rows import what_is_erased
+from ledger.audit.verification.verifier import (
+    QUICK_TAIL,
+    Request,
+    VerificationResult,
+    check_ledger,
+    verify_ledger,
+)
+
+__all__ = [
+    "QUICK_TAIL",
+    "REMARK",
+    "SIGNED",
+    "Discrepancy",
+    "Request",
+    "VerificationResult",
+    "check_bundles",
+    "check_ledger",
+    "check_named_files",
+    "replay",
+    "verify_ledger",
+    "what_is_erased",
+]

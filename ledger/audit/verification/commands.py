@@ -1,0 +1,80 @@
+"""Commands compared with the events they recorded: a repeated command answers with these."""
+
+from collections.abc import Iterator
+
+import psycopg
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.audit.verification.finding import Discrepancy
+from ledger.audit.verification.marks import Marks, command_mark
+from ledger.audit.verification.streams import CONTENT_ERRORS
+
+_FETCH = 1_000
+_NO_POSITION = 2**63 - 1
+"""Stands for the first position of a command that has none."""
+
+
+def _commands(connection: Connection[TupleRow], after: int) -> Iterator[tuple[str, str, int, int]]:
+    """Yield the commands with events after a position: person, id, first and last position."""
+    with connection.cursor(name="commands", binary=True) as cursor:
+        cursor.itersize = _FETCH
+        cursor.execute(
+            "select person, id, coalesce(first, %s), last from ledger.commands"
+            " where file is null and last > %s",
+            (_NO_POSITION, after),
+        )
+        yield from cursor
+
+
+def mark_commands(connection: Connection[TupleRow], marks: Marks) -> bool:
+    """Mark at each position the command that claims it; return whether no two claim the same one.
+
+    False as well if a command cannot be read: `check_commands` reads them again and reports it.
+    """
+    try:
+        with connection.transaction():
+            return marks.claim(_commands(connection, marks.after))
+    except CONTENT_ERRORS:
+        return False
+
+
+def check_commands(connection: Connection[TupleRow], marks: Marks) -> Iterator[Discrepancy]:
+    """Find commands that claim events of others, and events whose command is not stored."""
+    wrong: list[tuple[int, str]] = []
+    for person, name, first, last in _commands(connection, marks.after):
+        mark = command_mark(person, name)
+        begin = max(first, marks.after + 1)
+        if begin > last or not marks.take_events(begin, last, mark):
+            wrong.append((first, f"lệnh {name} của {person}"))
+    for _, where in sorted(wrong):
+        yield Discrepancy("commands", where, "không khớp với các sự kiện đã ghi")
+    for position in marks.unclaimed():
+        says = "lệnh của sự kiện không có trong sổ lệnh"
+        yield Discrepancy("commands", f"vị trí {position}", says)
+
+
+def check_commands_in_database(connection: Connection[TupleRow]) -> list[Discrepancy]:
+    """Find commands that claim events of others, by a query: for when not all events are read.
+
+    PostgreSQL parses the events' JSON here. It cannot read all that Python can, such as U+0000;
+    the ledger records no such event.
+    """
+    try:
+        with connection.transaction():
+            rows = connection.execute(
+                "select c.person, c.id from ledger.commands c"
+                " where c.file is null and (c.first > c.last or"
+                " (select count(*) from ledger.events e,"
+                "   lateral (select convert_from(e.state, 'UTF8')::jsonb as entry) s"
+                "   where e.notification_id between c.first and c.last"
+                "   and entry ->> 'command' = c.id and entry -> 'by' ->> 'person' = c.person)"
+                " <> c.last - c.first + 1) order by c.first"
+            ).fetchall()
+    except psycopg.DataError as error:
+        says = f"PostgreSQL không đọc được JSON của một sự kiện: {error.diag.message_primary}"
+        return [Discrepancy("commands", "sổ cái", says)]
+    return [
+        Discrepancy("commands", f"lệnh {name} của {person}", "không khớp với các sự kiện đã ghi")
+        for person, name in rows
+    ]

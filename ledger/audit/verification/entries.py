@@ -1,0 +1,130 @@
+"""Signed entries compared with their events: row, commitment, entry, signature.
+
+Whoever has the application's key can replace events and entries together. That shows only in the
+log, its witnesses and the checkpoints that others keep.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.log.announced import with_announced
+from ledger.log.entry_checks import Trust
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import Entry, committed, instant, oid_of
+from ledger.proofs.signing.keys import origin_of
+from ledger.proofs.signing.signatures import verify
+
+Verify = Callable[[bytes, bytes, bytes], bool]
+Says = tuple[str, str]
+"""The place, and in Vietnamese what is wrong there."""
+
+
+class SignedRow(NamedTuple):
+    """An event with its entry and its stream's key, each None if it is missing."""
+
+    position: int
+    stream: str
+    version: int
+    state: bytes
+    salt: bytes
+    recorded_at: datetime
+    entry: bytes | None
+    leaf: bytes | None
+    key: bytes | None
+
+
+def trusted(connection: Connection[TupleRow], apps: Sequence[VerifierKey]) -> Trust:
+    """Return which keys may sign where: the given ones, and those that they announced."""
+    origin = origin_of(apps[0]) if apps else ""
+    given = {key.key_id.hex(): key.public for key in apps}
+    return with_announced(connection, Trust(origin, given))
+
+
+def known_keys(trust: Trust, apps: Sequence[VerifierKey]) -> dict[str, tuple[bytes, str]]:
+    """Return each key by its id: the public key, and the origin of its log."""
+    given = {key.key_id.hex(): (key.public, origin_of(key)) for key in apps}
+    return {**{k: (public, trust.origin) for k, public in trust.apps.items()}, **given}
+
+
+NOT_BEGUN = (
+    "{} sự kiện ghi từ trước chưa có mục ký; người quản trị chạy «thidua log begin --as "
+    "NGƯỜI:CƠ_QUAN:ADMIN» rồi mới ghi tiếp được"
+)
+
+
+def without_entry(connection: Connection[TupleRow]) -> tuple[int, int] | None:
+    """Return how many events have no entry, and how many there are; None if the first one has."""
+    row = connection.execute(
+        "select count(*) filter (where s.position is null), count(*) from ledger.events e"
+        " left join ledger.entries s on s.position = e.notification_id"
+        " where not exists (select from ledger.entries where position = 1)"
+    ).fetchone()
+    return (row[0], row[1]) if row and row[1] else None
+
+
+def wrong_with(
+    row: SignedRow,
+    previous: bytes | None,
+    keys: Mapping[str, tuple[bytes, str]],
+    verify_fn: Verify = verify,
+) -> Iterator[str]:
+    """Yield what is wrong with the entry of a row; `previous` is the stream's previous leaf.
+
+    `keys` are the application's keys by id: the public key, and the origin of its log.
+    """
+    if row.entry is None:
+        yield "sự kiện không có mục ký"
+        return
+    if leaf_hash(row.entry) != row.leaf:
+        yield "cột leaf không phải là giá trị băm của mục ký"
+    try:
+        entry = Entry.parse(row.entry, "mục ký")
+    except MalformedText as malformed:
+        yield str(malformed)
+        return
+    public, origin = keys.get(entry.k, (b"", ""))
+    if not public:
+        yield f"mục ký bằng khóa {entry.k}, không phải khóa nào của ứng dụng được biết"
+    elif not verify_fn(public, Entry.message_of(origin, row.entry), entry.sig):
+        yield "chữ ký của ứng dụng trên mục ký sai"
+    if entry.p != previous:
+        yield "mục ký không nối về mục trước của chuỗi"
+    yield from _unbound(row, entry)
+
+
+def _unbound(row: SignedRow, entry: Entry) -> Iterator[str]:
+    """Yield in what an entry differs from its event."""
+    if entry.c != committed(row.salt, row.state):
+        yield "bản ghi không khớp với cam kết trong mục ký"
+    if row.key is None:
+        yield f"chuỗi {row.stream} không có khóa tên"
+    elif entry.oid != oid_of(row.key, row.stream):
+        yield f"mục ký không phải của chuỗi {row.stream}"
+    if entry.ov != row.version:
+        yield f"mục ký là phiên bản {entry.ov} của chuỗi, sự kiện là {row.version}"
+    if entry.at != row.recorded_at:
+        yield f"mục ký ghi lúc {instant(entry.at)}, cột là {instant(row.recorded_at)}"
+
+
+def strays(connection: Connection[TupleRow]) -> Iterator[Says]:
+    """Yield entries without events, keys without streams, and streams with more than one key."""
+    for (position,) in connection.execute(
+        "select position from ledger.entries s where not exists"
+        " (select from ledger.events e where e.notification_id = s.position) order by 1"
+    ):
+        yield f"vị trí {position}", "có mục ký mà không có sự kiện"
+    for (stream,) in connection.execute(
+        "select stream from ledger.stream_keys k where not exists (select from ledger.events e"
+        " where e.originator_id = k.stream and e.originator_version = 1) order by 1"
+    ):
+        yield str(stream), "có khóa tên mà không có chuỗi"
+    for (stream,) in connection.execute(
+        "select stream from ledger.stream_keys group by 1 having count(*) > 1 order by 1"
+    ):
+        yield str(stream), "có hơn một khóa tên"

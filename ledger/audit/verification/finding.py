@@ -1,0 +1,56 @@
+"""Findings of a verification, and the exit code of each kind."""
+
+import json
+from typing import NamedTuple
+
+from ledger.audit.evidence import findings as codes
+
+UNREADABLE = "unreadable"
+"""An event or a stream cannot be read, so the checks that need it are left out."""
+SIGNED = "signed entries"
+"""An event lacks its entry, or the application did not sign the event as it is."""
+REGULATION = "regulation"
+"""A season adopted a regulation whose text is not the one shipped."""
+GONE = "cannot be checked"
+"""Something is missing that is needed to decide."""
+TRUST = "trust"
+"""A published checkpoint lacks signatures of the log or its witnesses."""
+FORK = "fork"
+"""The ledger does not continue a history that was signed, cosigned, promised or kept."""
+ERASED = "erased"
+"""Not an error: data erased by a lawful order."""
+REMARK = "remark"
+"""Not an error: something worth knowing."""
+_CODES = {
+    REMARK: codes.SOUND,
+    REGULATION: codes.UNDECIDED,
+    GONE: codes.UNDECIDED,
+    TRUST: codes.UNTRUSTED,
+    FORK: codes.FORKED,
+    ERASED: codes.ERASED,
+}
+
+
+class Discrepancy(NamedTuple):
+    """The check that found something, the place, and in Vietnamese what is wrong there."""
+
+    check: str
+    where: str
+    says: str
+
+    @property
+    def code(self) -> int:
+        """Return its exit code (`ledger.audit.evidence.findings`)."""
+        return _CODES.get(self.check, codes.TAMPERED)
+
+    @property
+    def stops(self) -> bool:
+        """Return whether the service must not start.
+
+        It may start if the ledger is sound and only the program ships another regulation.
+        """
+        return self.check != REGULATION
+
+    def as_json(self) -> str:
+        """Return the finding as one line of JSON."""
+        return json.dumps({**self._asdict(), "code": self.code}, ensure_ascii=False)

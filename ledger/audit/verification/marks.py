@@ -1,0 +1,187 @@
+"""A few bytes about each event, for the checks that go by position.
+
+The worker processes read the events by stream and write here at each event's position: its leaf,
+its time, its command, the commitment to its erasable part, and whether it is sound by itself. The
+main process writes next to it which command claims the position, and which commitment the stored
+erasable part has. All this is in an unnamed file that the processes share, so memory does not grow
+with the ledger.
+"""
+
+import mmap
+import os
+import tempfile
+from binascii import a2b_base64, b2a_base64
+from collections.abc import Iterable, Iterator
+from datetime import UTC, datetime, timedelta
+from itertools import accumulate, pairwise
+
+from ledger.proofs.merkle.reading import HASH_BYTES
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_MICROSECOND = timedelta(microseconds=1)
+_NUMBER = 8
+_BYTES = 3 * HASH_BYTES + 3 * _NUMBER + 1
+_AT_ONCE = 4_096
+"""How many events are compared in one go."""
+_NOTHING = bytes(HASH_BYTES)
+"""Marks an event without a commitment, or without an erasable part."""
+_NO_HASH = b"\xff" * HASH_BYTES
+"""Marks an invalid commitment, which no erasable part has."""
+
+MISSING, WRONG, SOUND = range(3)
+"""The state of an event by itself."""
+
+
+def command_mark(person: str, command: str) -> int:
+    """Return an 8-byte hash of a person's command, valid in this run only.
+
+    Python draws the secret of its hashes at start, so nobody can prepare a collision. Forked
+    processes share it.
+    """
+    return hash((person, command)) or 1
+
+
+NO_COMMAND = 0
+
+
+def _mapped_file(size: int) -> mmap.mmap:
+    with tempfile.TemporaryFile() as file:
+        # Allocated now, because writing a mapped page to a full disk would kill the process.
+        os.posix_fallocate(file.fileno(), 0, size)
+        return mmap.mmap(file.fileno(), 0)
+
+
+class Marks:
+    """The marks of the events between two positions."""
+
+    def __init__(self, after: int, upto: int, *, in_memory: bool = False) -> None:
+        """Make room for positions `after` + 1 to `upto`, shared with processes forked later.
+
+        `in_memory` needs no disk, for a few events. OSError: the disk is full.
+        """
+        self.after, self.upto = after, upto
+        self._many = max(upto - after, 0)
+        size = max(self._many * _BYTES, 1)
+        everything = memoryview(mmap.mmap(-1, size) if in_memory else _mapped_file(size))
+        widths = (HASH_BYTES,) * 3 + (_NUMBER,) * 3 + (1,)
+        ends = [*accumulate(self._many * width for width in widths)]
+        parts = [everything[a:b] for a, b in pairwise((0, *ends))]
+        self._leaves, self._bound, self._opened, *numbers, self._states = parts
+        self._times, self._commands, self._claimed = (part.cast("q") for part in numbers)
+
+    def put(self, position: int, leaf: bytes, at: datetime, command: int, *, sound: bool) -> None:
+        """Mark an event; a position outside the range is ignored."""
+        n = position - self.after - 1
+        if not 0 <= n < self._many:
+            return
+        self._leaves[n * HASH_BYTES : (n + 1) * HASH_BYTES] = leaf
+        self._times[n] = (at - _EPOCH) // _MICROSECOND
+        self._commands[n] = command
+        self._states[n] = SOUND if sound else WRONG
+
+    def bind(self, position: int, commitment: str) -> None:
+        """Mark the commitment of an event to its erasable part, given in base64."""
+        n = position - self.after - 1
+        if not 0 <= n < self._many:
+            return
+        try:
+            digest = a2b_base64(commitment)
+            same = b2a_base64(digest, newline=False) == commitment.encode()
+        except ValueError:
+            digest, same = b"", False
+        if not same or len(digest) != HASH_BYTES or digest == _NOTHING:
+            digest = _NO_HASH
+        self._bound[n * HASH_BYTES : (n + 1) * HASH_BYTES] = digest
+
+    def opens(self, position: int, commitment: bytes) -> None:
+        """Mark the commitment that the stored erasable part has."""
+        n = position - self.after - 1
+        if 0 <= n < self._many:
+            self._opened[n * HASH_BYTES : (n + 1) * HASH_BYTES] = commitment
+
+    def unopened(self) -> Iterator[int]:
+        """Yield the positions where the event's commitment and the stored part's differ."""
+        for n in _differing(self._bound, self._opened, HASH_BYTES):
+            yield self.after + 1 + n
+
+    def wrong(self, position: int) -> None:
+        """Mark an event as wrong after it was read."""
+        n = position - self.after - 1
+        if 0 <= n < self._many and self._states[n] != MISSING:
+            self._states[n] = WRONG
+
+    def leaves(self, after: int, upto: int) -> bytes:
+        """Return the joined leaves of positions `after` + 1 to `upto`; a missing one is zeros."""
+        first, last = after - self.after, upto - self.after
+        return bytes(self._leaves[first * HASH_BYTES : last * HASH_BYTES])
+
+    def leaf(self, position: int) -> bytes:
+        """Return the leaf at a position."""
+        return self.leaves(position - 1, position)
+
+    def state(self, position: int) -> int:
+        """Return the state of the event at a position."""
+        n = position - self.after - 1
+        return self._states[n] if 0 <= n < self._many else MISSING
+
+    def microseconds(self, after: int, upto: int) -> memoryview:
+        """Return the times when events were recorded, in microseconds since 1970."""
+        return self._times[after - self.after : upto - self.after]
+
+    def recorded(self, position: int) -> int | None:
+        """Return when an event was recorded, in microseconds since 1970; None if it is missing."""
+        if self.state(position) == MISSING:
+            return None
+        return int(self._times[position - self.after - 1])
+
+    def claim(self, commands: Iterable[tuple[str, str, int, int]]) -> bool:
+        """Mark the positions that each command claims; it is given with its first and last one.
+
+        Return whether every command claims positions in range, and no two the same one.
+        """
+        claimed, after, many, clear = self._claimed, self.after, self._many, True
+        for person, name, first, last in commands:
+            mark, n = command_mark(person, name), last - after - 1
+            if first == last and 0 <= n < many and not claimed[n]:  # the most frequent case
+                claimed[n] = mark
+                continue
+            begun = max(first - after - 1, 0)
+            clear = clear and begun <= n < many and not any(claimed[begun : n + 1])
+            for one in range(begun, n + 1) if clear else ():
+                claimed[one] = mark
+        return clear
+
+    def as_claimed(self) -> bool:
+        """Return whether every event has the command that claims its position."""
+        return next(_differing(self._commands, self._claimed, _NUMBER), None) is None
+
+    def take_events(self, first: int, last: int, command: int) -> bool:
+        """Return whether all events in a range belong to a command, and unmark those that do."""
+        n, end = first - self.after - 1, last - self.after
+        if n + 1 == end <= self._many and self._commands[n] == command:  # the most frequent case
+            self._commands[n] = NO_COMMAND
+            return True
+        its = self._commands[n:end]
+        mine = [i for i, mark in enumerate(its) if mark == command]
+        for i in mine:
+            its[i] = NO_COMMAND
+        return len(mine) == end - n
+
+    def unclaimed(self) -> Iterator[int]:
+        """Yield the positions of events whose command is still marked."""
+        if not any(self._commands):
+            return
+        for n, mark in enumerate(self._commands):
+            if mark:
+                yield self.after + 1 + n
+
+
+def _differing(some: memoryview, others: memoryview, width: int) -> Iterator[int]:
+    """Yield the index of each item, `width` bytes long, in which two views differ."""
+    some, others = some.cast("B"), others.cast("B")
+    for begin in range(0, len(some), _AT_ONCE * width):
+        end = begin + _AT_ONCE * width
+        if bytes(some[begin:end]) != bytes(others[begin:end]):
+            for at in range(begin, min(end, len(some)), width):
+                if some[at : at + width] != others[at : at + width]:
+                    yield at // width

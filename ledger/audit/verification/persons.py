@@ -1,0 +1,71 @@
+"""Names and accounts of persons, which are stored outside the journal, compared with its events."""
+
+import json
+from collections.abc import Iterator
+from contextlib import suppress
+
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.aggregates.account import AccountLinked
+from ledger.aggregates.name_register import NameErased
+from ledger.audit.verification.finding import Discrepancy
+from ledger.journal.accounts import all_accounts
+
+
+def check_names(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+    """Find stored names that no event entered, and names that are missing or were to be erased.
+
+    Findings give the person's code, never the name.
+    """
+    recorded: dict[tuple[str, str], bool] = {}
+    """Whether the name of a council's person was erased."""
+    for stream, topic, body in connection.execute(
+        "select e.originator_id, e.topic, x.body from ledger.events e"
+        " join ledger.erasable x on x.position = e.notification_id"
+        " where starts_with(e.originator_id, 'name-register/') order by e.notification_id"
+    ):
+        with suppress(ValueError, TypeError, AttributeError, RecursionError):  # found in its row
+            if person := json.loads(bytes(body)).get("person"):
+                recorded[stream.partition("/")[2], person] = topic == NameErased.topic
+    stored = {
+        (council, person): erased
+        for council, person, erased in connection.execute(
+            "select council, person, name is null from ledger.names"
+        )
+    }
+    for council, person in sorted({*recorded, *stored}, key=str):
+        says, key = "", (council, person)
+        if key not in stored:
+            says = "sự kiện nói đã có trong kho tên, mà kho không có"
+        elif key not in recorded:
+            says = "có trong kho tên mà không có sự kiện nào ghi"
+        elif recorded[key] and not stored[key]:
+            says = "tên đã xóa theo quy định mà vẫn còn trong kho tên"
+        elif stored[key] and not recorded[key]:
+            says = "tên không còn trong kho tên mà không có sự kiện xóa"
+        if says:
+            yield Discrepancy("names", f"người mang mã {person}, Hội đồng {council}", says)
+
+
+def check_accounts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+    """Find stored accounts that no event links, or that an event unlinked.
+
+    Nobody can sign in with them. A linked account that is not stored is no error: it can be linked
+    again.
+    """
+    linked: set[str] = set()
+    for topic, state in connection.execute(
+        "select topic, state from ledger.events where starts_with(originator_id, 'account/')"
+        " order by notification_id"
+    ):
+        with suppress(ValueError, KeyError, TypeError, RecursionError):  # found in its row
+            mark = str(json.loads(bytes(state))["facts"]["mark"])
+            linked = linked | {mark} if topic == AccountLinked.topic else linked - {mark}
+    for account in all_accounts(connection):
+        if account.mark not in linked:
+            says = (
+                "bảng tài khoản có một dòng mà sổ cái không gắn hoặc đã gỡ; nếu vừa phục hồi bản "
+                "sao lưu thì chạy «thidua erasure reapply»"
+            )
+            yield Discrepancy("accounts", f"người mang mã {account.person}", says)

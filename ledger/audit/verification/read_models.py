@@ -1,0 +1,94 @@
+"""The read models compared with a fold of all events."""
+
+from collections.abc import Callable, Container, Iterator, Sequence
+
+from psycopg import Connection
+from psycopg.rows import TupleRow
+from psycopg.sql import SQL, Composed, Identifier
+
+from ledger.audit.verification.finding import Discrepancy
+from ledger.projections.folding import EVERYTHING, Copies, fold_spans
+from ledger.projections.projection import Table
+from ledger.projections.shipped import PROJECTIONS
+from ledger.projections.tables import FRESH, LIVE, all_tables
+
+
+def count_rows(
+    connection: Connection[TupleRow], after: int, without: Container[str] = ()
+) -> dict[str, int]:
+    """Return how many rows of each table, but those named, were written last after a position."""
+    tables = [table for table in all_tables(PROJECTIONS) if table.name not in without]
+    counted = SQL(" union all ").join(
+        SQL("select {}::text, count(*) from {} where position > {}").format(
+            table.name, LIVE.of(table), after
+        )
+        for table in tables
+    )
+    return dict(connection.execute(counted).fetchall())
+
+
+def compare_rows(
+    connection: Connection[TupleRow], table: Table, after: int
+) -> tuple[list[Discrepancy], int]:
+    """Find rows of a fresh fold that the live table lacks or has with other values.
+
+    Also return how many of the fresh rows written last after a position are in the live table. If
+    it has more, no event gives the surplus.
+    """
+
+    def columns(of: str, names: Sequence[str]) -> Composed:
+        return SQL(", ").join(Identifier(of, name) for name in names)
+
+    differing = SQL(  # column by column: PostgreSQL compares whole rows half as fast
+        "select l.position is null,"
+        " count(*) filter (where l.position is null and f.position > {after}) over (), {keys}"
+        " from {fresh} f left join {live} l on ({keys}) = ({live_keys}) where l.position is null"
+        " or row({row}) is distinct from row({live_row}) order by {keys} limit 10"
+    ).format(
+        after=after,
+        keys=columns("f", table.keys),
+        live_keys=columns("l", table.keys),
+        row=columns("f", table.names[table.key :]),
+        live_row=columns("l", table.names[table.key :]),
+        fresh=FRESH.of(table),
+        live=LIVE.of(table),
+    )
+    found = connection.execute(differing).fetchall()
+    findings = [
+        Discrepancy(
+            "read models",
+            f"{table.name} {tuple(key)}",
+            f"{'thiếu so với' if missing else 'khác với'} dựng lại từ đầu",
+        )
+        for missing, _, *key in found
+    ]
+    row = connection.execute(
+        SQL("select count(*) from {} where position > {}").format(FRESH.of(table), after)
+    ).fetchone()
+    return findings, (row[0] if row else 0) - (found[0][1] if found else 0)
+
+
+def check_read_models(connection: Connection[TupleRow], head: int) -> Iterator[Discrepancy]:
+    """Fold all events and find every kind of difference, also rows that no event gives.
+
+    Rolls the connection's transaction back.
+    """
+    tables = all_tables(PROJECTIONS)
+    for table in tables:  # without a key: events that somebody forged may give a row twice
+        connection.execute(SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table)))
+    no_progress: Callable[[int], None] = lambda _: None  # noqa: E731 — typed
+    copies = Copies(connection, tables, FRESH)
+    fold_spans(connection, copies, PROJECTIONS, head, [EVERYTHING], no_progress)
+    for table in tables:
+        keys = SQL(", ").join(map(Identifier, table.keys))
+        difference = SQL(
+            "select {keys} from (select * from {a} except all select * from {b}) d"
+            " order by {keys} limit 10"
+        )
+        for says, a, b in (
+            ("khác với, hoặc thừa so với, dựng lại từ đầu", LIVE.of(table), FRESH.of(table)),
+            ("thiếu so với dựng lại từ đầu", FRESH.of(table), LIVE.of(table)),
+        ):
+            for key in connection.execute(difference.format(keys=keys, a=a, b=b)):
+                yield Discrepancy("read models", f"{table.name} {key}", says)
+    connection.rollback()

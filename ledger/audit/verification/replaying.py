@@ -1,0 +1,150 @@
+"""Replay a stream and compare the figures recorded in its events with computed ones."""
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from typing import Any
+
+from ledger.aggregates import KINDS
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    Layer,
+    LineRecomputed,
+    RecomputationFlagged,
+    ReprimandApplied,
+    ReprimandReversed,
+    ReviewCompleted,
+    Scorecard,
+    ScoresAgreed,
+    ScoreVerified,
+    SelfScoreSubmitted,
+)
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.values import viet
+from ledger.projections.projection import kind_of
+
+_REVIEW, _AGREED = Layer.REVIEW, Layer.AGREED  # members of an enum are slow to look up
+
+
+def replay(stream: str, history: Sequence[AnyRecorded]) -> Iterator[tuple[int, str]]:
+    """Yield the position of each wrong figure in a stream, and what is wrong with it.
+
+    ArithmeticError, AttributeError, LookupError, TypeError, ValueError: it cannot be replayed.
+    """
+    kind = KINDS.get(kind_of(stream))
+    if kind is None:
+        yield history[0].position, f"không biết loại chuỗi {stream}"
+        return
+    state, totals = kind(stream=stream), _Totals()
+    for n, recorded in enumerate(history):
+        facts = recorded.facts
+        if type(facts) is EnteredInError:
+            state, totals = kind.folded(stream, history[: n + 1]), _Totals()
+            continue
+        after = state.after(recorded)
+        if isinstance(state, Scorecard) and isinstance(after, Scorecard):
+            for what, figure, computed in _figures(state, facts, after, totals):
+                if figure != computed:
+                    says = f"{what} ghi là {viet(figure)}, tính lại là {viet(computed)}"
+                    yield recorded.position, says
+        state = after
+
+
+class _Totals:
+    """The running total of a scorecard's layer.
+
+    After an adjustment of one line only the difference is added: summing all lines each time would
+    double the time of a replay.
+    """
+
+    def __init__(self) -> None:
+        """Start without a known total."""
+        self._known: tuple[Layer, int, Decimal] | None = None
+        """The layer, the event that last changed a figure, and the total after it."""
+
+    def adjusted(
+        self, before: Scorecard, after: Scorecard, e: CriterionAdjusted, standing: Decimal | None
+    ) -> Decimal | None:
+        """Return a layer's total after an event adjusted a line whose figure was `standing`."""
+        layer = _AGREED if e.layer == "AGREED" else _REVIEW
+        found = None
+        if (
+            self._known is not None
+            and self._known[:2] == (layer, before.figures_at)
+            and standing is not None
+            and (layer is _AGREED or e.criterion not in before.settled)
+        ):
+            found = self._known[2] + e.after - standing
+        summing = after.summing
+        if not (exact := summing.is_sum(found)):
+            found = after.sum(layer)[0]
+            exact = summing.is_sum(found)
+        self._known = (layer, after.figures_at, found) if found is not None and exact else None
+        return found
+
+
+Compared = tuple[str, Any, Any]
+"""The name of a figure, its recorded value and its computed value; None if there is none."""
+
+
+def _figures(  # noqa: C901, PLR0911 — one case per event
+    before: Scorecard, facts: object, after: Scorecard, totals: _Totals
+) -> Sequence[Compared]:
+    """Return the figures in an event of a scorecard, with the values computed from the card."""
+    match facts:
+        case CriterionAdjusted() as e:
+            standing = _standing(before, e.criterion)
+            return (
+                ("điểm trước", e.before, standing),
+                ("tổng", e.total, totals.adjusted(before, after, e, standing)),
+                *_rounded(e),
+            )
+        case CriterionScored() as e:
+            return ("tổng", e.total, after.sum(Layer.REVIEW)[0]), *_rounded(e)
+        case SelfScoreSubmitted() as e:
+            rounded = [
+                ("điểm làm tròn", line.points, line.computed.points)
+                for line in e.lines
+                if line.computed is not None
+            ]
+            return [("tổng tự chấm", e.total, after.sum(Layer.SELF)[0]), *rounded]
+        case LineRecomputed() as e:
+            layer = Layer(e.layer)
+            return (
+                ("tổng", e.total, after.sum(layer)[0]),
+                ("điểm trước", e.before, _standing(before, e.criterion, layer)),
+                ("điểm làm tròn", e.after, e.computed.points),
+            )
+        case RecomputationFlagged() as e:
+            locked = _standing(before, e.criterion, Layer.COUNCIL)
+            return (("điểm đã khóa", e.standing, locked),)
+        case ReprimandApplied() | ReprimandReversed() as e:
+            layer = Layer.AGREED if e.criterion in before.settled else Layer.REVIEW
+            return (
+                ("tổng", e.total, after.sum(layer)[0]),
+                ("điểm trước", e.before, _standing(before, e.criterion)),
+            )
+        case ReviewCompleted() as e:
+            return (("tổng rà soát", e.total, after.sum(Layer.REVIEW)[0]),)
+        case ScoresAgreed() as e:
+            return (("tổng thống nhất", e.total, after.sum(Layer.AGREED)[0]),)
+        case ScoreVerified() as e:
+            return (("tổng của Hội đồng", e.total, after.sum(Layer.COUNCIL)[0]),)
+        case CouncilScoreDetermined() as e:
+            stood = [
+                ("điểm trước", f.before, _standing(before, f.criterion, Layer.COUNCIL))
+                for f in e.lines
+            ]
+            return [("tổng của Hội đồng", e.total, after.sum(Layer.COUNCIL)[0]), *stood]
+        case _:
+            return ()
+
+
+def _rounded(e: CriterionAdjusted | CriterionScored) -> Sequence[Compared]:
+    return () if e.computed is None else (("điểm làm tròn", e.after, e.computed.points),)
+
+
+def _standing(card: Scorecard, criterion: str, layer: Layer = Layer.AGREED) -> Decimal | None:
+    leaf = card.leaves.get(criterion)
+    return card.figure(criterion, layer) if leaf else None

@@ -1,0 +1,251 @@
+"""Single rows of the journal: their bytes, their columns and their erasable parts.
+
+An erasable part may be missing only if an order recorded in the journal names it.
+"""
+
+import json
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from datetime import date, datetime
+from operator import itemgetter
+
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.aggregates.erasure_register import ErasureOrdered
+from ledger.audit.verification.finding import ERASED, UNREADABLE, Discrepancy
+from ledger.journal.canonical import all_canonical, canonical, no_float, read_canonical
+from ledger.journal.mapper import UPCASTERS, commitment, decode
+from ledger.kernel.events import AnyRecorded
+from ledger.projections.folding import EVERYTHING
+from ledger.proofs.signing.entry import instant
+
+Columns = tuple[int, str, int, str, datetime, date]
+
+
+def read_sound_rows(
+    columns: list[Columns], states: list[bytes], *, signed: bool
+) -> list[AnyRecorded] | None:
+    """Return the events of rows in which `read_row` would find nothing; None if it may.
+
+    Each check runs over all rows before the next one begins, which is much faster.
+    """
+    joined = b"".join(states)
+    if b"\\" in joined and _NUL in joined:  # one byte is found much faster, and is rare
+        return None
+    if not signed and not all_canonical(states):
+        return None
+    topics = [topic for _, _, _, topic, _, _ in columns]
+    if UPCASTERS.keys() & topics:
+        return None
+    try:
+        events = [*map(decode, topics, states)]
+    except (ValueError, LookupError, RecursionError):
+        return None
+    return events if [*map(itemgetter(*_NAMES), map(vars, events))] == columns else None
+
+
+def read_row(
+    position: int, stream: str, version: int, topic: str, state: bytes,
+    recorded_at: datetime, on: date, *, signed: bool = False,
+) -> tuple[list[Discrepancy], AnyRecorded | None]:  # fmt: skip
+    """Return what is wrong with a row, and its event, or None if it cannot be read.
+
+    `signed`: the application's valid signature shows that the bytes are canonical JSON. The
+    erasable part is checked by `check_part`.
+    """
+    wrong: list[str] = []
+    try:
+        if not signed and read_canonical(state) is None:
+            wrong += _form(state)
+        if _NUL in state and _ESCAPED_NUL.search(state):
+            wrong.append("PostgreSQL không đọc được JSON của sự kiện: có ký tự U+0000")
+        recorded = decode(topic, state)
+        copied = (
+            recorded.position, recorded.stream, recorded.version, _written(recorded, topic, state),
+            recorded.recorded_at, recorded.on,
+        )  # fmt: skip
+        columns = (position, stream, version, topic, recorded_at, on)
+        if copied != columns:
+            wrong += _differing(copied, columns)
+    except (ValueError, LookupError, RecursionError) as error:
+        if (written := _topic(state)) not in {topic, None}:
+            wrong.append(f"cột topic là {topic}, bản ghi là {written}")
+        return [
+            *_at(position, wrong),
+            Discrepancy(UNREADABLE, f"vị trí {position}", f"bản ghi không đọc được: {error}"),
+        ], None
+    return _at(position, wrong) if wrong else [], recorded
+
+
+def check_part(
+    position: int, bound: str | None, body: bytes | None, salt: bytes | None, ordered: int | None,
+    *, signed: bool = False,
+) -> list[Discrepancy]:  # fmt: skip
+    """Return what is wrong with the erasable part of an event; `body` is None if it is missing.
+
+    `bound` is the event's commitment to it, `ordered` the position of the order to erase it.
+    `signed` is as for `read_row`.
+    """
+    if bound is None and body is None:
+        return []
+    return _at(position, [*_part(bound, body, salt, ordered, signed=signed)])
+
+
+def _at(position: int, wrong: Sequence[str]) -> list[Discrepancy]:
+    return [Discrepancy("entries", f"vị trí {position}", says) for says in wrong]
+
+
+_NUL = rb"\u0000"
+_ESCAPED_NUL = re.compile(rb"(?<!\\)(?:\\\\)*\\u0000")
+"""The escape of U+0000 in JSON, after an even number of backslashes."""
+
+
+_NAMES = ("position", "stream", "version", "topic", "recorded_at", "on")
+"""The fields of an event that the columns repeat."""
+
+
+def _form(state: bytes) -> Iterator[str]:
+    """Say whether JSON is not canonical. ValueError: it is no JSON of an event."""
+    entry = _STRICT.decode(state.decode())
+    if not isinstance(entry, dict):
+        raise ValueError("không phải một đối tượng JSON")  # noqa: TRY004 — as any other bytes
+    if canonical(entry) != state:
+        yield "bản ghi không ở dạng chuẩn"
+
+
+def _topic(state: bytes) -> object:
+    """Return the topic in the bytes of an event that cannot be read; None if there is none."""
+    with suppress(ValueError, AttributeError, RecursionError):
+        return json.loads(state).get("topic")
+    return None
+
+
+def _written(recorded: AnyRecorded, topic: str, state: bytes) -> str:
+    """Return the topic that an event was recorded with; upcasting may have changed it."""
+    return json.loads(state)["topic"] if topic in UPCASTERS else recorded.topic
+
+
+def _differing(copied: Columns, columns: Columns) -> Iterator[str]:
+    for name, value, column in zip(_NAMES, copied, columns, strict=True):
+        if value != column:
+            yield f"cột {name} là {_shown(column)}, bản ghi là {_shown(value)}"
+
+
+def _shown(value: object) -> object:
+    return instant(value) if isinstance(value, datetime) else value
+
+
+def _part(
+    bound: str | None, body: bytes | None, salt: bytes | None, ordered: int | None, *, signed: bool
+) -> Iterator[str]:
+    if body is None or salt is None:
+        if bound is not None and ordered is None:
+            yield "phần được xóa không còn, mà không có lệnh xóa theo luật"
+    elif ordered is not None:
+        yield (
+            f"lệnh xóa theo luật ở sự kiện số {ordered} chưa được thi hành, phần phải xóa vẫn còn; "
+            "hãy chạy thidua erasure reapply"
+        )
+    elif bound is None:
+        yield "có phần được xóa mà bản ghi không cam kết"
+    elif commitment(salt, body) != bound:
+        yield "phần được xóa không khớp với cam kết trong bản ghi"
+    elif not signed and read_canonical(body) is None:
+        yield "phần được xóa không ở dạng chuẩn"
+
+
+_STRICT = json.JSONDecoder(parse_float=no_float)
+
+
+_KINDS = {
+    "events": {
+        "originator_id": "text", "originator_version": "bigint", "topic": "text", "state": "bytea",
+        "notification_id": "bigint", "recorded_at": "timestamp with time zone", "on_day": "date",
+        "salt": "bytea",
+    },
+    "erasable": {"position": "bigint", "body": "bytea", "salt": "bytea"},
+    "entries": {"position": "bigint", "entry": "bytea", "leaf": "bytea"},
+    "stream_keys": {"stream": "text", "key": "bytea"},
+    "commands": {"person": "text", "id": "text", "first": "bigint", "last": "bigint"},
+    "head": {"position": "bigint"},
+}  # fmt: skip
+
+
+def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+    """Find columns whose type was changed, so that their values would be misread.
+
+    Run this before anything else is read.
+    """
+    for table, column, kind in connection.execute(
+        "select table_name, column_name, data_type from information_schema.columns"
+        " where table_schema = 'ledger' order by table_name, ordinal_position"
+    ):
+        if (made := _KINDS.get(table, {}).get(column, kind)) != kind:
+            yield Discrepancy(
+                UNREADABLE, f"bảng {table}", f"cột {column} là {kind}, không còn là {made}"
+            )
+
+
+def check_columns(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+    """Find rows that no program can read: empty columns, impossible times or stream names."""
+    for position, stream in connection.execute(
+        "select notification_id, originator_id from ledger.events where num_nulls(originator_id,"
+        " originator_version, topic, state, notification_id, recorded_at, on_day, salt) > 0"
+        " or not (originator_id > %s and originator_id <= %s)"
+        " or not recorded_at between '0001-01-02Z' and '9999-12-30Z'"
+        " or not on_day between '0001-01-01' and '9999-12-31'"
+        " order by notification_id + 0 limit 20",  # + 0: in table order, not through the index
+        EVERYTHING,
+    ):
+        says = "có cột trống, hoặc có chuỗi, giờ, ngày không có thật"
+        yield Discrepancy(UNREADABLE, f"vị trí {position}, chuỗi {stream}", says)
+
+
+def check_stray_parts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+    """Find erasable parts without an event, and events with more than one."""
+    for (position,) in connection.execute(
+        "select position from ledger.erasable x where not exists"
+        " (select from ledger.events e where e.notification_id = x.position)"
+    ):
+        yield Discrepancy("entries", f"vị trí {position}", "có phần được xóa mà không có sự kiện")
+    for (position,) in connection.execute(
+        "select position from ledger.erasable group by 1 having count(*) > 1 order by 1"
+    ):
+        yield Discrepancy("entries", f"vị trí {position}", "có hơn một phần được xóa")
+
+
+def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
+    """Return the erasable parts that were erased by order, each with its order."""
+    orders = orders_of(connection)
+    rows = connection.execute(
+        "select position from ledger.erasable where position = any(%s)", (list(orders),)
+    )
+    still = {position for (position,) in rows}
+    return [
+        Discrepancy(
+            ERASED, f"vị trí {position}", f"đã xóa theo luật, theo lệnh ở sự kiện số {order}"
+        )
+        for position, order in sorted(orders.items())
+        if position not in still
+    ]
+
+
+def orders_of(connection: Connection[TupleRow]) -> dict[int, int]:
+    """Return the position of the first order to erase each erasable part."""
+    found: dict[int, int] = {}
+    for topic, state in connection.execute(
+        "select topic, state from ledger.events where starts_with(originator_id, 'erasure/')"
+        " and topic = %s order by notification_id",
+        (ErasureOrdered.topic,),
+    ):
+        # An event that cannot be read orders nothing.
+        with suppress(ValueError, LookupError, TypeError, RecursionError):
+            order = decode(topic, bytes(state))
+            if order.facts.approver.person == order.by.person:
+                continue  # an order needs two persons
+            for position in order.facts.positions:
+                if position < order.position:
+                    found.setdefault(position, order.position)
+    return found

@@ -1,0 +1,493 @@
+"""Read all events once, stream by stream, and check each row, signed entry, stream and read model.
+
+Worker processes share the streams; all read the snapshot of the process that started them. They
+write to `Marks` what the checks in the order of positions need later.
+"""
+
+import gc
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import chain, groupby
+from multiprocessing.connection import wait
+from multiprocessing.sharedctypes import RawValue
+from operator import itemgetter
+from typing import Any, TypeVar
+
+import psycopg
+from psycopg import Connection
+from psycopg.rows import TupleRow
+from psycopg.sql import SQL
+
+from ledger.audit.verification.checksums import SUMMED, Checksums, live_checksums
+from ledger.audit.verification.entries import SignedRow, Verify, wrong_with
+from ledger.audit.verification.finding import SIGNED, UNREADABLE, Discrepancy
+from ledger.audit.verification.forked import Worker
+from ledger.audit.verification.marks import NO_COMMAND, Marks, command_mark
+from ledger.audit.verification.read_models import compare_rows
+from ledger.audit.verification.replaying import replay
+from ledger.audit.verification.rows import check_part, read_row, read_sound_rows
+from ledger.journal.server.connecting import connect, only_reads
+from ledger.kernel.events import AnyRecorded
+from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided, fold_spans
+from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
+from ledger.projections.shipped import PROJECTIONS
+from ledger.projections.tables import FRESH, LIVE, all_tables
+from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import (
+    Signature,
+    committed,
+    message_over,
+    oid_of,
+    signature_if_made,
+)
+
+T = TypeVar("T")
+FETCH = 400
+WORTH_HELP = 4_000
+"""With fewer events, starting worker processes takes longer than they save."""
+SPANS = 256
+CONTENT_ERRORS = (
+    ArithmeticError,
+    AttributeError,
+    LookupError,
+    TypeError,
+    ValueError,
+    psycopg.DataError,
+)
+"""What code raises on events with content that the ledger never records."""
+KEPT = 1_000
+"""How many findings a process keeps; it only counts the others."""
+EVERY_SECONDS = 0.5
+
+_ROWS = (
+    "select e.originator_id, e.notification_id, e.originator_version, e.topic, e.state,"
+    " e.recorded_at, e.on_day, e.salt, x.body, x.salt, n.entry, n.leaf from ledger.events e"
+    " left join ledger.erasable x on x.position = e.notification_id and {parts}"
+    " left join ledger.entries n on n.position = e.notification_id"
+    " where e.originator_id > %s and e.originator_id <= %s and e.notification_id <= %s{some}"
+    " order by e.originator_id, e.originator_version, e.notification_id"
+)
+_EARLIER_PART = "select from ledger.erasable having min(position) <= %s"
+"""Finds a row if an event up to a position has an erasable part. Only such parts are joined:
+`erasable_parts.py` reads those of later events, in table order."""
+_KEYS = "select stream, key from ledger.stream_keys where stream > %s and stream <= %s"
+_MOVED = (
+    " and e.originator_id in (select originator_id from ledger.events where notification_id > {})"
+)
+_TAIL = " and e.notification_id > {}"
+_LAST_BEFORE = (
+    "select e.originator_id, n.entry from ledger.events e"
+    " join ledger.entries n on n.position = e.notification_id"
+    " where (e.originator_id, e.originator_version) in (select originator_id,"
+    " min(originator_version) - 1 from ledger.events where notification_id > %s group by 1)"
+)
+"""The last entry that each stream of the tail has before it."""
+_NO_LEAF = bytes(HASH_BYTES)
+_ROOM = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
+_IN_PILES = (
+    "set local enable_sort = on; set local enable_hashjoin = on;"
+    " set local enable_mergejoin = off; set local enable_nestloop = off"
+)
+"""For comparing whole temporary tables, for which the planner has no statistics."""
+_IN_ORDER = "set local enable_sort = off; set local enable_hashjoin = off; set local jit = off"
+
+
+@dataclass
+class Found:
+    """What was found while the events were read."""
+
+    findings: list[Discrepancy] = field(default_factory=list)
+    more: int = 0
+    rows: dict[str, int] = field(default_factory=lambda: defaultdict(int))
+    """How many rows of each read model the events after the starting position wrote last."""
+    broken: bool = False
+    """Whether something could not be read, so that checks that need it must be left out."""
+    sums: dict[str, int] = field(default_factory=dict)
+    """The checksums of the rows that the events give, for tables that were compared by them."""
+
+    def add(self, found: Sequence[Discrepancy]) -> None:
+        """Add findings; beyond the limit only their number."""
+        self.broken = self.broken or any(f.check == UNREADABLE for f in found)
+        room = max(KEPT - len(self.findings), 0)
+        self.findings += found[:room]
+        self.more += len(found[room:])
+
+    def join(self, other: "Found") -> None:
+        """Add what another process found."""
+        self.add(other.findings)
+        self.more += other.more
+        self.broken = self.broken or other.broken
+        for name, rows in other.rows.items():
+            self.rows[name] += rows
+        for name, checksum in other.sums.items():
+            self.sums[name] = self.sums.get(name, 0) + checksum
+
+
+_Seen = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | None]
+"""A row, the key of its stream, the leaf of the stream's previous entry, the leaf of its own entry,
+and the signature if that entry is exactly the one that this event must have."""
+_Checked = tuple[str, _Seen, bool]
+"""A stream, a row of it, and whether the row has the entry it must have, with a valid signature."""
+_stream_of, _position_of, _state_of, _salt_of, _entry_of = map(itemgetter, (0, 1, 4, 7, 10))
+_columns_of = itemgetter(1, 0, 2, 3, 5, 6)
+"""Of a row of `_ROWS`, the columns that repeat fields of its event."""
+
+
+class _Entries:
+    """Follows the chain of entries through one stream after the other."""
+
+    def __init__(self, keys: Mapping[str, bytes], leaves: Mapping[str, bytes]) -> None:
+        """Take the keys of the streams, and the leaf before the first row of those read in part."""
+        self._keys = keys
+        self._leaves = leaves
+        self._stream = ""
+        self._key: bytes | None = None
+        self._oid = b""
+        self._leaf: bytes | None = None
+
+    def seen(self, rows: Sequence[TupleRow]) -> list[_Seen]:
+        """Return the next rows with what their entries show."""
+        commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows))]
+        leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
+        return [*map(self._seen, rows, commitments, leaves)]
+
+    def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _Seen:
+        stream, _, version, _, _, at, _, _, _, _, entry, stored_leaf = row
+        if stream != self._stream:
+            self._stream, self._leaf = stream, self._leaves.get(stream)
+            self._key = key = self._keys.get(stream)
+            self._oid = b"" if key is None else oid_of(key, stream).hex().encode()
+        key, previous = self._key, self._leaf
+        self._leaf = leaf
+        if leaf is None or leaf != stored_leaf or (previous is None) != (version == 1):
+            return row, key, previous, leaf, None
+        made = signature_if_made(entry, at, commitment, self._oid, version, previous)
+        return row, key, previous, leaf, made
+
+
+class Uncompared:
+    """Takes the place of `Checksums` when no read model is compared, as on a standby."""
+
+    def add(self, table: Table, rows: Rows) -> None:
+        """Drop the rows."""
+
+
+@dataclass(frozen=True)
+class Pass:
+    """Reads and checks the events of a ledger."""
+
+    conninfo: str
+    marks: Marks
+    keys: Mapping[str, tuple[bytes, str]]
+    """The application's keys by id: the public key, and the origin of the log it signs for."""
+    verify: Verify | None
+    """Verifies the application's signatures; None accepts them all."""
+    orders: Mapping[int, int]
+    """The positions whose erasable part was ordered to be erased, with the order's position."""
+    begun: bool
+    """Whether entries have begun: before that no event has one."""
+    every_form: bool = False
+    """Whether events with a valid signature are checked for canonical JSON, too."""
+    tail: bool = False
+    """Whether only rows and entries after the starting position are checked, not whole streams."""
+
+    @property
+    def signed_form(self) -> bool:
+        """Return whether a valid signature is enough to show that an event is canonical JSON."""
+        return self.begun and self.verify is not None and not self.every_form
+
+    def run(
+        self,
+        connection: Connection[TupleRow],
+        report: Callable[[int], None],
+        processes: int,
+        meanwhile: Callable[[], T],
+    ) -> tuple[Found, T]:
+        """Read everything in the snapshot of a connection, and report the number of events read.
+
+        `meanwhile` runs in this process while the workers read. It may use the connection; its
+        result is returned as well.
+        """
+        upto = self.marks.upto
+        helpers = processes if upto - self.marks.after > WORTH_HELP else 0
+        row = connection.execute("select pg_export_snapshot()").fetchone()
+        snapshot = row[0] if row else ""
+
+        def beside() -> tuple[T, dict[str, int]]:
+            return meanwhile(), live_checksums(connection) if self._summed(connection) else {}
+
+        with Spans(divided(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
+            if helpers:
+                found, (known, live) = self._together(snapshot, spans, report, helpers, beside)
+            else:
+                known, live = beside()
+                found = self.work(snapshot, spans, report)
+        differing = {name for name, checksum in found.sums.items() if checksum != live.get(name)}
+        if differing and not found.broken:
+            self._fold_again(connection, differing, found)
+        return found, known
+
+    def _summed(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
+        """Return the tables to compare by checksum, which needs the rows of all streams."""
+        whole = not (self.tail or self.marks.after or only_reads(connection))
+        return all_tables(SUMMED) if whole else ()
+
+    def _fold_again(
+        self, connection: Connection[TupleRow], differing: set[str], found: Found
+    ) -> None:
+        """Compare row by row the read models with a table whose checksum differs."""
+        projections = [p for p in SUMMED if any(table.name in differing for table in p.tables)]
+        tables = all_tables(projections)
+        for table in tables:
+            del found.sums[table.name]
+        with self._comparing(connection, tables, found) as copies:
+            upto = self.marks.upto
+            fold_spans(connection, copies, projections, upto, [EVERYTHING], lambda _: None)
+
+    @contextmanager
+    def _comparing(
+        self, connection: Connection[TupleRow], tables: Sequence[Table], found: Found
+    ) -> Iterator[Copies]:
+        """Take rows into temporary tables; at the end compare these with the live ones."""
+        with connection.transaction(force_rollback=True):
+            for table in tables:
+                made = SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table))
+                connection.execute(made)
+            copies = Copies(connection, tables, FRESH)
+            try:
+                yield copies
+                if not found.broken:
+                    copies.close()
+                    connection.execute(_IN_PILES)
+                    for table in tables:
+                        differing, rows = compare_rows(connection, table, self.marks.after)
+                        found.add(differing)
+                        found.rows[table.name] += rows
+            except psycopg.DataError as error:  # such a value was never recorded
+                says = f"sự kiện không ghi được vào bảng đọc: {error}"
+                found.add([Discrepancy(UNREADABLE, "sổ cái", says)])
+
+    def _together(
+        self,
+        snapshot: str,
+        spans: Spans,
+        report: Callable[[int], None],
+        processes: int,
+        meanwhile: Callable[[], T],
+    ) -> tuple[Found, T]:
+        counts = [RawValue("q", 0) for _ in range(processes)]
+        found = Found()
+        with ExitStack() as stack:
+
+            def share(count: Any) -> Found:  # noqa: ANN401 — ctypes
+                def done(events: int) -> None:
+                    count.value = events
+
+                return self.work(snapshot, spans, done)
+
+            working = [stack.enter_context(Worker(partial(share, count))) for count in counts]
+            known = meanwhile()
+            while working:
+                ready = wait([one.pipe for one in working], EVERY_SECONDS)
+                for one in [one for one in working if one.pipe in ready]:
+                    found.join(one.result())
+                    working.remove(one)
+                report(sum(count.value for count in counts))
+        return found, known
+
+    def work(self, snapshot: str, spans: Spans, report: Callable[[int], None]) -> Found:
+        """Read spans until none is left, over a connection of its own."""
+        found = Found()
+        gc.disable()  # a fold makes millions of values and no cycles
+        try:
+            with connect(self.conninfo) as connection:
+                connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
+                connection.execute(SQL("set transaction snapshot {}").format(snapshot))
+                connection.execute(_ROOM)
+                if self.tail or only_reads(connection):
+                    self._read(connection, spans, Uncompared(), found, report)
+                    return found
+                found.sums = {table.name: 0 for table in self._summed(connection)}
+                tables = [t for t in all_tables(PROJECTIONS) if t.name not in found.sums]
+                with self._comparing(connection, tables, found) as copies:
+                    self._read(connection, spans, Checksums(found.sums, copies), found, report)
+                connection.rollback()
+        finally:
+            gc.enable()
+        return found
+
+    def _read(
+        self,
+        connection: Connection[TupleRow],
+        spans: Spans,
+        copies: Checksums | Uncompared,
+        found: Found,
+        report: Callable[[int], None],
+    ) -> None:
+        drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
+        for projection in PROJECTIONS:
+            for kind, draft in projection.drafts.items():
+                drafts[kind].append(draft)
+        read = 0
+        if not self.tail:
+            connection.execute(_IN_ORDER)
+        for span in spans:
+            batches = self._rows(connection, span)
+            for stream, (*rows,) in groupby(chain.from_iterable(batches), _stream_of):
+                history = self._sound_stream(rows) or self._stream(stream, rows, found)
+                read += len(history or ())
+                report(read)
+                if self.tail or history is None or not self._replayed(stream, history, found):
+                    continue
+                self._folded(stream, history, drafts[kind_of(stream)], copies, found)
+
+    def _folded(
+        self,
+        stream: str,
+        history: Sequence[AnyRecorded],
+        drafts: Sequence[type[RowBuilder]],
+        copies: Checksums | Uncompared,
+        found: Found,
+    ) -> None:
+        """Fold a stream into rows of the read models."""
+        try:
+            rows = [(draft, in_memory(draft, stream, history)) for draft in drafts]
+        except CONTENT_ERRORS as error:
+            found.add([Discrepancy(UNREADABLE, stream, f"chuỗi không dựng lại được: {error!r}")])
+            return
+        for draft, folded in rows:
+            for table in draft.tables:
+                copies.add(table, folded[table.name])
+
+    def _rows(
+        self, connection: Connection[TupleRow], span: StreamSpan
+    ) -> Iterator[Iterator[_Checked]]:
+        """Yield batches of the rows of a span, with what their entries show."""
+        after = int(self.marks.after)
+        some = (_TAIL if self.tail else _MOVED).format(after) if after else ""
+        found = connection.cursor(binary=True).execute(_KEYS, span)
+        keys: dict[str, bytes] = dict(found.fetchall())
+        leaves: dict[str, bytes] = {}
+        if self.tail and after:
+            last = connection.cursor(binary=True).execute(_LAST_BEFORE, (after,))
+            leaves = {stream: leaf_hash(entry) for stream, entry in last}
+        earlier = connection.execute(_EARLIER_PART, (after,)).rowcount
+        parts = f"x.position <= {after}" if earlier else "false"
+        entries, holds = _Entries(keys, leaves), self._signatures()
+        with connection.cursor(name="rows", binary=True) as cursor:
+            cursor.execute(_ROWS.format(parts=parts, some=some), (*span, self.marks.upto))
+            while rows := cursor.fetchmany(FETCH):
+                seen = entries.seen(rows)
+                # All of a batch at once: a loop that does nothing else keeps the processor's cache.
+                signed = [holds(one[-1]) for one in seen]
+                yield zip(map(_stream_of, rows), seen, signed, strict=True)
+
+    def _signatures(self) -> Callable[[Signature | None], bool]:
+        """Return a function that says whether a known key made a signature."""
+        known = {k.encode(): (key, message_over(b"", of)) for k, (key, of) in self.keys.items()}
+        verified = self._verify
+
+        def holds(signature: Signature | None) -> bool:
+            if signature is None or (of := known.get(signature[0])) is None:
+                return False
+            (public, heading), (_, unsigned, sig) = of, signature
+            return verified(public, heading + unsigned, sig)
+
+        return holds
+
+    @property
+    def _verify(self) -> Verify:
+        return self.verify or _accept
+
+    def _sound_stream(self, rows: Sequence[_Checked]) -> list[AnyRecorded] | None:
+        """Mark and return the events of a stream without faults; else None, and mark nothing.
+
+        Also None if the stream began before the starting position.
+        """
+        _, seen, signed = zip(*rows, strict=True)
+        stored, _, _, leaves, _ = zip(*seen, strict=True)
+        if not all(signed) or min(map(_position_of, stored)) <= self.marks.after:
+            return None
+        columns, states = [*map(_columns_of, stored)], [*map(_state_of, stored)]
+        history = read_sound_rows(columns, states, signed=self.signed_form)
+        if history is not None:
+            put, bind = self.marks.put, self.marks.bind
+            for (position, _, _, _, at, _), leaf, recorded in zip(
+                columns, leaves, history, strict=True
+            ):
+                put(position, leaf, at, _command_of(recorded), sound=True)
+                if (commitment := recorded.commitment) is not None:
+                    bind(position, commitment)
+        return history
+
+    def _stream(
+        self, stream: str, rows: Sequence[_Checked], found: Found
+    ) -> list[AnyRecorded] | None:
+        """Check the rows of a stream; return its history, or None if a row cannot be read."""
+        history: list[AnyRecorded] = []
+        readable = True
+        marks, signed_form = self.marks, self.signed_form
+        for _, (row, key, previous, leaf, _), signed in rows:
+            _, position, version, topic, state, at, on, _, body, body_salt, _, _ = row
+            unsigned = [] if signed or not self.begun else self._unsigned(row, key, previous)
+            wrong, recorded = read_row(
+                position, stream, version, topic, state, at, on, signed=signed_form and not unsigned
+            )
+            wrong += unsigned
+            command = NO_COMMAND
+            if recorded is None:
+                readable = False
+            else:
+                history.append(recorded)
+                command = _command_of(recorded)
+                if position <= marks.after:
+                    wrong += check_part(
+                        position, recorded.commitment, body, body_salt, self.orders.get(position),
+                        signed=signed_form and not unsigned,
+                    )  # fmt: skip
+                elif recorded.commitment is not None:
+                    marks.bind(position, recorded.commitment)
+            sound = leaf is not None and not wrong
+            marks.put(position, leaf or _NO_LEAF, at, command, sound=sound)
+            if wrong:
+                found.add(wrong)
+        return history if readable else None
+
+    def _unsigned(
+        self, row: TupleRow, key: bytes | None, previous: bytes | None
+    ) -> list[Discrepancy]:
+        """Return what is wrong with an entry that is not the one it must be, or not signed."""
+        stream, position, version, _, state, at, _, salt, _, _, entry, leaf = row
+        signed = SignedRow(position, stream, version, state, salt, at, entry, leaf, key)
+        return [
+            Discrepancy(SIGNED, f"vị trí {position}", says)
+            for says in wrong_with(signed, previous, self.keys, self._verify)
+        ]
+
+    def _replayed(self, stream: str, history: Sequence[AnyRecorded], found: Found) -> bool:
+        """Replay a stream, and return whether that was possible."""
+        try:
+            found.add(
+                [
+                    Discrepancy("streams", f"{stream}, vị trí {position}", says)
+                    for position, says in replay(stream, history)
+                ]
+            )
+        except CONTENT_ERRORS as error:
+            found.add([Discrepancy(UNREADABLE, stream, f"chuỗi không dựng lại được: {error!r}")])
+            return False
+        return True
+
+
+def _command_of(recorded: AnyRecorded) -> int:
+    command = recorded.command
+    return NO_COMMAND if command is None else command_mark(recorded.by.person, command)
+
+
+def _accept(_public: bytes, _message: bytes, _signature: bytes) -> bool:
+    """Accept a signature that is not to be verified."""
+    return True

@@ -1,0 +1,455 @@
+"""The verifier of a ledger. `thidua verify`, the service at its start and the tests all run it.
+
+These are the invariants, each with the module that checks it:
+
+1.  Positions are 1, 2, 3, … up to the head, versions likewise in each stream, and no event was
+    recorded earlier than the one before it (`order`).
+2.  Every event is canonical JSON, its columns repeat what it says, and its erasable part is the one
+    it commits to, or was erased by an order on record (`rows`, `erasable_parts`).
+3.  Every event has an entry that the application signed. The entry commits to the event and to the
+    previous entry of its stream (`entries`).
+4.  Every stream replays, and the totals and earlier figures in its events are the computed ones
+    (`replaying`).
+5.  Every read model equals a fold of all events (`read_models`, `checksums`).
+6.  Every command names the events that it recorded, and no others (`commands`).
+7.  Every file that was uploaded or that an event names is kept, unchanged (`files`).
+8.  Every regulation that a season adopted is shipped with the adopted text (`regulations`).
+9.  Every hearing file can be reproduced from the events before it, and every evidence bundle was
+    recorded with the last event of each of its streams (`documents`).
+10. The names and accounts stored outside the journal are those that its events give (`persons`).
+11. The entries are the leaves of the tree that the log publishes and its witnesses cosigned, and of
+    every other tree, checkpoint and promise that somebody keeps (`tree`, `kept_checkpoints`,
+    `earlier_logs`).
+
+What others keep of the log is read before the ledger. The ledger must have all of it by then, so it
+can be verified while events are recorded.
+"""
+
+import os
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+import psycopg
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.aggregates.log import EntriesBegun
+from ledger.audit.evidence.findings import GRAVEST_FIRST, SOUND
+from ledger.audit.verification.commands import (
+    check_commands,
+    check_commands_in_database,
+    mark_commands,
+)
+from ledger.audit.verification.documents import check_bundles, check_hearing_files
+from ledger.audit.verification.earlier_logs import (
+    add_earlier_logs,
+    check_earlier_promises,
+    recovered_keys,
+    successor_logs,
+)
+from ledger.audit.verification.entries import (
+    NOT_BEGUN,
+    Verify,
+    known_keys,
+    strays,
+    trusted,
+    without_entry,
+)
+from ledger.audit.verification.erasable_parts import check_parts, open_parts
+from ledger.audit.verification.files import check_files, check_named_files
+from ledger.audit.verification.finding import GONE, REMARK, SIGNED, TRUST, UNREADABLE, Discrepancy
+from ledger.audit.verification.kept_checkpoints import (
+    KeptCheckpoints,
+    check_promises,
+    check_times,
+    read_kept_checkpoints,
+)
+from ledger.audit.verification.marks import Marks
+from ledger.audit.verification.order import check_order
+from ledger.audit.verification.persons import check_accounts, check_names
+from ledger.audit.verification.read_models import check_read_models, count_rows
+from ledger.audit.verification.regulations import check_regulations, taken_over
+from ledger.audit.verification.rows import (
+    check_columns,
+    check_kinds,
+    check_stray_parts,
+    orders_of,
+    what_is_erased,
+)
+from ledger.audit.verification.streams import CONTENT_ERRORS, Found, Pass
+from ledger.audit.verification.tree import KeptTree, Published, check_tree
+from ledger.journal.event_rows import last_position
+from ledger.journal.mapper import decode
+from ledger.journal.server.connecting import connect, only_reads
+from ledger.journal.server.postgres import HOLD_TABLES
+from ledger.log.announced import out_of_turn
+from ledger.log.view import LogView
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.proofs import frontier_from_tiles
+from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, bytes_of
+from ledger.proofs.merkle.tree import Frontier
+from ledger.proofs.signing.signatures import verify
+
+QUICK_TAIL = 500
+"""How many of the last events the quick form reads."""
+BEGAN = "việc bắt đầu ký mục"
+UNCOMPARED = (
+    "máy chủ PostgreSQL chỉ cho đọc nên bảng đọc chưa được so với sự kiện; muốn so thì chạy lệnh "
+    "này trên máy chủ chính"
+)
+
+Report = Callable[[int, int], None]
+"""Takes the number of events read so far, and how many there are."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Request:
+    """What to verify, and against what."""
+
+    conninfo: str
+    apps: Sequence[VerifierKey]
+    """The application's public keys, from outside the database."""
+    view: LogView | None = None
+    """The published log. None: the ledger is verified by itself."""
+    promises: Path | None = None
+    """The file of the promises that callers were given."""
+    policy: Policy | None = None
+    """Which log and which witnesses are trusted. None: there is no log yet."""
+    pins: Sequence[Path] = ()
+    """Checkpoints that somebody kept."""
+    since: Note | None = None
+    """A checkpoint up to which everything was verified before."""
+    signatures: bool = True
+    """Whether the application's signatures are verified."""
+    verify_fn: Verify = verify
+    """Verifies one signature of the application."""
+    every_form: bool = False
+    """Whether events must be canonical JSON even where the application's signature is valid."""
+    quick: bool = False
+    """Whether only the order, the commands, the regulations and the last events are checked."""
+    processes: int = field(default_factory=lambda: os.cpu_count() or 1)
+    """How many worker processes read a long ledger; 0: this process reads it."""
+
+
+@dataclass
+class VerificationResult:
+    """The result of a verification."""
+
+    events: int
+    findings: list[Discrepancy]
+    erased: list[Discrepancy] = field(default_factory=list)
+    """What was erased by an order on record, which is no error."""
+    remarks: list[str] = field(default_factory=list)
+    newest: Note | None = None
+    """The newest trusted checkpoint, from which a later verification can go on."""
+    noted: list[Discrepancy] = field(default_factory=list)
+    """Remarks on single events, which are no errors."""
+
+    @property
+    def code(self) -> int:
+        """Return the gravest exit code of all findings."""
+        found = {finding.code for finding in (*self.findings, *self.erased)}
+        return next((code for code in GRAVEST_FIRST if code in found), SOUND)
+
+
+def check_ledger(
+    conninfo: str,
+    apps: Sequence[VerifierKey],
+    *,
+    quick: bool = False,
+    verify_fn: Verify = verify,
+) -> list[Discrepancy]:
+    """Return everything that is wrong with a ledger by itself, without its log, in this process.
+
+    `apps` are the application's public keys, from outside the database. psycopg.Error: the database
+    cannot be read, so nothing was checked.
+    """
+    request = Request(
+        conninfo=conninfo,
+        apps=apps,
+        verify_fn=verify_fn,
+        every_form=True,
+        quick=quick,
+        processes=0,
+    )
+    return verify_ledger(request).findings
+
+
+def verify_ledger(request: Request, report: Report = lambda *_: None) -> VerificationResult:
+    """Verify a ledger. psycopg.Error: the database cannot be read, so nothing was decided."""
+    kept, promised = KeptCheckpoints(), 0
+    if request.view:
+        kept = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
+    if request.promises and request.promises.exists():
+        promised = request.promises.stat().st_size
+    begin, untrusted = _verified_before(request)
+    if begin is None:
+        return VerificationResult(0, untrusted)
+    with connect(request.conninfo) as connection:
+        connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
+        connection.execute(HOLD_TABLES)
+        # The worker processes keep all processors busy.
+        connection.execute("set local max_parallel_workers_per_gather = 0")
+        if changed := [*check_kinds(connection)]:
+            return VerificationResult(0, [*kept.findings, *changed])
+        return _Snapshot(request, connection, kept, promised, begin).verdict(report)
+
+
+def _verified_before(request: Request) -> tuple[Frontier | None, list[Discrepancy]]:
+    """Return the tree that an earlier verification ended at, or why it cannot be trusted."""
+    if request.since is None:
+        return Frontier(), []
+    where = "điểm kiểm đã kiểm tra lần trước"
+    if request.policy is None or request.view is None:
+        return None, [Discrepancy(TRUST, where, "không có chính sách nhân chứng")]
+    try:
+        known = request.policy.open(request.since, verify).checkpoint
+        begin = frontier_from_tiles(known.size, request.view.tile)
+    except MerkleError as error:
+        return None, [Discrepancy(TRUST, where, str(error))]
+    if begin.root() != known.root:
+        says = f"mảnh đã công bố không dẫn tới gốc của cây {known.size} sự kiện đã kiểm tra"
+        return None, [Discrepancy("tiles", where, says)]
+    return begin, []
+
+
+class _Unreadable(Exception):  # noqa: N818 — a result, not an error
+    """No program can read the rows of the events, so nothing else can be checked."""
+
+    def __init__(self, findings: list[Discrepancy]) -> None:
+        super().__init__()
+        self.findings = findings
+
+
+class _OtherTables(NamedTuple):
+    """What was found in the other tables while the worker processes read the events."""
+
+    order: list[Discrepancy]
+    strays: list[Discrepancy]
+    published: Published | None
+    doubtful: list[int]
+    """Positions whose erasable part must be checked in any case."""
+    distinct: bool
+    """Whether no two commands claim the same event."""
+
+
+class _Snapshot:
+    """A ledger in one snapshot of its database, and what others keep of its log."""
+
+    def __init__(
+        self,
+        request: Request,
+        connection: Connection[TupleRow],
+        kept: KeptCheckpoints,
+        promised: int,
+        begin: Frontier,
+    ) -> None:
+        """Take a connection that has begun its snapshot."""
+        self.request = request
+        self.connection = connection
+        self.promised = promised
+        """The length of the file of promises before the snapshot."""
+        self.begin = begin
+        """The tree of the events that were verified before."""
+        self.followers = successor_logs(connection)
+        self.kept = kept
+        if request.view:
+            self.kept = add_earlier_logs(kept, self.followers, request.view, request.policy, verify)
+        self.head = last_position(connection)
+        last = self._last_position()
+        after = max(min(self.head, last) - QUICK_TAIL, 0) if request.quick else begin.size
+        self.marks = Marks(after, last, in_memory=request.quick)
+        self.without_entry = without_entry(connection)
+        self.orders = orders_of(connection)
+        self.trust = trusted(connection, request.apps)
+        self.reading = Pass(
+            request.conninfo,
+            self.marks,
+            known_keys(self.trust, request.apps),
+            request.verify_fn if request.signatures else None,
+            self.orders,
+            begun=self.without_entry is None or self.without_entry[0] < self.without_entry[1],
+            every_form=request.every_form,
+            tail=request.quick,
+        )
+
+    def _last_position(self) -> int:
+        """Return the last position that the ledger has or should have.
+
+        A position far beyond all events and checkpoints is no such position: `check_order` finds
+        it.
+        """
+        row = self.connection.execute(
+            "select count(*), coalesce(max(notification_id), 0) from ledger.events"
+        ).fetchone()
+        events, last = row or (0, 0)
+        known = max((one.size for one in self.kept.kept), default=0)
+        return int(min(max(self.head, last), 2 * (events + known) + 1_000))
+
+    def verdict(self, report: Report) -> VerificationResult:
+        """Check every invariant."""
+        last = self.marks.upto
+        try:
+            found, others = self.reading.run(
+                self.connection,
+                lambda done: report(done, last),
+                self.request.processes,
+                self._check_other_tables,
+            )
+        except _Unreadable as unreadable:
+            return VerificationResult(0, [*self.kept.findings, *unreadable.findings])
+        # The workers have ended, so the remaining scans may use all processors.
+        self.connection.execute("set local max_parallel_workers_per_gather to default")
+        findings = [*self.kept.findings, *self._check_events(found, others)]
+        if self.request.quick:
+            if not found.broken:
+                findings += check_commands_in_database(self.connection)
+                findings += check_regulations(self.connection)
+            return VerificationResult(self.head, findings)
+        findings += self._check_log(others.published)
+        erased, remarks = what_is_erased(self.connection), self._remarks()
+        self.connection.execute("savepoint checked_events")
+        try:
+            findings += self._check_references(found, others)
+        except CONTENT_ERRORS as error:  # the findings so far stand
+            self.connection.execute("rollback to savepoint checked_events")
+            says = f"điều tựa trên các sự kiện không đọc được: {error!r}"
+            findings.append(Discrepancy(UNREADABLE, "sổ cái", says))
+        return VerificationResult(
+            self.head,
+            [finding for finding in findings if finding.check != REMARK],
+            erased,
+            remarks,
+            self._newest(),
+            [finding for finding in findings if finding.check == REMARK],
+        )
+
+    def _check_other_tables(self) -> _OtherTables:
+        """Read what lies outside the events. _Unreadable: nobody can read the events' rows."""
+        connection, marks, trusted_tree = self.connection, self.marks, self.kept.trusted
+        if unreadable := [*check_columns(connection)]:
+            raise _Unreadable(unreadable)
+        published = None
+        if self.request.view and trusted_tree and marks.after <= trusted_tree.size <= marks.upto:
+            published = Published(self.request.view, trusted_tree.size, marks.after)
+        signed = [
+            *strays(connection),
+            *(
+                (f"vị trí {position}", says)
+                for position, says in out_of_turn(connection, self.trust, marks.after)
+            ),
+        ]
+        whole = not self.request.quick
+        return _OtherTables(
+            order=[*check_order(connection, self.head, self.begin.size)],
+            strays=[
+                *(Discrepancy(SIGNED, where, says) for where, says in signed),
+                *check_stray_parts(connection),
+            ],
+            published=published,
+            doubtful=open_parts(connection, marks, signed=self.reading.signed_form),
+            distinct=whole and mark_commands(connection, marks),
+        )
+
+    def _check_events(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+        """Yield what is wrong with the events, their entries, streams and erasable parts."""
+        for wrong in check_parts(
+            self.connection,
+            self.marks,
+            others.doubtful,
+            self.orders,
+            signed=self.reading.signed_form,
+        ):
+            found.add([wrong])
+        yield from others.order
+        if self.without_entry and not self.reading.begun:
+            # With a log this decides nothing: the events can still be signed (`thidua log begin`).
+            check = GONE if self.request.view else SIGNED
+            yield Discrepancy(check, "sổ cái", NOT_BEGUN.format(self.without_entry[1]))
+        yield from found.findings
+        if found.more:
+            yield Discrepancy(SIGNED, "sổ cái", f"và {found.more} sai lệch nữa")
+        yield from others.strays
+
+    def _check_log(self, published: Published | None) -> Iterator[Discrepancy]:
+        """Compare the entries with the log's tree, and with what others keep of it."""
+        marks, kept = self.marks, self.kept
+        begun = _trees_at_beginning(self.connection)
+        yield from check_tree(marks, self.begin, [*kept.kept, *begun], kept.trusted, published)
+        yield from check_times(marks, kept, max((one.size for one in begun), default=0))
+        if self.request.promises:
+            known = max(marks.after, kept.trusted.size if kept.trusted else 0)
+            yield from check_promises(marks, known, self.request.promises, self.promised)
+        if self.request.view:
+            yield from check_earlier_promises(marks, self.request.view, self.followers)
+
+    def _check_references(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+        """Compare with the events everything that refers to them or is made from them."""
+        if found.broken:
+            return  # the events must be readable for this
+        connection, marks = self.connection, self.marks
+        if not (others.distinct and marks.as_claimed()):
+            yield from check_commands(connection, marks)
+        yield from check_regulations(connection)
+        if not marks.after:
+            yield from check_files(connection)
+        yield from check_named_files(connection, marks.after)
+        yield from check_hearing_files(connection, marks.after)
+        yield from check_bundles(connection, marks.after)
+        yield from check_names(connection)
+        yield from check_accounts(connection)
+        if not only_reads(connection):
+            yield from self._check_surplus_rows(found)
+
+    def _check_surplus_rows(self, found: Found) -> Iterator[Discrepancy]:
+        """Find rows of read models that no event gives; the rows that events give are compared."""
+        known = {finding.where for finding in found.findings if finding.check == "read models"}
+        rows = count_rows(self.connection, self.marks.after, without=found.sums)
+        surplus = [name for name, many in rows.items() if many != found.rows[name]]
+        if not surplus or (known and self.marks.after):
+            return
+        if self.marks.after:
+            says = "thừa so với dựng lại từ đầu"
+            for name in surplus:
+                where = f"{name}, từ vị trí {self.marks.after + 1}"
+                yield Discrepancy("read models", where, says)
+            return
+        for finding in check_read_models(self.connection, self.marks.upto):
+            if finding.where not in known:
+                yield finding
+
+    def _remarks(self) -> list[str]:
+        """Return what every verification of this ledger says, sound or not."""
+        standby = [UNCOMPARED] if only_reads(self.connection) else []
+        recorded = [*recovered_keys(self.connection), *taken_over(self.connection)]
+        return [*self.kept.remarks, *recorded, *standby]
+
+    def _newest(self) -> Note | None:
+        """Return the newest trusted checkpoint, if the ledger has all its events."""
+        newest = self.kept.trusted
+        if newest is None or not newest.note or newest.size > self.head:
+            return None
+        return Note.parse(newest.note)
+
+
+def _trees_at_beginning(connection: Connection[TupleRow]) -> list[KeptTree]:
+    """Return the tree recorded when older events were given entries; there is at most one.
+
+    An event that cannot be read is reported where all events are read.
+    """
+    rows = connection.execute(
+        "select topic, state from ledger.events where starts_with(originator_id, 'log/')"
+        " and topic = %s",
+        (EntriesBegun.topic,),
+    )
+    trees: list[KeptTree] = []
+    for topic, state in rows.fetchall():
+        with suppress(ValueError, LookupError, RecursionError, MerkleError):
+            facts: EntriesBegun = decode(topic, bytes(state)).facts
+            trees.append(KeptTree(BEGAN, facts.last, bytes_of(facts.root, BEGAN, HASH_BYTES)))
+    return trees

@@ -1,0 +1,1 @@
+"""What leaves the ledger as a file or a table: papers, workbooks, reports."""

@@ -1,0 +1,217 @@
+"""The proposal of awards (tờ trình), with the list of units as its annex."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ledger.exports.documents.legal_basis import legal_basis
+from ledger.exports.documents.office import Letterhead
+from ledger.exports.documents.parts import (
+    Annex,
+    Cell,
+    Heading,
+    Paragraph,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import viet
+from ledger.questions.awarding.award_register import AwardProgress, AwardRegister
+from ledger.questions.organising.directory import NamesView
+from ledger.rulebook.placing import Placing
+from ledger.rulebook.regulation import AwardRule, Regulation
+
+
+@dataclass(frozen=True)
+class ProposingCouncil:
+    """The council that proposes, the body that it proposes to, and the season's regulation.
+
+    `placing` gives the ranks of a cluster.
+    """
+
+    name: str
+    to: str
+    names: NamesView
+    rules: Regulation
+    placing: Callable[[str], Placing] | None = None
+
+
+def proposed(register: AwardRegister) -> list[AwardProgress]:
+    """Return what the council proposes: of each unit the highest award, and its titles beside it.
+
+    Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
+    award without a ballot it is the nominations that the rules allow, until any proposal is made.
+    """
+    begun = any("COUNCIL" in award.proposed_by for award in register.awards)
+    best: dict[tuple[str, str], AwardProgress] = {}
+    for award in register.awards:  # of each unit the highest comes first
+        passed = award.ballot_met
+        if passed is None and "BALLOT" not in award.steps and not begun:
+            passed = award.status == "NOMINATED" and award.allowed == award.level
+        ready = passed and award.standards_met is not False
+        if "COUNCIL" in award.proposed_by or ready:
+            best.setdefault((award.unit, award.level if award.beside else ""), award)
+    return list(best.values())
+
+
+def award_proposal(
+    register: AwardRegister, council: ProposingCouncil, letter: Letterhead
+) -> PrintedPaper:
+    """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
+    rules = council.rules
+    awards = {award.code: award.name for award in rules.awards}
+    found = [award for award in proposed(register) if award.level in awards]
+    by_level = {level: [award for award in found if award.level == level] for level in awards}
+    named = {level: of_level for level, of_level in by_level.items() if of_level}
+    count = len({award.unit for award in found})
+    if not count:
+        votes = any("BALLOT" in award.before for award in rules.awards)
+        raise Refused(
+            f"{council.name} chưa đề nghị khen thưởng tập thể nào"
+            f"{' và chưa ghi kết quả bỏ phiếu' if votes else ''}, nên chưa lập được tờ trình"
+        )
+    voted = all(award.ballot_met is not None for award in found)
+    judged = ", xét điều kiện và bỏ phiếu" if voted else " và xét điều kiện"
+    judged += "" if rules.is_shipped else f" theo {rules.known_as}"
+    grantors = {rules.grantor(level) for level in named}
+    asked = []
+    if "DISTRICT" in grantors or rules.is_shipped:
+        asked.append("khen thưởng")
+    if grantors != {"DISTRICT"} or rules.is_shipped:
+        asked.append("đề nghị cấp trên khen thưởng")
+    guidance = register.guidance
+    grounds = legal_basis(rules)
+    if guidance:
+        grounds.append(f"Căn cứ {guidance.document.printed};")
+    return letter.paper(
+        title="Tờ trình",
+        about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua {letter.year}",
+        to=(council.to,),
+        parts=(
+            *(Paragraph(ground, italic=True) for ground in grounds),
+            Paragraph(
+                f"{council.name} trình {council.to} xem xét {' và '.join(asked)} "
+                f"thành tích {letter.year} như sau:"
+            ),
+            Heading("1. Kết quả xét khen thưởng"),
+            Paragraph(
+                f"{council.name} đã tổng hợp kết quả chấm điểm{judged}. Có "
+                f"{count} tập thể được đề nghị khen thưởng; danh sách ở Phụ lục."
+            ),
+            *_passed_over(council, found),
+            Heading("2. Số lượng đề nghị"),
+            _counts(register, named, rules),
+            *(() if rules.is_shipped else _requests(council, named)),
+            letter.closing(f"Kính trình {council.to} xem xét, quyết định"),
+            Annex(
+                ("Phụ lục", f"Danh sách tập thể đề nghị khen thưởng {letter.year}"),
+                f"(Kèm theo Tờ trình số {letter.number})",
+            ),
+            _list(council, named, awards, count),
+        ),
+    )
+
+
+def _passed_over(council: ProposingCouncil, found: Sequence[AwardProgress]) -> Iterator[Paragraph]:
+    """Yield each unit that is not proposed although it ranks above one that is for its place."""
+    rules, names = council.rules, council.names
+    by_place = [one for one in found if rules.awards[rules.rank[one.level]].by_place]
+    listed = {one.unit for one in found}
+    for cluster in sorted({one.cluster for one in by_place if one.cluster}):
+        if council.placing is None:
+            return
+        placing = council.placing(cluster)
+        ranks = placing.ranks
+        for unit in sorted(ranks.keys() - listed, key=lambda unit: (ranks[unit], unit)):
+            below = [one.level for one in by_place if ranks.get(one.unit, 0) > ranks[unit]]
+            if not below:
+                break
+            grounds = placing.grounds[unit]
+            why = "; ".join(
+                one.says[0].lower()
+                + names.within(one.says[1:])
+                + (f" ({rules.cited(one.clause)})" if one.clause else "")
+                for one in grounds.verdict(rules.in_order(below)[-1]).findings
+                if one.effect not in {"EXCEPTED", "HINT"}
+            )
+            yield Paragraph(
+                f"{names.get(unit, unit)} ({viet(grounds.facts.points)} điểm, đứng thứ "
+                f"{ranks[unit]} {names.get(cluster, cluster)}) không được đề nghị"
+                f"{why and f': {why}'}."
+            )
+
+
+def _requests(
+    council: ProposingCouncil, named: Mapping[str, Sequence[AwardProgress]]
+) -> Iterator[Heading | Paragraph]:
+    """Yield what is asked of each grantor, the office first, with the clause of each award."""
+    rules = council.rules
+    yield Heading("3. Nội dung đề nghị")
+    awards = [award for award in rules.awards if award.code in named]
+    for grantor in dict.fromkeys(award.granted_by for award in reversed(awards)):
+        above = "" if grantor == "DISTRICT" else f" trình {rules.grantor_name(grantor)}"
+        yield Paragraph(f"Đề nghị {council.to}{above} tặng:")
+        own = [award for award in awards if award.granted_by == grantor]
+        for award in own:
+            yield Paragraph(
+                f"- {award.name} cho {len(named[award.code]):02d} tập thể, theo "
+                f"{rules.cited(award.clause)}{_by_place(award)}{'.' if award is own[-1] else ';'}"
+            )
+
+
+def _by_place(award: AwardRule) -> str:
+    return " (xét theo thứ hạng trong cụm, khối)" if award.by_place else ""
+
+
+def _counts(
+    register: AwardRegister, named: Mapping[str, Sequence[AwardProgress]], rules: Regulation
+) -> PrintedTable:
+    awards = {award.code: award for award in rules.awards}
+    count, rows = sum(map(len, named.values())), []
+    for level, found in named.items():
+        quotas = [q.quota for q in register.structure if q.level == level and q.quota is not None]
+        cells = (
+            Cell(awards[level].name),
+            Cell(rules.grantor_name(rules.grantor(level)), "center"),
+            Cell(str(sum(quotas)) if quotas else "không giao", "center"),
+            Cell(str(len(found)), "center", bold=True),
+        )
+        rows.append(PrintedRow(cells))
+    total = PrintedRow(
+        (Cell("Cộng", "center", bold=True, across=3), Cell(str(count), "center", bold=True))
+    )
+    allotted = "Số lượng theo hướng dẫn" if rules.is_shipped else "Số lượng được giao"
+    return PrintedTable(
+        widths=(None, 44, 28, 20),
+        head=head("Hình thức khen thưởng", "Cấp khen thưởng", allotted, "Đề nghị"),
+        rows=(*rows, total),
+    )
+
+
+def _list(
+    council: ProposingCouncil,
+    named: Mapping[str, Sequence[AwardProgress]],
+    awards: Mapping[str, str],
+    count: int,
+) -> PrintedTable:
+    rows, nth = [], 0
+    for level, found in named.items():
+        rows.append(
+            PrintedRow((Cell(f"{awards[level]} ({len(found)})", bold=True, across=4),), group=True)
+        )
+        for award in sorted(found, key=lambda one: (one.cluster or "", -(one.points or 0))):
+            nth += 1
+            cells = (
+                Cell(str(nth), "center"),
+                Cell(council.names.get(award.unit, award.unit)),
+                Cell(council.names.get(award.cluster or "", "")),
+                Cell(viet(award.points), "right"),
+            )
+            rows.append(PrintedRow(cells))
+    total = PrintedRow((Cell(f"Tổng cộng: {count} tập thể", bold=True, across=4),))
+    return PrintedTable(
+        widths=(12, None, 66, 22),
+        head=head("STT", "Tên tập thể", "Cụm, khối", "Tổng điểm"),
+        rows=(*rows, total),
+    )

@@ -1,0 +1,102 @@
+"""The report (báo cáo) that asks the council to decide what a cluster could not agree on."""
+
+from ledger.exports.documents.office import Letterhead
+from ledger.exports.documents.parts import (
+    Cell,
+    Heading,
+    Paragraph,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+)
+from ledger.exports.documents.scores import ClusterNames, most, sentence
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.disagreements.hearing_sheet import HearingSheet, SideView
+
+
+def disagreement_report(
+    sheet: HearingSheet, known: ClusterNames, letter: Letterhead
+) -> PrintedPaper:
+    """Return the report on a disagreement (A.I.3)."""
+    row = sheet.matter
+    course = [
+        f"Ngày {viet_day(said.event.on)}: {shortened(said.event.says, sheet, known)}"
+        for side in sheet.sides
+        for said in side.statements
+        if not said.event.topic.startswith("scorecard.")
+    ]
+    unit = known.names.get(row.raised_by, row.raised_by)
+    return letter.paper(
+        title="Báo cáo",
+        about=f"Ý kiến khác nhau chưa được thống nhất trong {known.kind}, {letter.year}",
+        to=(f"{known.council} (qua {known.standing_body})",),
+        parts=(
+            Paragraph(
+                f"{row.head} báo cáo {known.council} quyết định nội dung mà các đơn vị thành viên "
+                "chưa thống nhất được:"
+            ),
+            Heading("1. Nội dung có ý kiến khác nhau"),
+            Paragraph(matter(sheet, known)),
+            Heading("2. Quan điểm của các bên"),
+            sides(sheet, known),
+            Heading(f"3. Việc xem xét trong {known.kind}"),
+            *map(Paragraph, course),
+            Heading("4. Đề nghị"),
+            letter.closing(
+                f"Đề nghị {known.council} xem xét, quyết định. {row.head} sẽ thông báo quyết định "
+                "tới các đơn vị thành viên",
+                ("Như trên", unit),
+            ),
+        ),
+    )
+
+
+def matter(sheet: HearingSheet, known: ClusterNames) -> str:
+    """Return what the disagreement is about, in a sentence or two."""
+    row, line = sheet.matter, sheet.line
+    said = sentence(known.within(row.says))
+    if line is None:
+        return said
+    claimed = f"; đơn vị đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
+    return (
+        f"{said} Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; "
+        f"{known.first_scored} {viet(line.own)}; {known.kind} chấm {viet(row.figure)}{claimed}."
+    )
+
+
+def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> PrintedTable:
+    """Return the sides next to each other: the figure, the reasons, the documents."""
+    points = [
+        next((s.points for s in reversed(side.statements) if s.points is not None), None)
+        for side in sheet.sides
+    ]
+    reasons = [
+        " ".join(sentence(s.says) for s in side.statements if s.says) for side in sheet.sides
+    ]
+    documents = [
+        "; ".join(dict.fromkeys(p.document.printed for p in side.papers)) for side in sheet.sides
+    ]
+    names = [Cell(side_named(side, known), "center", bold=True) for side in sheet.sides]
+    rows = [
+        PrintedRow(
+            (Cell("Mức điểm", bold=True), *(Cell(viet(p), "center", bold=True) for p in points))
+        ),
+        PrintedRow((Cell("Lý do", bold=True), *map(Cell, reasons))),
+        PrintedRow((Cell("Tài liệu", bold=True), *map(Cell, documents))),
+    ]
+    return PrintedTable(
+        widths=(26, *[None] * len(sheet.sides)),
+        head=(PrintedRow((Cell(), *names)),),
+        rows=tuple(rows if any(p is not None for p in points) else rows[1:]),
+        size=size,
+    )
+
+
+def side_named(side: SideView, known: ClusterNames) -> str:
+    """Return what a side is called: the unit by its name, others by what they do here."""
+    return known.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
+
+
+def shortened(says: str, sheet: HearingSheet, known: ClusterNames) -> str:
+    """Return the sentence of an event on the disagreement, without saying again what that is."""
+    return sentence(known.within(says.replace(sheet.matter.says, "ý kiến này")))

@@ -1,0 +1,305 @@
+"""Make any paper of a season: ask the ledger for one point in time, and draw up the answer."""
+
+from collections.abc import Callable
+from datetime import date, datetime
+from functools import cached_property
+from typing import NamedTuple, TypedDict
+
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.season import Season
+from ledger.exports.documents.award_proposal import ProposingCouncil, award_proposal
+from ledger.exports.documents.disagreement_report import disagreement_report
+from ledger.exports.documents.hearing_paper import hearing_paper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.minutes import MinutedMeeting, minutes
+from ledger.exports.documents.office import BLANK, Letterhead, OfficeSettings, Particulars
+from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.period_facts import report_facts
+from ledger.exports.documents.periodic_report import periodic_report
+from ledger.exports.documents.review_notice import review_notice
+from ledger.exports.documents.score_sheet import score_sheet, self_score
+from ledger.exports.documents.scores import ClusterNames, ClusterScores, cluster_scores, places
+from ledger.exports.documents.summary import summary
+from ledger.exports.workbooks.results import Results, cluster_results
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment, cut_view, unknown_season
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.placing import Placings
+from ledger.questions.disagreements.dispute import hearing_file
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
+from ledger.questions.inspecting.log_root import made_from
+from ledger.questions.organising.directory import (
+    NamesView,
+    bodies_of_kinds,
+    names_in_season,
+    season_called,
+    short_name,
+)
+from ledger.questions.scoring.explanation import Explanation, explanation
+from ledger.questions.working_year.year import year
+from ledger.rulebook.regulation import Regulation
+
+NOTHING_TYPED = Particulars()
+
+_OF_UNIT = {PaperKind.SELF_SCORE: self_score, PaperKind.SCORE_SHEET: score_sheet}
+_OF_CLUSTER = {PaperKind.SUMMARY: summary, PaperKind.REVIEW_NOTICE: review_notice}
+"""What draws up the papers that need nothing but the scores; `Drawing` calls the others."""
+
+Settings = Callable[[str], OfficeSettings]
+"""Returns what an office typed for its papers, by the code of the unit, cluster or council."""
+
+
+class WantedPaper(NamedTuple):
+    """A paper that somebody wants: its kind, and the code of what it is about."""
+
+    kind: PaperKind
+    about: str
+
+
+class Drawing:
+    """Draws papers of one season, all for one point in time; what it asked for is asked once."""
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        season: str,
+        settings: Settings,
+        *,
+        as_of: Moment = None,
+        valid_on: date | None = None,
+    ) -> None:
+        """Take the point in time, by default now. Unknown: there was no such season by then."""
+        cut, at = ledger.cut(as_of, valid_on)
+        stream = Season.stream_id(season)
+        history = ledger.journal.histories([stream], Cut(cut.position))[stream]
+        if not history:
+            raise unknown_season(ledger, season)
+        self.as_of = cut_view(at)
+        self.valid_on = valid_on
+        self._ledger = ledger
+        self._code = season
+        self._season = Season.folded(stream, history)
+        self._settings = settings
+        self._scores: dict[str, ClusterScores] = {}
+        self._places: dict[str, ClusterNames] = {}
+        self._sheets: dict[str, HearingSheet] = {}
+
+    def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
+        """Return a paper. Unknown: the ledger did not have what it is about."""
+        letter = self.letter(wanted, typed)
+        if not wanted.kind.exists_under(self._rules):
+            raise Unknown(f"quy định đang áp dụng không có {wanted.kind.trait.viet}")
+        match wanted.kind.trait.about:
+            case "unit":
+                card = self._card(wanted.about)
+                return _OF_UNIT[wanted.kind](card, self._known(card.cluster), letter)
+            case "cluster":
+                return self._of_cluster(wanted, letter)
+            case "dispute":
+                return self._of_dispute(wanted, letter)
+            case "council":
+                register = award_register(self._ledger, self._code, **self._moment)
+                return award_proposal(register, self._council(), letter)
+
+    def _of_cluster(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
+        if period := wanted.kind.trait.period:
+            # By its own day, so that an issued report can be made again with the same bytes.
+            on = self.valid_on or letter.typed.date or self._ledger.today()
+            facts = report_facts(
+                self._ledger, self._season, wanted.about, period, as_of=self.position, on=on
+            )
+            return periodic_report(facts, letter)
+        scores = self.scores(wanted.about)
+        if wanted.kind is PaperKind.MINUTES:
+            return minutes(scores, self._meeting(wanted.about), letter)
+        return _OF_CLUSTER[wanted.kind](scores, letter)
+
+    def _of_dispute(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
+        sheet = self._sheet(wanted.about)
+        known = self._known(sheet.matter.cluster)
+        if wanted.kind is PaperKind.DISAGREEMENT_REPORT:
+            return disagreement_report(sheet, known, letter)
+        file = hearing_file(self._ledger, self._code, wanted.about, **self._moment)
+        return hearing_paper(sheet, file, known, letter)
+
+    def office(self, wanted: WantedPaper) -> str:
+        """Return the code of the unit, cluster or council that issues a paper."""
+        match wanted.kind:
+            case PaperKind.DISAGREEMENT_REPORT:
+                return self._sheet(wanted.about).matter.cluster or wanted.about
+            case PaperKind.HEARING_PAPER:
+                return self._season.council
+            case PaperKind.AWARD_PROPOSAL if wanted.about != self._season.council:
+                raise Unknown(f"năm thi đua {self._code} không thuộc Hội đồng {wanted.about}")
+            case _:
+                return wanted.about
+
+    def named(self, wanted: WantedPaper) -> str:
+        """Return the name of what a paper is about; of a disagreement the unit, and its code."""
+        if wanted.kind.trait.about != "dispute":
+            return self._names.get(wanted.about, wanted.about)
+        unit = self._sheet(wanted.about).matter.raised_by
+        return f"{self._names.get(unit, unit)}, {wanted.about}"
+
+    def scores(self, cluster: str) -> ClusterScores:
+        """Return the scores of a cluster. Unknown: there was no such cluster."""
+        if cluster not in self._scores:
+            found = cluster_scores(self._ledger, self._code, cluster, **self._moment)
+            self._scores[cluster] = found
+            self._places[cluster] = found.places
+        return self._scores[cluster]
+
+    def results(self, cluster: str) -> Results:
+        """Return the results of a cluster, for a workbook."""
+        return cluster_results(self._ledger, self._code, cluster, **self._moment)
+
+    def disputes(self, cluster: str) -> list[DisputeRow]:
+        """Return the disagreements that a cluster did not settle itself."""
+        found = disputes(self._ledger, self._code, cluster=cluster, **self._moment)
+        return [row for row in found.disputes if row.stage not in _SETTLED]
+
+    @property
+    def position(self) -> int:
+        """Return the last event that the papers count."""
+        return self.as_of.position
+
+    @property
+    def at(self) -> datetime:
+        """Return when that event was recorded."""
+        return self.as_of.recorded_at
+
+    @cached_property
+    def proof(self) -> str:
+        """Return the line by which anybody can find out what a paper was made from."""
+        return made_from(self._ledger, self.position, self.at, self.valid_on, self._rules)
+
+    @property
+    def _moment(self) -> "_Moment":
+        """Return the point in time, as queries take it."""
+        return {"as_of": self.position, "valid_on": self.valid_on}
+
+    def letter(self, wanted: WantedPaper, typed: Particulars) -> Letterhead:
+        """Return the head and the end of a paper, with names from the ledger where none are typed.
+
+        Unknown: the ledger did not have what the paper is about.
+        """
+        office = self.office(wanted)
+        own = self._settings(office)
+        known = self._by_default(wanted, office)
+        return Letterhead(
+            own.model_copy(
+                update={n: v for n, v in known.model_dump().items() if not getattr(own, n)}
+            ),
+            typed,
+            wanted.kind.trait.symbol,
+            self.proof,
+            self._year,
+        )
+
+    def _by_default(self, wanted: WantedPaper, office: str) -> OfficeSettings:
+        """Return what follows from the ledger, for an office that typed nothing."""
+        name, filed = self._names.get(office, office), ("Lưu: VT",)
+        if not name:
+            raise Unknown("vào ngày được hỏi, sổ chưa có cơ quan ban hành văn bản này")
+        if office == self._season.council:
+            return OfficeSettings(
+                over=self._district or None,
+                name=name,
+                signs_as=(f"TM. {name}", "Chủ tịch"),
+                receivers=filed,
+            )
+        if wanted.kind.trait.about == "unit":
+            return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=filed)
+        known = self._known(office)
+        if not known.rules.scoring.review:
+            return OfficeSettings(
+                name=known.standing_body or None, signs_as=("Thủ trưởng cơ quan",), receivers=filed
+            )
+        head = self._names.get(known.head_unit or "") or None
+        return OfficeSettings(
+            over=head, name=short_name(name), signs_as=(known.titles[Role.HEAD],), receivers=filed
+        )
+
+    @cached_property
+    def _names(self) -> NamesView:
+        return names_in_season(self._ledger, self._code, self.position, self.valid_on)
+
+    @cached_property
+    def _year(self) -> str:
+        return season_called(self._ledger, self._code)
+
+    @property
+    def _day(self) -> date:
+        return self._season.within(self.valid_on or date.max)
+
+    @cached_property
+    def _rules(self) -> Regulation:
+        return self._ledger.regulations.of(self._season, self._day)
+
+    @cached_property
+    def _district(self) -> str | None:
+        """Return the name of the body that the council works for; None if it is unknown.
+
+        An office's own regulation names it. Otherwise it is a registered body that exists in the
+        season, first one that serves this council.
+        """
+        if not self._rules.is_shipped and (named := self._rules.names.get("DISTRICT")):
+            return named
+        streams = [
+            Body.stream_id(code) for code in bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
+        ]
+        histories = self._ledger.journal.histories(streams, Cut(self.position))
+        bodies = [Body.folded(stream, histories[stream]) for stream in streams]
+        there = [b for b in bodies if b.code(1) in self._names and b.exists(self._day)]
+        serving = [b for b in there if self._season.council in b.councils.on(self._day)]
+        free = [b for b in there if not b.councils.on(self._day)]
+        return next((self._names[body.code(1)] for body in (*serving, *free)), None)
+
+    def _known(self, cluster: str | None) -> ClusterNames:
+        if cluster is None:
+            raise Refused("đơn vị không thuộc cụm, khối nào trong năm thi đua này")
+        if cluster not in self._places:
+            self._places[cluster] = places(self._ledger, self._code, cluster, **self._moment)
+        return self._places[cluster]
+
+    def _card(self, unit: str) -> Explanation:
+        """Return a unit's card. Refused: the unit has not sent its figures."""
+        card = next((s.cards[unit] for s in self._scores.values() if unit in s.cards), None)
+        card = card or explanation(self._ledger, self._code, unit, **self._moment)
+        if card.totals.own is None:
+            name = self._names.get(unit, unit)
+            lacking = "gửi điểm tự chấm" if self._rules.scoring.self else "được chấm điểm"
+            raise Refused(f"{name} chưa {lacking}, nên chưa lập được phiếu")
+        return card
+
+    def _sheet(self, dispute: str) -> HearingSheet:
+        if dispute not in self._sheets:
+            found = hearing_sheet(self._ledger, self._code, dispute, **self._moment)
+            self._sheets[dispute] = found
+        return self._sheets[dispute]
+
+    def _meeting(self, cluster: str) -> MinutedMeeting:
+        known = year(self._ledger, self._code, cluster, **self._moment).meetings
+        held = [m for m in known if m.kind == MeetingKind.PREPARATORY and m.held_on]
+        return MinutedMeeting(held[-1] if held else None, self.disputes(cluster))
+
+    def _council(self) -> ProposingCouncil:
+        name = self._names.get(self._season.council, self._season.council)
+        to = self._rules.names.get("CHAIR") or self._district or BLANK
+        cut = Cut(self.position, self.valid_on)
+        placings = Placings(self._ledger, self._code, cut)
+        return ProposingCouncil(name, to, self._names, self._rules, placings.of_cluster)
+
+
+_SETTLED = frozenset({DisputeStage.SETTLED.value})
+
+
+class _Moment(TypedDict):
+    as_of: int
+    valid_on: date | None

@@ -1,0 +1,56 @@
+"""The folder for a cluster's meeting (bộ hồ sơ họp): all its papers in one file."""
+
+import re
+
+from ledger.audit.evidence.zip import packed
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.printing import printed
+from ledger.exports.documents.word import written
+from ledger.kernel.values import fold_marks
+
+ZIP = "application/zip"
+_NOT_IN_NAMES = re.compile(r"[^a-z0-9]+")
+_LONGEST = 60
+
+
+def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
+    """Return what a cluster takes to its meetings on scores, as a zip file.
+
+    It has the summary, the notice, the minutes to be completed, a report on each disagreement that
+    the cluster did not settle, the score sheet of each unit that has sent its figures, and all
+    figures in a workbook.
+    """
+    scores = drawing.scores(cluster)
+    wanted = [
+        ("", WantedPaper(PaperKind.SUMMARY, cluster)),
+        ("", WantedPaper(PaperKind.REVIEW_NOTICE, cluster)),
+        ("", WantedPaper(PaperKind.MINUTES, cluster)),
+        *(
+            (f" {row.dispute}", WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute))
+            for row in drawing.disputes(cluster)
+        ),
+        *(
+            (f" {scores.unit(unit)}", WantedPaper(PaperKind.SCORE_SHEET, unit))
+            for unit in sorted(scores.cards, key=scores.unit)
+        ),
+    ]
+    wanted = [(about, one) for about, one in wanted if one.kind.exists_under(scores.places.rules)]
+    files = {}
+    for n, (about, one) in enumerate(wanted, start=1):
+        name = f"{n:02d}-{plain_name(one.kind.trait.viet + about)}"
+        paper = drawing.paper(one)
+        files[f"{name}.pdf"] = printed(paper, drawing.at)
+        if one.kind.trait.word:
+            files[f"{name}.docx"] = written(paper)
+    last = f"{len(wanted) + 1:02d}-ket-qua-cham-diem.xlsx"
+    return packed({**files, last: drawing.results(cluster).workbook()})
+
+
+def plain_name(text: str) -> str:
+    """Return a text as the name of a file: every system writes such letters alike.
+
+    >>> plain_name("Phiếu chấm điểm UBND phường Mẫu A")
+    'phieu-cham-diem-ubnd-phuong-mau-a'
+    """
+    return _NOT_IN_NAMES.sub("-", fold_marks(text))[:_LONGEST].strip("-")

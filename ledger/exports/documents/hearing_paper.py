@@ -1,0 +1,121 @@
+"""The page for each member of the council (phiếu hồ sơ giải quyết), with a ballot."""
+
+from ledger.exports.documents.disagreement_report import matter, shortened, side_named, sides
+from ledger.exports.documents.office import Letterhead
+from ledger.exports.documents.parts import (
+    BlankBallot,
+    Cell,
+    Heading,
+    Notes,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.exports.documents.scores import ClusterNames, sentence
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.answer import EventView
+from ledger.questions.disagreements.dispute import HearingFileView
+from ledger.questions.disagreements.hearing_sheet import HearingSheet
+
+
+def hearing_paper(
+    sheet: HearingSheet, file: HearingFileView, known: ClusterNames, letter: Letterhead
+) -> PrintedPaper:
+    """Return the page on which a member of the council decides a disagreement (A.I.3).
+
+    Once the council has decided, it says what was decided, and has no ballot.
+    """
+    options = [option for option in sheet.consequences.options if option.refused is None]
+    awards: dict[str, str] = {award.code: award.name for award in known.rules.awards}
+    parts: list[Part] = [
+        Heading("Nội dung"),
+        Notes((matter(sheet, known),)),
+        Heading("Quan điểm của các bên"),
+        sides(sheet, known, size=11),
+        Heading("Điểm đi qua các bước"),
+        _steps(sheet, known),
+    ]
+    if voted := sheet.ballot:
+        result = f"; {voted.result}" if voted.result else ""
+        count = f"Ngày {viet_day(voted.on)}: {voted.ballot.words()}{result}."
+        parts += [Heading("Hội đồng đã biểu quyết"), Notes((count,))]
+    if sheet.decision:
+        parts += [Heading("Hội đồng đã quyết định"), Notes((_decided(sheet, sheet.decision),))]
+    elif options:
+        parts += [
+            Heading("Nếu Hội đồng quyết định"),
+            PrintedTable(
+                widths=(None, 17, 22, 19, 66),
+                head=head("Mức điểm", "Điểm", "Tổng điểm", "Xếp hạng", "Có thể đề nghị"),
+                rows=tuple(
+                    PrintedRow(
+                        (
+                            Cell("; ".join(option.why).capitalize()),
+                            Cell(viet(option.points), "right", bold=True),
+                            Cell(viet(option.total), "right"),
+                            Cell(str(option.rank or "—"), "center"),
+                            Cell(awards.get(option.award or "", option.says)),
+                        )
+                    )
+                    for option in options
+                ),
+                size=11,
+            ),
+        ]
+    procedure = file.file.procedure if file.file else None
+    found = procedure.findings if procedure else ()
+    if found:
+        remarks = tuple(f"- {sentence(known.within(one.says))}" for one in found)
+        parts += [Heading(f"Trình tự tại {known.kind}: điều cần lưu ý"), Notes(remarks)]
+    choices = [f"Tính {viet(option.points)} điểm" for option in options] or [
+        "Đồng ý với đơn vị",
+        "Không đồng ý với đơn vị",
+    ]
+    other = ["Mức khác: ………… điểm"] if options else []
+    ballot = BlankBallot(
+        "Ý kiến của thành viên Hội đồng",
+        "(đánh dấu một ô; thành viên vắng mặt gửi phiếu bằng văn bản)",
+        (*choices, *other, "Không có ý kiến"),
+    )
+    frozen = Notes((f"Mã kiểm của hồ sơ đã chốt: {file.sha256}",)) if file.sha256 else None
+    return letter.paper(
+        layout="form",
+        title="Phiếu hồ sơ giải quyết ý kiến khác nhau",
+        under=(f"Số {sheet.dispute}, năm thi đua {sheet.season}",),
+        parts=(*parts, *([] if sheet.decision else [ballot]), *([frozen] if frozen else [])),
+    )
+
+
+def _decided(sheet: HearingSheet, decision: EventView) -> str:
+    """Return what the council decided, when, on which document and why."""
+    points = sheet.matter.decided
+    result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_name or ""
+    papers = "; ".join(document.printed for document in decision.documents)
+    says = f"Ngày {viet_day(decision.on)}: {result}{f', theo {papers}' if papers else ''}."
+    return f"{says} {sentence(decision.reason)}" if decision.reason else says
+
+
+def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
+    """Return each event by which a side set the figure or asked for another, in order."""
+    said = sorted(
+        ((side, one) for side in sheet.sides for one in side.statements if one.points is not None),
+        key=lambda pair: pair[1].event.position,
+    )
+    return PrintedTable(
+        widths=(22, 38, 15, None),
+        head=head("Ngày", "Bên", "Điểm", "Nội dung"),
+        rows=tuple(
+            PrintedRow(
+                (
+                    Cell(viet_day(one.event.on), "center"),
+                    Cell(side_named(side, known)),
+                    Cell(viet(one.points), "right"),
+                    Cell(shortened(one.event.says, sheet, known)),
+                )
+            )
+            for side, one in said
+        ),
+        size=11,
+    )

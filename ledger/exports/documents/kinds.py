@@ -1,0 +1,112 @@
+"""The kinds of papers: what each is called, what it is about, and who issues it."""
+
+from enum import StrEnum
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.year import Period
+from ledger.kernel.code_names import name_codes
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import has_meeting
+
+About = Literal["unit", "cluster", "dispute", "council"]
+
+
+class PaperKind(StrEnum):
+    """A kind of paper, in the order in which a season needs them."""
+
+    HALF_YEAR_REPORT = "half-year-report"
+    SELF_SCORE = "self-score"
+    REVIEW_NOTICE = "review-notice"
+    SUMMARY = "summary"
+    MINUTES = "minutes"
+    DISAGREEMENT_REPORT = "disagreement-report"
+    HEARING_PAPER = "hearing-paper"
+    SCORE_SHEET = "score-sheet"
+    AWARD_PROPOSAL = "award-proposal"
+    YEAR_REPORT = "year-report"
+
+    def exists_under(self, rules: Regulation) -> bool:
+        """Tell whether a regulation has the step that the paper belongs to."""
+        if self is PaperKind.MINUTES:
+            return has_meeting(rules, "PREPARATORY")
+        if self is PaperKind.AWARD_PROPOSAL:
+            return bool(rules.awards)
+        return self is not PaperKind.SELF_SCORE or rules.scoring.self
+
+    @property
+    def trait(self) -> "Trait":
+        """Return what is particular to the kind."""
+        return _TRAITS[self]
+
+
+class Trait(NamedTuple):
+    """What is particular to a kind of paper.
+
+    `symbol` are the letters for the kind in a paper's number; empty: it has no number. `word`: it
+    also comes as a Word file, because its words are changed by hand. `meeting`: hours, place and
+    people of a meeting are typed for it. `act` is the act that names the signed paper.
+    `period` is the one that a periodic report covers.
+    """
+
+    viet: str
+    about: About
+    purpose: str
+    symbol: str = ""
+    word: bool = False
+    meeting: bool = False
+    act: str | None = None
+    period: Period | None = None
+
+
+_TO_COMPLETE = "Số liệu đã điền sẵn; viết thêm phần nhận xét trong bản Word rồi ký bản đó."
+_TRAITS = {
+    PaperKind.HALF_YEAR_REPORT: Trait(
+        "Báo cáo 6 tháng", "cluster", _TO_COMPLETE,
+        symbol="BC", word=True, act="year.report", period="HALF_YEAR",
+    ),
+    PaperKind.SELF_SCORE: Trait(
+        "Phiếu tự chấm điểm", "unit", "Thủ trưởng đơn vị ký, theo điểm tự chấm đã gửi."
+    ),
+    PaperKind.REVIEW_NOTICE: Trait(
+        "Thông báo kết quả rà soát", "cluster", "Gửi các đơn vị thành viên sau khi rà soát.",
+        symbol="TB", word=True, act="cluster.notify-results",
+    ),
+    PaperKind.SUMMARY: Trait(
+        "Bảng tổng hợp kết quả chấm điểm", "cluster", "Kèm báo cáo kết quả chấm điểm.",
+        act="year.report-agreed-scores",
+    ),
+    PaperKind.MINUTES: Trait(
+        "Biên bản họp trừ bị", "cluster", "Thư ký hoàn thiện và ký tại cuộc họp.",
+        symbol="BB", word=True, meeting=True, act="cluster.hold-preparatory",
+    ),
+    PaperKind.DISAGREEMENT_REPORT: Trait(
+        "Báo cáo ý kiến khác nhau", "dispute", "Xin Hội đồng quyết định sau cuộc họp trừ bị.",
+        symbol="BC", act="dispute.escalate",
+    ),
+    PaperKind.HEARING_PAPER: Trait(
+        "Phiếu hồ sơ giải quyết", "dispute", "Gửi từng thành viên Hội đồng trước khi họp."
+    ),
+    PaperKind.SCORE_SHEET: Trait(
+        "Phiếu chấm điểm", "unit", "Mọi số điểm, ai sửa, vì sao; các bên cùng ký."
+    ),
+    PaperKind.AWARD_PROPOSAL: Trait(
+        "Tờ trình đề nghị khen thưởng", "council", "Kèm danh sách tập thể được đề nghị.",
+        symbol="TTr", word=True, act="award.propose-all",
+    ),
+    PaperKind.YEAR_REPORT: Trait(
+        "Báo cáo năm", "cluster", _TO_COMPLETE,
+        symbol="BC", word=True, act="year.report", period="YEAR",
+    ),
+}  # fmt: skip
+PERIODIC_REPORTS = tuple(kind for kind in PaperKind if kind.trait.period)
+name_codes(PaperKind, {kind: trait.viet for kind, trait in _TRAITS.items()})
+
+
+def kinds_about(subject: About, rules: Regulation | None = None) -> tuple[PaperKind, ...]:
+    """Return the kinds of papers about a unit, a cluster and so on, in the order of a season.
+
+    >>> [str(kind) for kind in kinds_about("unit")]
+    ['self-score', 'score-sheet']
+    """
+    kinds = (kind for kind in PaperKind if rules is None or kind.exists_under(rules))
+    return tuple(kind for kind in kinds if kind.trait.about == subject)

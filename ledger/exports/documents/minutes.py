@@ -1,0 +1,192 @@
+"""The minutes (biên bản) of the preparatory meeting: what was agreed, and what was not."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ledger.exports.documents.office import BLANK, Letterhead, day_in_words
+from ledger.exports.documents.parts import (
+    Cell,
+    Heading,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    Receivers,
+    Signature,
+    Signatures,
+    head,
+)
+from ledger.exports.documents.review_notice import unchanged
+from ledger.exports.documents.scores import ClusterScores, changes, most, sentence, why
+from ledger.exports.documents.summary import without_score
+from ledger.kernel.values import viet
+from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.scoring.standings import Standing
+from ledger.questions.working_year.year import MeetingView
+
+_ROOM_TO_SIGN = "\u00a0\n\u00a0"
+_ON_ONE_PAGE = 20
+"""So many rows with room to sign are sure to fit on a page."""
+
+
+@dataclass(frozen=True)
+class MinutedMeeting:
+    """The preparatory meeting, if it is in the ledger, and the disagreements of the cluster."""
+
+    held: MeetingView | None
+    disputes: Sequence[DisputeRow]
+
+    def left_open(self, unit: str, criterion: str) -> bool:
+        """Tell whether a figure was not agreed."""
+        return any((d.unit, d.criterion) == (unit, criterion) for d in self.disputes)
+
+
+def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) -> PrintedPaper:
+    """Return the minutes of a preparatory meeting (B.II.4), to be completed by its secretary."""
+    differing = [*_differing(scores, meeting)]
+    same = unchanged(scores, "REVIEW", "AGREED")
+    council = scores.places.council
+    open_ones = [
+        Paragraph(f"{scores.places.within(row.says[:1].upper() + row.says[1:])}.")
+        for row in meeting.disputes
+    ]
+    concluded = "Các đơn vị thống nhất kết quả chấm điểm tại mục 2."
+    if open_ones:
+        leader = scores.places.reviewer
+        concluded += f" {leader} báo cáo {council} quyết định các ý kiến tại mục 4."
+    ended = letter.typed.ended or f"{BLANK} giờ {BLANK}"
+    return letter.paper(
+        title="Biên bản",
+        dated=False,
+        about=f"Họp thống nhất kết quả chấm điểm thi đua {letter.year} (họp trừ bị)",
+        parts=(
+            *_facts(scores, meeting.held, letter),
+            Heading("2. Kết quả thống nhất"),
+            _results(scores),
+            Heading(f"3. Các tiêu chí có điểm khác với điểm {scores.places.first_points}"),
+            *differing,
+            *([Paragraph(same)] if same else []),
+            Heading("4. Ý kiến chưa thống nhất"),
+            *(open_ones or [Paragraph("Không có.")]),
+            Heading("5. Kết luận của người chủ trì"),
+            Paragraph(concluded),
+            Paragraph(
+                f"Cuộc họp kết thúc lúc {ended} cùng ngày; biên bản đã được đọc lại và thông qua."
+            ),
+            Signatures(
+                (
+                    Signature(("Thư ký",), name=_name(letter.typed.secretary)),
+                    Signature(("Chủ trì",), name=_name(letter.typed.chair)),
+                )
+            ),
+            Receivers(letter.receivers((council,))),
+            Heading("Đại diện các đơn vị dự họp"),
+            _attendance(scores, meeting.held),
+        ),
+    )
+
+
+def _facts(scores: ClusterScores, held: MeetingView | None, letter: Letterhead) -> list[Part]:
+    typed = letter.typed
+    day = typed.model_copy(update={"date": held.held_on if held else None})
+    present = _named(scores, held.present) if held and held.present else BLANK
+    if held and held.standing_body_present:
+        present += f"; đại diện {scores.places.standing_body}"
+    absent = _named(scores, [u for u in held.members if u not in held.present]) if held else BLANK
+    enough = "đủ" if held and held.quorate else "không đủ"
+    quorum = f", {enough} số đơn vị phải có mặt theo quy định" if scores.places.rules.quorum else ""
+    count = (
+        f"Có {len(held.present)} trên {len(held.members)} đơn vị thành viên dự họp{quorum}."
+        if held
+        else f"Có {BLANK} trên {len(scores.standings.rows)} đơn vị thành viên dự họp."
+    )
+    return [
+        Paragraph(
+            f"{typed.began or f'{BLANK} giờ {BLANK}'}, {day_in_words(day)}.", "Thời gian bắt đầu:"
+        ),
+        Paragraph(_typed(typed.hall), "Địa điểm:"),
+        Paragraph(f"{present}.", "Thành phần tham dự:"),
+        *([Paragraph(f"{absent}.", "Vắng mặt:")] if absent else []),
+        Paragraph(_typed(typed.chair), "Chủ trì:"),
+        Paragraph(_typed(typed.secretary), "Thư ký:"),
+        Heading("1. Điều kiện tiến hành"),
+        Paragraph(count),
+    ]
+
+
+def _named(scores: ClusterScores, units: Sequence[str]) -> str:
+    return ", ".join(sorted(scores.unit(unit) for unit in units))
+
+
+def _typed(text: str | None) -> str:
+    """Return what was typed as a sentence, or room to write it by hand."""
+    return sentence(text) if text else BLANK * 8
+
+
+def _name(person: str | None) -> str:
+    """Return the name of somebody typed with their post after a comma."""
+    return (person or "").partition(",")[0]
+
+
+def _results(scores: ClusterScores) -> PrintedTable:
+    return PrintedTable(
+        widths=(11, None, 26, 28, 26),
+        head=head(
+            "STT",
+            "Đơn vị",
+            scores.places.first_points.capitalize(),
+            f"{scores.places.kind} rà soát",
+            "Thống nhất",
+        ),
+        rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
+    )
+
+
+def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
+    begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
+    if row.unit not in scores.cards:
+        return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
+    own, review = Cell(viet(row.own), "right"), Cell(viet(row.review), "right")
+    return PrintedRow((*begin, own, review, Cell(viet(row.agreed), "right", bold=True)))
+
+
+def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph]:
+    """Return a paragraph for each criterion whose figure the cluster changed."""
+    found = []
+    for row in scores.in_order():
+        for line in scores.cards[row.unit].lines if row.unit in scores.cards else ():
+            steps = changes(line, ["REVIEW", "AGREED"])
+            if not steps:
+                continue
+            agreed = line.agreed if line.agreed is not None else line.review
+            ends = (
+                f"chưa thống nhất, tạm tính {viet(agreed)}"
+                if meeting.left_open(row.unit, line.criterion)
+                else f"thống nhất {viet(line.agreed)}"
+                if line.agreed is not None
+                else f"thống nhất {BLANK}"
+            )
+            says = (
+                f"({line.name}): tối đa {most(line)}; "
+                f"{scores.places.first_scored} {viet(line.own)}; "
+                f"{scores.places.kind} chấm {viet(line.review)}; {ends}. "
+                f"{' '.join(why(step) for step in steps)}"
+            )
+            found.append(Paragraph(says, f"{scores.unit(row.unit)}, tiêu chí {line.criterion}"))
+    return found
+
+
+def _attendance(scores: ClusterScores, held: MeetingView | None) -> PrintedTable:
+    """Return the list in which those present sign."""
+    units = held.present if held and held.present else [row.unit for row in scores.standings.rows]
+    names = sorted(scores.unit(unit) for unit in units)
+    return PrintedTable(
+        widths=(11, None, 54, 38),
+        head=head("STT", "Đơn vị", "Họ tên, chức vụ", "Chữ ký"),
+        together=len(names) <= _ON_ONE_PAGE,
+        rows=tuple(
+            PrintedRow((Cell(str(n), "center"), Cell(name), Cell(), Cell(_ROOM_TO_SIGN)))
+            for n, name in enumerate(names, start=1)
+        ),
+    )

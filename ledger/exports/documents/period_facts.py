@@ -1,0 +1,188 @@
+"""What the ledger knows of a cluster's first six months, or of its year, for the report on them."""
+
+from calendar import monthrange
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from ledger.aggregates.season import Season, SeasonOpened
+from ledger.aggregates.year import (
+    ActivityHeld,
+    DocumentAdopted,
+    ModelIntroduced,
+    ModelRegistered,
+    ModelSpread,
+    Period,
+)
+from ledger.exports.documents.scores import ClusterNames, places
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.self_scoring import season_before
+from ledger.questions.scoring.standings import Standings, standings
+from ledger.questions.working_year.calendar import DutyView, calendar
+from ledger.questions.working_year.year import MeetingView, YearView, year
+
+_OF_THE_CLUSTER = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
+_NOT_COUNTED = frozenset(
+    {"DUPLICATE", "WITHDRAWN_UNAPPLIED", "WITHDRAWN_ANSWERED", "WITHDRAWN_UNANSWERED"}
+)
+
+
+@dataclass(frozen=True)
+class PeriodFacts:
+    """The work of a cluster from `first` to `last`, as far as it was done by `until`."""
+
+    season_name: str
+    first: date
+    last: date
+    until: date
+    standings: Standings
+    work: tuple[Event, ...]
+    meetings: tuple[MeetingView, ...]
+    reprimands: tuple[ReprimandView, ...]
+    disputes: tuple[DisputeRow, ...]
+
+    @property
+    def documents(self) -> list[DocumentAdopted]:
+        """Return what the cluster adopted or signed, without what was replaced."""
+        return [facts for facts in self.work if isinstance(facts, DocumentAdopted)]
+
+    @property
+    def models(self) -> list[ModelRegistered]:
+        """Return the registered models; one that was sent to two places counts once."""
+        registered = (facts for facts in self.work if isinstance(facts, ModelRegistered))
+        return list({(model.unit, model.title): model for model in registered}.values())
+
+    @property
+    def shared_models(self) -> list[ModelIntroduced | ModelSpread]:
+        """Return the models that were introduced to others, or taken up by them."""
+        return [facts for facts in self.work if isinstance(facts, ModelIntroduced | ModelSpread)]
+
+    @property
+    def activities(self) -> list[ActivityHeld]:
+        """Return what was held besides meetings."""
+        return [facts for facts in self.work if isinstance(facts, ActivityHeld)]
+
+
+@dataclass(frozen=True)
+class ReportFacts:
+    """All that a periodic report says; `before` is the same period of the previous season."""
+
+    period: Period
+    known: ClusterNames
+    now: PeriodFacts
+    before: PeriodFacts | None
+    duties: tuple[DutyView, ...]
+    awards: tuple[AwardProgress, ...]
+
+
+def six_months_end(first: date) -> date:
+    """Return the last day of the six months that begin on a day.
+
+    >>> [str(six_months_end(date(2026, *day))) for day in ((1, 1), (9, 5), (8, 31))]
+    ['2026-06-30', '2027-03-04', '2027-02-28']
+    """
+    years, month = divmod(first.month + 5, 12)
+    begins = date(first.year + years, month + 1, 1)
+    days = monthrange(begins.year, begins.month)[1]
+    return begins + timedelta(days=min(first.day - 1, days) - 1)
+
+
+def why_no_report(
+    ledger: Ledger, season: str, period: Period, on: date, until: Cut | None = None
+) -> str | None:
+    """Return why no report on a period can be written on a day, if that is so for all clusters."""
+    year = ledger.state(Season, season, until=until)
+    for recorded in year.past:
+        opened = recorded.facts
+        if not isinstance(opened, SeasonOpened):
+            continue
+        if on < opened.starts_on:
+            return f"{year.name} chưa bắt đầu"
+        if period == "HALF_YEAR" and recorded.on > six_months_end(opened.starts_on):
+            day = viet_day(recorded.on)
+            return f"sổ mở {year.name} vào ngày {day}, nên không có số liệu 6 tháng đầu"
+    return None
+
+
+def report_facts(
+    ledger: Ledger, season: Season, cluster: str, period: Period, *, as_of: int, on: date
+) -> ReportFacts:
+    """Return what a report written on a day says. Unknown: there was no such cluster by then."""
+    code, cut = season.code(1), Cut(as_of, on)
+    if why := why_no_report(ledger, code, period, on, Cut(as_of)):
+        raise Unknown(why)
+    now = _period(ledger, season, cluster, period, cut)
+    seasons = ledger.states(Season, until=Cut(as_of))
+    previous = season_before(seasons, code)
+    before = None
+    if previous:
+        with suppress(Unknown):  # the ledger or the cluster began after that period
+            before = _period(ledger, seasons[previous], cluster, period, cut)
+    duties: tuple[DutyView, ...] = ()
+    if now.standings.rows:
+        duties = calendar(ledger, code, cluster, as_of=as_of, valid_on=now.until).duties
+    awards = award_register(ledger, code, as_of=as_of, valid_on=now.until).awards
+    return ReportFacts(
+        period,
+        places(ledger, code, cluster, as_of=as_of, valid_on=now.until),
+        now,
+        before if before and before.standings.rows else None,
+        tuple(duty for duty in duties if _is_reported(duty, period)),
+        tuple(one for one in awards if one.cluster == cluster and one.status != "PREPARED"),
+    )
+
+
+def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: Cut) -> PeriodFacts:
+    """Return the facts of a period. The year's scores and awards count also after its last day."""
+    code, on = season.code(1), cut.valid_on or date.max
+    first, last = season.within(date.min), season.within(date.max)
+    until = on
+    if period == "HALF_YEAR":
+        last = min(last, six_months_end(first))
+        until = min(on, last)
+    # Activities and reprimands are entered after their own day, so they are chosen by that day.
+    worked = year(ledger, code, cluster, as_of=cut.position, valid_on=on)
+    papers = reprimands(ledger, code, cluster=cluster, as_of=cut.position, valid_on=on).papers
+    raised = disputes(ledger, code, cluster=cluster, as_of=cut.position, valid_on=until).disputes
+    return PeriodFacts(
+        season.name,
+        first,
+        last,
+        until,
+        standings(ledger, code, cluster, as_of=cut.position, valid_on=until),
+        tuple(_work(ledger, worked, until)),
+        tuple(one for one in worked.meetings if one.held_on and one.held_on <= until),
+        tuple(
+            paper
+            for paper in papers
+            if paper.belongs_to == code
+            and paper.state not in _NOT_COUNTED
+            and (paper.document.date or first) <= until
+        ),
+        raised,
+    )
+
+
+def _work(ledger: Ledger, worked: YearView, until: date) -> Iterator[Event]:
+    """Yield the documents, models and activities up to a day that still count."""
+    entries = (*worked.documents, *worked.models, *worked.activities)
+    counting = [one.position for one in entries if not (one.voided_by or one.replaced_by)]
+    for recorded in ledger.journal.chosen(counting):
+        facts = recorded.facts
+        if (facts.held_on if isinstance(facts, ActivityHeld) else recorded.on) <= until:
+            yield facts
+
+
+def _is_reported(duty: DutyView, period: Period) -> bool:
+    """Tell whether a duty is of the cluster or its units, and is not this very report."""
+    return duty.owed_by.role in _OF_THE_CLUSTER and duty.duty != f"REPORT_{period}"

@@ -1,0 +1,407 @@
+"""A cluster's report (báo cáo) of six months or of the year: figures, and places left to write."""
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import date
+from decimal import ROUND_HALF_UP, Decimal
+
+from ledger.aggregates.year import VIET_ADOPTED, ModelSpread
+from ledger.aggregates.year.terms import VIET_MODEL
+from ledger.exports.documents.legal_basis import legal_basis
+from ledger.exports.documents.office import BLANK, Letterhead
+from ledger.exports.documents.parts import (
+    Align,
+    Cell,
+    Heading,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.exports.documents.period_facts import PeriodFacts, ReportFacts
+from ledger.exports.documents.scores import ClusterNames, sentence, whole
+from ledger.kernel.actors import Role
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import fold_marks, viet, viet_day
+from ledger.questions.awarding.award_register import AWARD_STATUSES
+from ledger.questions.plain_words import for_officials
+from ledger.questions.scoring.season_overview import is_past
+from ledger.questions.scoring.standings import Standing
+from ledger.questions.working_year.calendar import DutyView
+from ledger.rulebook.steps import layer_names
+
+_NO_FIGURE = "—"
+_CENT = Decimal("0.01")
+_LATE = frozenset({"LATE", "SPECIAL"})
+
+Section = Callable[[ReportFacts], Iterator[Part]]
+
+
+def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
+    """Return the report (A.II.2.1.a). A section on scores or awards needs some to tell of."""
+    known, now, half = facts.known, facts.now, facts.period == "HALF_YEAR"
+    period = f"6 tháng đầu {letter.year}" if half else letter.year
+    coming = f"6 tháng cuối {letter.year}" if half else "năm tiếp theo"
+    sections: list[tuple[str, Section]] = [
+        ("Xây dựng văn bản, đăng ký thi đua", _registered),
+        ("Hội nghị và hoạt động chung", _held),
+        ("Thực hiện nhiệm vụ theo quy định", _duties),
+        ("Văn bản phê bình, nhắc nhở", _reprimands),
+        ("Kết quả chấm điểm, xếp hạng", _scores),
+        ("Ý kiến khác nhau", _disputes),
+        ("Đề nghị khen thưởng", _awards),
+        ("So với cùng kỳ năm trước" if half else "So với năm trước", _compared),
+    ]
+    told = [(title, parts) for title, tell in sections if (parts := [*tell(facts)])]
+    clause = known.rules.cite(clause_about("year.report"))
+    cited = known.rules.cited(clause)
+    section = "mục " if cited == clause and known.rules.is_shipped else ""
+    under = f"Thực hiện {section}{cited} của văn bản nêu trên, " if clause else ""
+    through = known.standing_body if known.rules.scoring.review else ""
+    return letter.paper(
+        title="Báo cáo",
+        about=f"Kết quả thi đua {period}, phương hướng {coming}",
+        to=(f"{known.council} (qua {through})" if through else known.council,),
+        parts=(
+            *(Paragraph(ground, italic=True) for ground in legal_basis(known.rules)),
+            Paragraph(
+                f"{under}{known.cluster if through else letter.issuer} báo cáo kết quả thi đua "
+                f"{period}{'' if through else f' của {known.cluster}'} (từ ngày "
+                f"{viet_day(now.first)} đến ngày {viet_day(now.last)}; số liệu theo sổ thi đua, "
+                f"tính đến ngày {viet_day(now.until)}) như sau:"
+            ),
+            Heading("I. ĐẶC ĐIỂM, TÌNH HÌNH"),
+            *_members(facts),
+            _to_write("thuận lợi, khó khăn trong kỳ"),
+            Heading("II. KẾT QUẢ THỰC HIỆN"),
+            Heading("1. Các phong trào thi đua"),
+            _to_write("phong trào đã phát động, kết quả nổi bật, điển hình tiên tiến"),
+            *(
+                part
+                for n, (title, parts) in enumerate(told, start=2)
+                for part in (Heading(f"{n}. {title}"), *parts)
+            ),
+            Heading("III. ĐÁNH GIÁ CHUNG"),
+            _to_write("ưu điểm; tồn tại, hạn chế và nguyên nhân"),
+            Heading(f"IV. PHƯƠNG HƯỚNG, NHIỆM VỤ {coming.upper()}"),
+            _to_write("nhiệm vụ trọng tâm và giải pháp"),
+            Heading("V. ĐỀ XUẤT, KIẾN NGHỊ"),
+            _to_write("đề xuất, kiến nghị, nếu có"),
+            letter.closing(
+                f"Trên đây là báo cáo kết quả thi đua {period} của {known.cluster}, kính gửi "
+                f"{known.council} xem xét, tổng hợp",
+                ("Như trên", "Các đơn vị thành viên"),
+            ),
+        ),
+    )
+
+
+def _to_write(what: str) -> Paragraph:
+    return Paragraph(f"{what} {BLANK}]", lead="[Cần viết thêm:", italic=True)
+
+
+def _members(facts: ReportFacts) -> Iterator[Part]:
+    known, rows = facts.known, facts.now.standings.rows
+    present = _sorted(known, (row.unit for row in rows if row.left_on is None))
+    if present:
+        yield Paragraph(f"{known.cluster} có {len(present):02d} đơn vị: {'; '.join(present)}.")
+    else:
+        yield Paragraph(f"{known.cluster} không có đơn vị thành viên.")
+    for row in rows:
+        if row.left_on:
+            yield Paragraph(
+                f"{_name(known, row.unit)} là thành viên đến hết ngày {viet_day(row.left_on)}."
+            )
+    for role, unit in ((Role.HEAD, known.head_unit), (Role.DEPUTY, known.deputy_unit)):
+        if unit:
+            yield Paragraph(f"{known.titles[role]}: {_name(known, unit)}.")
+
+
+def _registered(facts: ReportFacts) -> Iterator[Part]:
+    known, now = facts.known, facts.now
+    for one in now.documents:
+        done = f"{len(one.signers):02d} đơn vị ký" if one.kind == "PLEDGE" else "thông qua"
+        yield Paragraph(
+            f"Ngày {viet_day(one.adopted_on)}, {done} {VIET_ADOPTED[one.kind]} "
+            f"({one.document.printed})."
+        )
+    if not now.models:
+        yield Paragraph("Sổ chưa ghi mô hình, chuyên đề thi đua nào được đăng ký trong kỳ.")
+    else:
+        yield Paragraph(
+            f"Có {len({model.unit for model in now.models}):02d} đơn vị đăng ký "
+            f"{len(now.models):02d} mô hình, chuyên đề thi đua:"
+        )
+        yield _table(
+            {"Đơn vị": (52, "left"), "Nội dung": (None, "left"), "Ngày đăng ký": (30, "center")},
+            sorted(
+                (
+                    _name(known, model.unit),
+                    f"{VIET_MODEL[model.kind].capitalize()} «{model.title}»",
+                    viet_day(model.registered_on),
+                )
+                for model in now.models
+            ),
+        )
+        yield from _not_sent(facts)
+    for shared in now.shared_models:
+        what = f"mô hình, cách làm «{shared.title}» của {_name(known, shared.unit)}"
+        if isinstance(shared, ModelSpread):
+            yield Paragraph(f"Đã nhân rộng {what} tới {len(shared.units):02d} đơn vị.")
+        else:
+            yield Paragraph(f"Đã giới thiệu {what}.")
+
+
+def _not_sent(facts: ReportFacts) -> Iterator[Part]:
+    """Yield why a unit that registered has not met its duty, where both must be told."""
+    known, models = facts.known, facts.now.models
+    if not known.rules.is_shipped:
+        return
+    for to, name in (("COUNCIL", known.council), ("HEAD", known.titles[Role.HEAD])):
+        told = {model.unit for model in models if to in model.sent_to}
+        if others := _sorted(known, {model.unit for model in models} - told):
+            yield Paragraph(f"Chưa gửi bản đăng ký tới {name}: {'; '.join(others)}.")
+
+
+def _held(facts: ReportFacts) -> Iterator[Part]:
+    now = facts.now
+    held = [
+        (one.held_on or date.max, one.kind_name, f"{len(one.present)}/{len(one.members)}")
+        for one in now.meetings
+    ]
+    held += [
+        (one.held_on, one.title, str(len(one.took_part) or _NO_FIGURE)) for one in now.activities
+    ]
+    if not held:
+        yield Paragraph("Sổ chưa ghi hội nghị, hoạt động nào trong kỳ.")
+        return
+    counts = {"hội nghị, cuộc họp": len(now.meetings), "hoạt động chung": len(now.activities)}
+    counted = " và ".join(f"{count:02d} {what}" for what, count in counts.items() if count)
+    yield Paragraph(f"Đã tổ chức {counted}:")
+    yield _table(
+        {"Nội dung": (None, "left"), "Ngày": (26, "center"), "Số đơn vị dự": (30, "center")},
+        [(_capital(what), viet_day(day), came) for day, what, came in sorted(held)],
+    )
+
+
+def _duties(facts: ReportFacts) -> Iterator[Part]:
+    """Yield the duties that were due, or that somebody has met."""
+    alike: dict[tuple[str, date | None], list[DutyView]] = {}
+    for duty in facts.duties:
+        alike.setdefault((duty.name, duty.due), []).append(duty)
+    waiting = {"NOT_YET_DUE", "BEFORE_LEDGER", *(["OPEN"] if facts.period == "HALF_YEAR" else [])}
+    alike = {key: same for key, same in alike.items() if {d.state for d in same} - waiting}
+    if alike:
+        yield _table(
+            {"Nhiệm vụ": (None, "left"), "Thời hạn": (26, "center"), "Kết quả": (62, "left")},
+            [
+                (name, viet_day(due) if due else _NO_FIGURE, _met(duties, facts.known))
+                for (name, due), duties in alike.items()
+            ],
+        )
+
+
+def _met(duties: Sequence[DutyView], known: ClusterNames) -> str:
+    """Return how a duty was met; of one for each unit, who was late and who is overdue."""
+    if not all(duty.unit for duty in duties):
+        states = (
+            duty.state_name.removesuffix(", không quy định thời hạn")
+            if duty.done_on
+            else "chưa hoàn thành"
+            for duty in duties
+        )
+        return sentence("; ".join(dict.fromkeys(states)))
+    done = sum(duty.done_on is not None for duty in duties)
+    late = _sorted(known, (duty.unit or "" for duty in duties if duty.state in _LATE))
+    missing = _sorted(known, (duty.unit or "" for duty in duties if duty.state == "MISSING"))
+    share = f"{done}/{len(duties)} đơn vị"
+    own = duties[0].owed_by.role == Role.MEMBER
+    said = [f"{share} hoàn thành." if own else f"Đã làm đối với {share}."]
+    if late:
+        said.append(f"Muộn: {'; '.join(late)}.")
+    if missing and done:
+        said.append(f"Chưa hoàn thành: {'; '.join(missing)}.")
+    return " ".join(said)
+
+
+def _reprimands(facts: ReportFacts) -> Iterator[Part]:
+    papers = facts.now.reprimands
+    if not papers:
+        yield Paragraph("Sổ không ghi văn bản phê bình, nhắc nhở nào trong kỳ.")
+        return
+    counts = Counter((paper.unit, paper.kind) for paper in papers)
+    units = {paper.unit for paper in papers}
+    yield Paragraph(
+        f"Có {len(papers):02d} lượt phê bình, nhắc nhở đối với {len(units):02d} đơn vị, không kể "
+        "văn bản đã thu hồi:"
+    )
+    yield _table(
+        {"Đơn vị": (None, "left"), "Phê bình": (26, "center"), "Nhắc nhở": (26, "center")},
+        sorted(
+            (_name(facts.known, unit), str(counts[unit, "PHE_BINH"]), str(counts[unit, "NHAC_NHO"]))
+            for unit in units
+        ),
+    )
+
+
+def _scores(facts: ReportFacts) -> Iterator[Part]:
+    known, ranked = facts.known, facts.now.standings
+    rows = [row for row in ranked.rows if row.left_on is None]
+    scored = [row for row in rows if row.figure is not None]
+    if not scored:
+        if facts.period == "YEAR":
+            yield Paragraph("Chưa có đơn vị nào được chấm điểm.")
+        return
+    layers = layer_names(known.rules.scoring)
+    before = {row.unit: row for row in facts.before.standings.rows} if facts.before else {}
+    columns: dict[str, tuple[tuple[float | None, Align], Callable[[Standing], str]]] = {
+        "Đơn vị": ((None, "left"), lambda row: _name(known, row.unit)),
+        "Điểm": ((24, "right"), lambda row: _points(row, _scales(scored))),
+        "Bước chấm": ((32, "center"), lambda row: _capital(layers.get(row.layer or "", ""))),
+        "Xếp thứ": ((13, "center"), lambda row: str(row.rank or _NO_FIGURE)),
+    }
+    if any(row.grade and row.grade.grade for row in rows):
+        grades = {grade.code: grade.name for grade in known.rules.grades}
+        columns["Xếp loại"] = (
+            (26, "center"),
+            lambda row: grades.get(row.grade.grade or "", "") if row.grade else "",
+        )
+    earlier = [row for row in before.values() if row.figure is not None]
+    if facts.before and earlier:
+        columns[facts.before.season_name] = (
+            (24, "right"),
+            lambda row: _points(before.get(row.unit), _scales([*scored, *earlier]), rank=True),
+        )
+    scales = _scales(scored)
+    scale = f", theo thang {whole(min(scales))} điểm" if len(scales) == 1 else ""
+    yield Paragraph(f"Có {len(scored)}/{len(rows)} đơn vị đã có điểm{scale}:")
+    yield _table(
+        {name: shape for name, (shape, _) in columns.items()},
+        [tuple(cell(row) for _, cell in columns.values()) for row in rows],
+    )
+    if unsettled := _sorted(known, (row.unit for row in scored if not is_past(row, "COUNCIL"))):
+        whose = "các đơn vị" if len(unsettled) == len(scored) else "; ".join(unsettled)
+        yield Paragraph(f"Điểm của {whose} còn là tạm tính, nên thứ hạng có thể thay đổi.")
+    if ranked.compared:
+        yield Paragraph(sentence(ranked.compared))
+
+
+def _scales(rows: Iterable[Standing]) -> set[Decimal]:
+    return {row.out_of for row in rows if row.out_of is not None}
+
+
+def _points(row: Standing | None, scales: set[Decimal], *, rank: bool = False) -> str:
+    """Return a unit's points, with its scale where several are compared."""
+    if row is None or row.figure is None:
+        return _NO_FIGURE
+    out_of = f" trên {whole(row.out_of)}" if row.out_of and len(scales) > 1 else ""
+    return viet(row.figure) + out_of + (f" (thứ\u00a0{row.rank})" if rank and row.rank else "")
+
+
+def _disputes(facts: ReportFacts) -> Iterator[Part]:
+    rows = facts.now.disputes
+    if not rows:
+        if facts.period == "YEAR":
+            yield Paragraph("Sổ không ghi ý kiến khác nhau nào trong kỳ.")
+        return
+    waiting = sum(row.is_unresolved for row in rows)
+    ended = f"còn {waiting:02d} ý kiến đang giải quyết" if waiting else "đã giải quyết xong"
+    yield Paragraph(f"Có {len(rows):02d} ý kiến khác nhau; {ended}:")
+    yield _table(
+        {"Nội dung": (None, "left"), "Ngày nêu": (26, "center"), "Kết quả": (46, "left")},
+        [
+            (
+                sentence(for_officials(row.says, facts.known.names)),
+                viet_day(row.raised_on),
+                sentence(row.outcome_name or row.stage_name),
+            )
+            for row in sorted(rows, key=lambda row: row.raised_on)
+        ],
+    )
+
+
+def _awards(facts: ReportFacts) -> Iterator[Part]:
+    known, rules = facts.known, facts.known.rules
+    if not facts.awards:
+        if facts.period == "YEAR" and rules.awards:
+            yield Paragraph("Sổ chưa ghi đơn vị nào được đề nghị khen thưởng.")
+        return
+    names = {award.code: award.name for award in rules.awards}
+    order = rules.in_order(award.level for award in facts.awards)
+    yield _table(
+        {"Đơn vị": (None, "left"), "Hình thức": (62, "left"), "Kết quả": (32, "left")},
+        [
+            (
+                _name(known, award.unit),
+                names.get(award.level, award.level_name),
+                _capital(AWARD_STATUSES[award.status]),
+            )
+            for award in sorted(facts.awards, key=lambda award: order.index(award.level))
+        ],
+    )
+
+
+def _compared(facts: ReportFacts) -> Iterator[Part]:
+    if facts.before is None:
+        return
+    now, before = _figures(facts.now), _figures(facts.before)
+    yield _table(
+        {
+            "Số liệu theo sổ": (None, "left"),
+            facts.before.season_name: (38, "right"),
+            "Kỳ này": (38, "right"),
+        },
+        [
+            (name, before[name], now[name])
+            for name in now
+            if {before[name], now[name]} != {_NO_FIGURE}
+        ],
+    )
+
+
+def _figures(facts: PeriodFacts) -> dict[str, str]:
+    """Return the figures that are compared; points on different scales have no mean."""
+    rows = [row for row in facts.standings.rows if row.left_on is None]
+    points = [row.figure for row in rows if row.figure is not None]
+    scales = _scales(row for row in rows if row.figure is not None)
+    mean = _NO_FIGURE
+    if points and len(scales) <= 1:
+        mean = viet((sum(points) / Decimal(len(points))).quantize(_CENT, ROUND_HALF_UP))
+        mean += "".join(f" trên\u00a0{whole(scale)}" for scale in scales)
+    return {
+        "Đơn vị thành viên": str(len(rows)),
+        "Mô hình, chuyên đề đăng ký": str(len(facts.models)),
+        "Hội nghị, hoạt động chung": str(len(facts.meetings) + len(facts.activities)),
+        "Lượt phê bình, nhắc nhở": str(len(facts.reprimands)),
+        "Ý kiến khác nhau": str(len(facts.disputes)),
+        "Điểm bình quân": mean,
+    }
+
+
+def _table(
+    columns: Mapping[str, tuple[float | None, Align]], rows: Iterable[Sequence[str]]
+) -> PrintedTable:
+    """Return a table with numbered rows; each column has its heading, width and alignment."""
+    aligned = [align for _, align in columns.values()]
+    return PrintedTable(
+        widths=(12, *(width for width, _ in columns.values())),
+        head=head("STT", *columns),
+        rows=tuple(
+            PrintedRow((Cell(str(n), "center"), *map(Cell, row, aligned)))
+            for n, row in enumerate(rows, start=1)
+        ),
+    )
+
+
+def _name(known: ClusterNames, unit: str) -> str:
+    return known.names.get(unit, unit)
+
+
+def _sorted(known: ClusterNames, units: Iterable[str]) -> list[str]:
+    return sorted((_name(known, unit) for unit in units), key=fold_marks)
+
+
+def _capital(text: str) -> str:
+    return text[:1].upper() + text[1:]

@@ -1,0 +1,115 @@
+"""The notice (thông báo kết quả rà soát) by which each unit learns its figures and the reasons."""
+
+from collections.abc import Iterator
+
+from ledger.exports.documents.office import Letterhead
+from ledger.exports.documents.parts import (
+    Cell,
+    Heading,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.exports.documents.scores import ClusterScores, changes, why
+from ledger.exports.documents.summary import without_score
+from ledger.kernel.values import viet
+from ledger.questions.scoring.standings import Standing
+from ledger.rulebook.steps import has_meeting
+
+
+def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
+    """Return the notice of the reviewed scores (B.II.2)."""
+    known = scores.places
+    moved, first = tuple(_moved(scores)), known.first_points
+    until = "cuộc họp thống nhất kết quả chấm điểm"
+    if not has_meeting(known.rules, "PREPARATORY"):
+        until = "khi thống nhất điểm" if known.rules.scoring.agreed else "khi Hội đồng quyết định"
+    copies = (known.standing_body,) if known.rules.scoring.review else ()
+    parts: list[Part] = [
+        Paragraph(
+            f"{known.reviewer} đã rà soát điểm {first} {letter.year} của các đơn "
+            f"vị thành viên và thông báo kết quả như sau:"
+        ),
+        Heading("1. Kết quả rà soát"),
+        PrintedTable(
+            widths=(11, None, 26, 28, 26),
+            head=head("STT", "Đơn vị", f"Điểm {first}", "Điểm sau rà soát", "Chênh lệch"),
+            rows=tuple(_row(scores, n, row) for n, row in enumerate(scores.in_order(), start=1)),
+        ),
+        Heading("2. Các tiêu chí có điểm thay đổi sau rà soát"),
+    ]
+    if moved:
+        parts.append(
+            PrintedTable(
+                widths=(30, None, 17, 17, 56),
+                head=head("Đơn vị", "Tiêu chí", first.capitalize(), "Rà soát", "Lý do"),
+                rows=moved,
+            )
+        )
+    parts += [Paragraph(said) for said in [unchanged(scores, "REVIEW")] if said]
+    return letter.paper(
+        title="Thông báo",
+        about=f"Kết quả rà soát điểm thi đua {letter.year}",
+        parts=(
+            *parts,
+            Heading("3. Ý kiến của các đơn vị"),
+            letter.closing(
+                f"Đơn vị có ý kiến khác về điểm của mình thì gửi ý kiến và tài liệu cho "
+                f"{known.reviewer} trước {until}",
+                ("Các đơn vị thành viên", *copies),
+            ),
+        ),
+    )
+
+
+def unchanged(scores: ClusterScores, *layers: str) -> str:
+    """Return the sentence on the units whose figures nobody changed; empty if there are none."""
+    same = [
+        scores.unit(row.unit)
+        for row in scores.in_order()
+        if (card := scores.cards.get(row.unit))
+        and not any(changes(line, layers) for line in card.lines)
+    ]
+    if not same:
+        return ""
+    if len(same) == len(scores.cards):
+        return f"Không có tiêu chí nào thay đổi so với điểm {scores.places.first_points}."
+    return f"Không thay đổi so với điểm {scores.places.first_points}: {', '.join(same)}."
+
+
+def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
+    begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
+    if row.unit not in scores.cards:
+        why_not = without_score(row, scores.places)
+        return PrintedRow((*begin, Cell(why_not, "center", italic=True, across=3)))
+    difference = row.review - row.own if row.review is not None and row.own is not None else None
+    shown = f"+{viet(difference)}" if difference and difference > 0 else viet(difference)
+    return PrintedRow(
+        (
+            *begin,
+            Cell(viet(row.own), "right"),
+            Cell(viet(row.review), "right", bold=True),
+            Cell(shown, "right"),
+        )
+    )
+
+
+def _moved(scores: ClusterScores) -> Iterator[PrintedRow]:
+    """Yield a row for each figure that the review changed; the unit's name stands once."""
+    for row in scores.in_order():
+        card = scores.cards.get(row.unit)
+        lines = [line for line in (card.lines if card else ()) if changes(line, ["REVIEW"])]
+        for n, line in enumerate(lines):
+            reasons = "\n".join(why(step) for step in changes(line, ["REVIEW"]))
+            yield PrintedRow(
+                (
+                    *([Cell(scores.unit(row.unit), down=len(lines))] if n == 0 else []),
+                    Cell(f"{line.criterion}. {line.name}"),
+                    Cell(viet(line.own), "right"),
+                    Cell(viet(line.review), "right", bold=True),
+                    Cell(reasons),
+                )
+            )

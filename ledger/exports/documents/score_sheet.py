@@ -1,0 +1,171 @@
+"""Score sheets: the unit's own (phiếu tự chấm điểm), and the one with every layer of figures."""
+
+from collections.abc import Collection, Mapping, Sequence
+from decimal import Decimal
+
+from ledger.exports.documents.office import Letterhead
+from ledger.exports.documents.parts import (
+    Cell,
+    Notes,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    Signature,
+    Signatures,
+    head,
+)
+from ledger.exports.documents.scores import (
+    ClusterNames,
+    changes,
+    most,
+    papers,
+    reached,
+    reasons,
+    sums,
+    whole,
+)
+from ledger.kernel.actors import Role
+from ledger.kernel.values import viet
+from ledger.questions.organising.directory import short_name
+from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
+from ledger.questions.scoring.scorecard import LAYER_FIELDS
+from ledger.rulebook.steps import layers_under
+
+LAYERS: Mapping[str, str] = {
+    "SELF": "Tự chấm", "REVIEW": "{} chấm", "AGREED": "Thống nhất", "COUNCIL": "Hội đồng",
+}  # fmt: skip
+"""What the columns of the layers are called; `{}` is «Cụm», «Khối» or «Thường trực»."""
+
+
+def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
+    """Return the sheet by which a unit answers for its own figures (B.II.1)."""
+    common = named_for_most(card.lines)
+    rows = []
+    for line in card.lines:
+        if line.heading:
+            rows.append(_heading(card, line, ("SELF",), also=1))
+            continue
+        named = [document for document in line.papers if document not in common]
+        grounds = "; ".join(filter(None, (papers(named), line.note)))
+        figure = Cell(viet(line.own), "right")
+        rows.append(PrintedRow((*_begin(line), figure, Cell(grounds))))
+    table = PrintedTable(
+        widths=(12, None, 15, 18, 56),
+        head=head("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
+        rows=(*rows, *_totals(card, ("SELF",), also=1)),
+        size=11,
+    )
+    notes = (f"Tài liệu chung: {papers(common)}.",) if common else ()
+    return _sheet("Phiếu tự chấm điểm thi đua", card, known, letter, table, notes)
+
+
+def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
+    """Return the sheet with every figure, who changed it, and why (B.II.3)."""
+    names = layer_headings([card], known)
+    layers = tuple(names)
+    rows = []
+    for line in card.lines:
+        if line.heading:
+            rows.append(_heading(card, line, layers))
+            continue
+        figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
+        cells = (*_begin(line), *in_bold_where_changed(figures))
+        rows.append(PrintedRow(cells, under=reasons(line, known)))
+    top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
+    table = PrintedTable(
+        widths=(12, None, 15, *[16] * len(layers)),
+        head=(
+            PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
+            PrintedRow(tuple(Cell(name, "center", bold=True) for name in names.values())),
+        ),
+        rows=(*rows, *_totals(card, layers)),
+        size=11,
+    )
+    notes = ("Số in đậm khác với cột đứng trước.",)
+    leads = Signature((known.titles[Role.HEAD],), "(Ký, họ tên, đóng dấu)")
+    council = Signature((known.standing_body,), "(Ký, họ tên, đóng dấu)")
+    signs = (leads, council) if known.rules.scoring.review else (council,)
+    return _sheet("Phiếu chấm điểm thi đua", card, known, letter, table, notes, signs=signs)
+
+
+def layer_headings(cards: Collection[Explanation], known: ClusterNames) -> dict[str, str]:
+    """Return the headings of the layers that the regulation has and some cards have reached."""
+    scoring = known.rules.scoring
+    reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
+    exist = layers_under(scoring, reviewed=reviewed)
+    who = known.kind if scoring.review else "Thường trực"
+    layers = [layer for layer in reached(cards) if layer in exist]
+    return {layer: LAYERS[layer].format(who) for layer in layers}
+
+
+def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
+    """Return figures as cells; bold is what differs from the one before it."""
+    return [
+        Cell(viet(now), "right", bold=before is not None and now is not None and now != before)
+        for before, now in zip((None, *figures), figures, strict=False)
+    ]
+
+
+def _begin(line: LineExplained) -> tuple[Cell, ...]:
+    return Cell(line.criterion, "center"), Cell(line.name), Cell(most(line), "right")
+
+
+def _heading(
+    card: Explanation, line: LineExplained, layers: Sequence[str], also: int = 0
+) -> PrintedRow:
+    figures = [Cell(viet(s), "right", bold=True) for s in sums(card.lines, line.criterion, layers)]
+    begin = (
+        Cell(line.criterion, "center", bold=True),
+        Cell(line.name, bold=True),
+        Cell(most(line), "right", bold=True),
+    )
+    return PrintedRow((*begin, *figures, *[Cell()] * also), group=True)
+
+
+def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[PrintedRow]:
+    """Return the total, below the sums that it was cut or rescaled from."""
+    rows = []
+    for name, most_of_all, points in (
+        ("Cộng các tiêu chí", "", card.sums or card.uncut),
+        ("Tổng cộng", whole(card.card_scale.total) if card.card_scale else "", card.totals),
+    ):
+        if points is not None:
+            figures = [getattr(points, LAYER_FIELDS[layer]) for layer in layers]
+            cells = [Cell(viet(figure), "right", bold=True) for figure in figures]
+            begin = (
+                Cell(name, "center", bold=True, across=2),
+                Cell(most_of_all, "right", bold=True),
+            )
+            rows.append(PrintedRow((*begin, *cells, *[Cell()] * also)))
+    return rows
+
+
+def _sheet(
+    title: str,
+    card: Explanation,
+    known: ClusterNames,
+    letter: Letterhead,
+    table: PrintedTable,
+    notes: Sequence[str],
+    signs: Sequence[Signature] = (),
+) -> PrintedPaper:
+    rescaled = (
+        (f"Tổng cộng được quy đổi từ {viet(card.reach)} điểm áp dụng cho đơn vị.",)
+        if card.reach
+        else ()
+    )
+    cut = tuple(f"{said.says}." for said in (card.parts, card.scale) if said)
+    lacking = (f"Chưa có điểm: {', '.join(card.lacking)}.",) if card.lacking else ()
+    answers = letter.table_signatures()
+    return letter.paper(
+        layout="form",
+        over=short_name(known.cluster),
+        title=f"{title} {letter.year}",
+        under=(f"Đơn vị: {known.names.get(card.unit, card.unit)}",),
+        parts=(
+            Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
+            table,
+            Notes((*notes, *rescaled, *cut, *lacking)),
+            Signatures((*(answers[1:] if signs else answers), *signs)),
+        ),
+    )

@@ -1,0 +1,226 @@
+"""The answers from which the papers of a cluster are made, all for one point in time."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
+from ledger.questions.organising.present_roles import leader_title
+from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
+from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView
+from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import first_points
+
+LATER_LAYERS = tuple(LAYER_FIELDS)[1:]
+"""The layers in which somebody else than the unit sets the figures."""
+
+
+@dataclass(frozen=True)
+class ClusterNames:
+    """Names and titles that the papers of a cluster use."""
+
+    names: NamesView
+    cluster: str
+    council: str
+    """The name of the council, as that of its standing body."""
+    standing_body: str
+    head_unit: str | None
+    titles: Mapping[Role, str]
+    """What the head and the deputy of the cluster are called."""
+    rules: Regulation
+    deputy_unit: str | None = None
+
+    @property
+    def reviewer(self) -> str:
+        """Return who reviews the scores: the head, or the standing body where there is none."""
+        return self.titles[Role.HEAD] if self.rules.scoring.review else self.standing_body
+
+    @property
+    def first_scored(self) -> str:
+        """Return the words before the points with which a line begins."""
+        return "đơn vị tự chấm" if self.rules.scoring.self else f"điểm {self.first_points}"
+
+    @property
+    def first_points(self) -> str:
+        """Return what the points are called with which a card begins."""
+        return first_points(self.rules.scoring)
+
+    @property
+    def kind(self) -> str:
+        """Return «Cụm» or «Khối»."""
+        return self.titles[Role.HEAD].partition(" ")[0]
+
+    @property
+    def scale(self) -> str:
+        """Return the regulation's points in all; nothing where each criteria set has its own."""
+        total = self.rules.scale.total
+        return "" if total == "CRITERIA" else whole(total)
+
+    def within(self, text: str) -> str:
+        """Return a sentence with the names of units and bodies in place of their codes."""
+        return self.names.within(text)
+
+    def author(self, step: FigureStep) -> str:
+        """Return who set a figure, as a paper says it."""
+        return self.titles.get(Role(step.by.role), step.by.role_name)
+
+
+@dataclass(frozen=True)
+class ClusterScores:
+    """The standings of a cluster, and the card of each unit that has one."""
+
+    season: str
+    places: ClusterNames
+    standings: Standings
+    cards: Mapping[str, Explanation]
+
+    @property
+    def scale(self) -> str:
+        """Return the points in all of the cards; where they differ, each figure once."""
+        totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
+        return "; ".join(map(whole, sorted(totals))) or self.places.scale
+
+    def unit(self, code: str) -> str:
+        """Return the name of a unit."""
+        return self.places.names.get(code, code)
+
+    def in_order(self) -> list[Standing]:
+        """Return the units in the order of their names, not of their ranks."""
+        return sorted(self.standings.rows, key=lambda row: self.unit(row.unit))
+
+
+def cluster_scores(
+    ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
+) -> ClusterScores:
+    """Return what is known of a cluster's scores. Unknown: there was no such cluster by then."""
+    ranked = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
+    cards = {}
+    for row in ranked.rows:
+        if row.own is not None:
+            cards[row.unit] = explanation(ledger, season, row.unit, as_of=as_of, valid_on=valid_on)
+    known = places(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
+    return ClusterScores(season, known, ranked, cards)
+
+
+def places(
+    ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
+) -> ClusterNames:
+    """Return the names and titles around a cluster. Unknown: there was no such cluster by then."""
+    streams = of_season, of_cluster = Season.stream_id(season), Cluster.stream_id(cluster)
+    histories = ledger.journal.histories(streams, Cut(as_of))
+    if not histories[of_cluster]:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    year = Season.folded(of_season, histories[of_season])
+    state = Cluster.folded(of_cluster, histories[of_cluster])
+    day = year.within(valid_on or date.max)
+    names = names_in_season(ledger, season, as_of, valid_on, known=year)
+    standing = standing_bodies(ledger, day, Cut(as_of)).get(year.council, "")
+    return ClusterNames(
+        names=names,
+        cluster=names.get(cluster, cluster),
+        council=names.get(year.council, year.council),
+        standing_body=names.get(standing, standing),
+        head_unit=state.holder("HEAD", day, season),
+        titles={
+            Role.HEAD: leader_title(state, "HEAD"),
+            Role.DEPUTY: leader_title(state, "DEPUTY"),
+        },
+        rules=ledger.regulations.of(year, day),
+        deputy_unit=state.holder("DEPUTY", day, season),
+    )
+
+
+def changes(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list[FigureStep]:
+    """Return the steps by which others than the unit changed a figure, in order."""
+    return [
+        step
+        for step in line.steps
+        if step.voided_by is None and step.layer in layers and step.before != step.after
+    ]
+
+
+def why(step: FigureStep) -> str:
+    """Return the reason for a figure and the documents named for it, or that there is neither."""
+    reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
+    parts = [reason, papers(step.documents)]
+    return " ".join(sentence(part) for part in parts if part) or "Không ghi lý do."
+
+
+def papers(documents: Sequence[DocumentRef]) -> str:
+    """Return the names of documents."""
+    return "; ".join(dict.fromkeys(document.printed for document in documents))
+
+
+def sentence(text: str) -> str:
+    """Return a text as a sentence: with a capital letter and a full stop.
+
+    >>> sentence("hai báo cáo gửi chậm")
+    'Hai báo cáo gửi chậm.'
+    """
+    stripped = text.strip()
+    ends = "" if stripped.endswith((".", "!", "?", "…")) else "."
+    return f"{stripped[:1].upper()}{stripped[1:]}{ends}"
+
+
+def reasons(line: LineExplained, known: ClusterNames) -> tuple[str, ...]:
+    """Return each change of a figure: the day, who changed it, and why."""
+    return tuple(
+        f"{viet_day(step.on)}, {known.author(step)}: {why(step)}" for step in changes(line)
+    )
+
+
+def most(line: LineView) -> str:
+    """Return the most points of a criterion.
+
+    >>> most(LineView(criterion="P.1", type="penalty", max=Decimal("25.00")))
+    'trừ 25'
+    """
+    figure = "" if line.max is None else whole(line.max)
+    return f"trừ {figure}" if line.type == "penalty" and figure else figure
+
+
+def whole(points: Decimal) -> str:
+    """Return points without decimals that are noughts."""
+    return viet(points).removesuffix(",00")
+
+
+def sums(
+    lines: Sequence[LineExplained], heading: str, layers: Sequence[str]
+) -> tuple[Decimal | None, ...]:
+    """Return the sum below a heading for each layer; None where a line has no figure."""
+    below = [*_below(lines, heading)]
+    return tuple(_sum([getattr(line, LAYER_FIELDS[layer]) for line in below]) for layer in layers)
+
+
+def _sum(figures: Sequence[Decimal | None]) -> Decimal | None:
+    known = [figure for figure in figures if figure is not None]
+    return sum(known, Decimal("0.00")) if figures and len(known) == len(figures) else None
+
+
+def _below(lines: Sequence[LineExplained], heading: str) -> Iterator[LineExplained]:
+    for line in lines:
+        if line.parent == heading:
+            yield from _below(lines, line.criterion) if line.heading else [line]
+
+
+def reached(cards: Collection[Explanation]) -> tuple[str, ...]:
+    """Return the layers in which at least one card has a total; at least the first two."""
+    layers = tuple(LAYER_FIELDS)
+    last = max(
+        (
+            n
+            for n, layer in enumerate(layers)
+            if any(getattr(card.totals, LAYER_FIELDS[layer]) is not None for card in cards)
+        ),
+        default=0,
+    )
+    return layers[: max(last, 1) + 1]

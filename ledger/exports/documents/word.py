@@ -1,0 +1,222 @@
+"""Write letters as Word files, for people who change their words by hand before they are issued.
+
+The head and the styles are in `templates/letter.docx`, which can be changed in Word.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import is_dataclass, replace
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
+
+import docx
+from docx.document import Document
+from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
+from docx.enum.text import WD_ALIGN_PARAGRAPH
+from docx.oxml import OxmlElement
+from docx.shared import Mm, Pt
+from docx.table import Table as WordTable
+from docx.table import _Cell
+from docx.text.paragraph import Paragraph as WordParagraph
+from docxtpl.template import DocxTemplate
+
+from ledger.exports.documents.lettering import MISSING
+from ledger.exports.documents.parts import (
+    Annex,
+    BlankBallot,
+    Cell,
+    Closing,
+    Heading,
+    Notes,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedTable,
+    Receivers,
+    Signature,
+    Signatures,
+)
+
+DOCX = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+_TEMPLATE = Path(__file__).parent / "templates" / "letter.docx"
+_WIDTH = 165.0
+"""The width of the text, in millimetres."""
+_FIRST_MOMENT = (1980, 1, 1, 0, 0, 0)
+_NOT_IN_XML = dict.fromkeys((0xFFFE, 0xFFFF), MISSING)
+"""Code points that a text of the ledger may have, and XML may not."""
+_ALIGNED = {
+    "left": WD_ALIGN_PARAGRAPH.LEFT,
+    "center": WD_ALIGN_PARAGRAPH.CENTER,
+    "right": WD_ALIGN_PARAGRAPH.RIGHT,
+}
+
+
+def written(paper: PrintedPaper) -> bytes:
+    """Return a letter as a Word file. The same letter has the same bytes."""
+    paper, template = _writable(paper), DocxTemplate(str(_TEMPLATE))
+    known = {
+        "over": paper.over.upper(),
+        "issuer": paper.issuer.upper(),
+        "number": paper.number,
+        "place": paper.place,
+        "title": paper.title.upper(),
+        "about": paper.about,
+        "to": "; ".join(paper.to),
+        "proof": paper.proof,
+    }
+    template.render(known, autoescape=True)
+    begun = BytesIO()
+    template.save(begun)
+    document = docx.Document(begun)
+    for part in paper.parts:
+        _add(document, part)
+    made = BytesIO()
+    document.save(made)
+    return _timeless(made)
+
+
+def _writable(part: Any) -> Any:  # noqa: ANN401 — a paper, or anything in it
+    if isinstance(part, str):
+        return part.translate(_NOT_IN_XML)
+    if isinstance(part, tuple | list):
+        return tuple(map(_writable, part))
+    if is_dataclass(part) and not isinstance(part, type):
+        return replace(part, **{name: _writable(value) for name, value in vars(part).items()})
+    return part
+
+
+def _add(document: Document, part: Part) -> None:
+    """Add a part at the end of a document."""
+    match part:
+        case Heading():
+            document.add_paragraph(part.text, style="Section")
+        case Paragraph():
+            paragraph = document.add_paragraph(style="Text")
+            if part.lead:
+                paragraph.add_run(f"{part.lead} ").bold = True
+            paragraph.add_run(part.text).italic = part.italic
+        case PrintedTable():
+            _add_table(document, part)
+        case Annex():
+            first, *others = part.lines
+            document.add_paragraph(first, style="Annex").paragraph_format.page_break_before = True
+            for line in others:
+                document.add_paragraph(line, style="Annex")
+            document.add_paragraph(part.note, style="Addressee")
+        case Notes() | BlankBallot():
+            raise TypeError(f"{part.kind}: only forms have this part, and they are only printed")
+        case _:
+            _add_end(document, part)
+
+
+def _add_end(document: Document, part: Closing | Signatures | Receivers) -> None:
+    """Add who signs and who receives a letter."""
+    match part:
+        case Closing():
+            document.add_paragraph(part.last, style="Text").paragraph_format.keep_with_next = True
+            left, right = _side_by_side(document, (72, 93))
+            _add_receivers(left, part.receivers)
+            _add_signature(right, part.sign)
+        case Signatures():
+            count = len(part.signs)
+            cells = _side_by_side(document, (_WIDTH / count,) * count)
+            for cell, sign in zip(cells, part.signs, strict=True):
+                _add_signature(cell, sign)
+        case Receivers():
+            (cell,) = _side_by_side(document, (_WIDTH,))
+            _add_receivers(cell, part.receivers)
+
+
+def _add_table(document: Document, part: PrintedTable) -> None:
+    """Add a table with its widths on columns and cells, as Word and LibreOffice each want them."""
+    rows = (*part.head, *part.rows)
+    table = document.add_table(len(rows), len(part.widths), style="Table Grid")
+    table.autofit = False
+    shared = part.widths.count(None)
+    rest = (_WIDTH - sum(width or 0 for width in part.widths)) / (shared or 1)
+    widths = [rest if width is None else width for width in part.widths]
+    _set_widths(table, widths)
+    grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
+    for top, left, cell in _placed(part, len(widths)):
+        there = grid[top][left]
+        if cell.across > 1 or cell.down > 1:
+            there = there.merge(grid[top + cell.down - 1][left + cell.across - 1])
+        there.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
+        _fill(there.paragraphs[0], cell, part.size, style)
+        there.paragraphs[0].paragraph_format.keep_with_next = part.together
+    for n, row in enumerate(table.rows):
+        properties = row._tr.get_or_add_trPr()  # noqa: SLF001 — the library has no other way
+        properties.append(OxmlElement("w:cantSplit"))
+        if n < len(part.head):
+            properties.append(OxmlElement("w:tblHeader"))
+    document.add_paragraph(style="Receivers")
+
+
+def _placed(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]:
+    """Yield each cell with its row and column, beside those that reach down from above."""
+    taken: set[tuple[int, int]] = set()
+    for top, row in enumerate((*part.head, *part.rows)):
+        free = (column for column in range(columns) if (top, column) not in taken)
+        for cell in row.cells:
+            left = next(free)
+            for _ in range(cell.across - 1):
+                next(free)
+            yield top, left, cell
+            taken |= {
+                (top + down, left + across)
+                for down in range(1, cell.down)
+                for across in range(cell.across)
+            }
+
+
+def _fill(paragraph: WordParagraph, cell: Cell, size: float, style: str) -> None:
+    paragraph._p.style = style  # noqa: SLF001 — the public way searches all styles for each cell
+    paragraph.alignment = _ALIGNED[cell.align]
+    run = paragraph.add_run(cell.text)
+    run.bold, run.italic, run.font.size = cell.bold, cell.italic, Pt(size)
+
+
+def _side_by_side(document: Document, widths: Sequence[float]) -> tuple[_Cell, ...]:
+    """Return the cells of a table without lines, which stays on one page."""
+    table = document.add_table(1, len(widths))
+    table.autofit = False
+    _set_widths(table, widths)
+    table.rows[0]._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
+    return tuple(table.rows[0].cells)
+
+
+def _set_widths(table: WordTable, widths: Sequence[float]) -> None:
+    for column, width in zip(table.columns, widths, strict=True):
+        column.width = Mm(width)
+    for row in table.rows:
+        for cell, width in zip(row.cells, widths, strict=True):
+            cell.width = Mm(width)
+
+
+def _add_receivers(cell: _Cell, receivers: Sequence[str]) -> None:
+    first = cell.paragraphs[0]
+    first.style = "Receivers"
+    run = first.add_run("Nơi nhận:")
+    run.bold = run.italic = True
+    run.font.size = Pt(12)
+    for receiver in receivers:
+        cell.add_paragraph(f"- {receiver}", style="Receivers")
+
+
+def _add_signature(cell: _Cell, sign: Signature) -> None:
+    cell.paragraphs[0].style = "Signature"
+    cell.paragraphs[0].add_run("\n".join(line.upper() for line in sign.lines))
+    cell.add_paragraph("\n\n\n", style="Signature")
+    cell.add_paragraph(sign.name, style="Signature")
+
+
+def _timeless(made: BytesIO) -> bytes:
+    """Return a Word file without the time at which its parts were packed."""
+    packed = BytesIO()
+    with ZipFile(made) as given, ZipFile(packed, "w", ZIP_DEFLATED) as taken:
+        for part in given.infolist():
+            named = ZipInfo(part.filename, _FIRST_MOMENT)
+            named.compress_type = ZIP_DEFLATED
+            taken.writestr(named, given.read(part))
+    return packed.getvalue()

@@ -1,0 +1,131 @@
+"""Keep one ledger's rows in schema `reports`: now, or in a thread; and say what is in the way."""
+
+import time
+from collections.abc import Callable
+from typing import Self
+
+import psycopg
+from psycopg import Cursor
+from psycopg.rows import DictRow
+
+from ledger.exports.reporting.layout import SCHEMA, extend
+from ledger.exports.reporting.projection import ReportsProjection
+from ledger.journal.batches import BatchRunner, BatchView
+from ledger.journal.server.connecting import cause, only_reads, reason
+from ledger.journal.server.programs import MendFirst
+from ledger.ledger import DATABASE_AWAY, Ledger
+
+GATHER_SECONDS = 1.0
+"""The pause between batches: the longer it is, the fewer times the feeds are asked."""
+EXTEND_SECONDS = 10.0
+"""How often columns are tried again that an upgrade could not add."""
+AWAY_SECONDS = 30.0
+"""For so long, a failure in the ledger's own database is left to the check of that database."""
+
+
+class _View(BatchView):
+    """A view that is not written from a standby, and does not wait long for anybody's lock."""
+
+    on_standby: Callable[[], bool]
+
+    def elected(self, cursor: Cursor[DictRow], log: str, *, wait: bool = False) -> bool:
+        if self.on_standby() or not super().elected(cursor, log, wait=wait):
+            return False
+        # While a batch waits it holds the read models, for which a rebuild would wait in turn.
+        cursor.execute("set local lock_timeout to '1s'")
+        return True
+
+
+class ReportKeeper:
+    """Within a `with` block a thread follows the ledger; any number of keepers may do so."""
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        address: str,
+        *,
+        log: str | None = None,
+        owner: str | None = None,
+        shares_at_first: bool | None = None,
+    ) -> None:
+        """Take the ledger and the writer's address; the one connection is opened when needed.
+
+        `log` names the rows, by default as the ledger's first log. `owner` is given if the schema
+        lies in the ledger's database, and adds what an upgrade could not. `shares_at_first`: as
+        for `ReportsProjection`.
+        """
+        application = ledger.application(name=log)()
+        self._ledger, self._owner, self.log = ledger, owner, application.name
+        self._extend_at = 0.0
+        self._view = _View.at(address, schema=SCHEMA)
+        self._view.on_standby = self._on_standby
+        self.projection = ReportsProjection(
+            self._view, ledger, self._extend, shares_at_first=shares_at_first
+        )
+        self._runner = BatchRunner(application, self.projection, every=GATHER_SECONDS)
+
+    def catch_up(self, *, refill: bool = False) -> int:
+        """Bring the tables up to the ledger's last event, and return its position.
+
+        If the ledger does not share its rows, remove them and return 0.
+        `refill`: write all rows anew. MendFirst: the ledger's database is a standby.
+        """
+        if self._on_standby():
+            raise MendFirst("máy chủ PostgreSQL chỉ cho đọc: hãy chạy lệnh này với máy chủ chính")
+        if refill:
+            with self._view.datastore.transaction(commit=True) as cursor:
+                outdate = "update reports.sources set definition = null where log = %s"
+                cursor.execute(outdate, (self.log,))
+        return self._runner.catch_up()
+
+    def trouble(self) -> str | None:
+        """Return why the tables are behind or incomplete, for the administrator; None if not."""
+        if (error := self._runner.error) is not None:
+            locked = isinstance(error.__cause__, psycopg.errors.LockNotAvailable)
+            brief = time.monotonic() - self._runner.succeeded_at < AWAY_SECONDS
+            if self._owner and isinstance(error, DATABASE_AWAY) and brief and not locked:
+                return None
+            return self.explained(error)
+        if tables := ", ".join(self.projection.lacking):
+            return f"bảng {tables} của reports còn thiếu cột hoặc chưa lập được; {self._remedy()}"
+        return None
+
+    def explained(self, error: Exception) -> str:
+        """Return an error of a batch in one line, without details that may quote rows."""
+        failed = error.__cause__ if isinstance(error.__cause__, psycopg.Error) else error
+        if not isinstance(failed, psycopg.Error):
+            return f"lỗi của chương trình: {type(error).__name__}"
+        says = failed.diag.message_primary or reason(failed)
+        if isinstance(failed, psycopg.errors.InsufficientPrivilege | psycopg.errors.UndefinedTable):
+            return f"chưa ghi được vào reports ({says}); {self._remedy()}"
+        if isinstance(failed, psycopg.errors.LockNotAvailable):
+            return "một phiên khác đang khóa bảng của reports"
+        return f"{cause(failed) or 'chưa ghi được vào reports'}: {says}"
+
+    def close(self) -> None:
+        """Close the connection."""
+        self._view.close()
+
+    def __enter__(self) -> Self:
+        """Start the thread."""
+        self._runner.__enter__()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        """Stop the thread, and close the connection."""
+        self._runner.__exit__()
+        self.close()
+
+    def _remedy(self) -> str:
+        if self._owner:
+            return "sổ sẽ tự thử lại; «thidua migrate» cho biết điều gì đang cản"
+        return f"chủ cơ sở dữ liệu báo cáo hãy chạy «thidua reports admit {self.log}»"
+
+    def _on_standby(self) -> bool:
+        with self._ledger.glancing() as connection:
+            return only_reads(connection)
+
+    def _extend(self) -> None:
+        if self._owner and time.monotonic() >= self._extend_at:
+            self._extend_at = time.monotonic() + EXTEND_SECONDS
+            extend(self._owner, home=True)

@@ -1,0 +1,212 @@
+"""The projection that copies the feeds' rows into schema `reports`.
+
+Events only say which feeds and seasons to ask; the rows come from the feeds, so no rule is written
+twice. A batch reads all feeds in one snapshot, which may be ahead of its events, and is tracked at
+that snapshot's position. So the tables always show the ledger as it was at one position, and a
+fill is one transaction however long the journal is.
+"""
+
+import json
+from collections.abc import Callable, Iterable
+from contextlib import closing
+from functools import cache
+from hashlib import sha256
+from itertools import islice
+from typing import Any
+
+from psycopg import Connection, Cursor
+from psycopg.rows import DictRow
+from psycopg.sql import SQL, Composed, Identifier
+
+from ledger.aggregates import report_sharing
+from ledger.exports.reporting.layout import OF_FEEDS, SOURCES, ReportTable, lacking, standing
+from ledger.journal.batches import Batch, BatchProjection, BatchView
+from ledger.journal.history_marks import mark_at
+from ledger.journal.notifications import Bookmark
+from ledger.ledger import Ledger, head_of
+from ledger.projections.definition import PACKAGE, definition
+from ledger.projections.shipped import PROJECTIONS
+from ledger.questions.reporting.feeds import FEEDS, FeedRow, moved_rows
+
+_ROWS_AT_ONCE = 2_000
+_STREAMS_MOST = 5_000
+"""If more streams than this have events to catch up on, all feeds and seasons are asked."""
+
+_STREAMS = "select distinct originator_id from ledger.events where notification_id > %s limit %s"
+# A rebuild puts new tables in place, whose rows may differ although their positions do not.
+_READ_MODELS = """
+    select string_agg(oid::text, ' ' order by oid) from pg_class
+     where relnamespace = 'reading'::regnamespace and relname = any(%s)
+"""
+_LAST_TOPIC = """
+    select topic from ledger.events where originator_id = %s
+     order by originator_version desc limit 1
+"""
+_COUNCILS = "select string_agg(name, '; ' order by council) from reading.council"
+_SOURCE = """
+    insert into reports.sources (log, council_name, position, recorded_at, updated_at, definition)
+    values (%s, %s, %s, %s, clock_timestamp(), %s) on conflict (log) do update
+       set (council_name, position, recorded_at, updated_at) =
+           (excluded.council_name, excluded.position, excluded.recorded_at, excluded.updated_at)
+"""
+
+
+class ReportsProjection(BatchProjection):
+    """Keeps one ledger's rows in the tables and columns that the schema has."""
+
+    name = "reports"
+
+    def __init__(
+        self,
+        view: BatchView,
+        ledger: Ledger,
+        extend: Callable[[], object] = lambda: None,
+        *,
+        shares_at_first: bool | None = None,
+    ) -> None:
+        """Take the view, the ledger, and what tries to add missing tables and columns.
+
+        With `shares_at_first` the rows are there only while the ledger's administrator agrees; it
+        is the answer until the first such act.
+        """
+        super().__init__(view)
+        self._ledger, self._extend, self._at_first = ledger, extend, shares_at_first
+        self.lacking: list[str] = []
+        """The tables that were missing, or lacked a column, when last looked at."""
+
+    def wanted(self) -> bool:
+        """Say whether the rows need no consent, or have it."""
+        if self._at_first is None:
+            return True
+        with self._ledger.glancing() as connection:
+            return self._agreed(connection)
+
+    def outdated(self, cursor: Cursor[DictRow], log: str) -> bool:
+        """Say whether the log's rows were filled by other code, or into other columns."""
+        tables = self._tables(cursor)
+        if self.lacking:
+            self._extend()
+        asked = "select definition from reports.sources where log = %s"
+        source = cursor.execute(asked, (log,)).fetchone()
+        if source is None:
+            return self.view.bookmark(cursor, log).position > 0
+        with self._ledger.glancing() as connection:
+            return bool(source["definition"] != _definition(connection, tables))
+
+    def clear(self, cursor: Cursor[DictRow], log: str) -> bool:
+        """Delete the log's rows; readers see them until the new ones are committed."""
+        for table in (SOURCES, *self._tables(cursor)):
+            cursor.execute(SQL("delete from {} where log = %s").format(table.identifier), (log,))
+        return True
+
+    def process_batch(self, cursor: Cursor[DictRow], batch: Batch) -> Bookmark:
+        """Write the rows that moved since the last batch; return the position that they show."""
+        tables = self._tables(cursor)
+        with self._ledger.reading() as connection:
+            head = head_of(connection)
+            if not self._agreed(connection):  # withdrawn since `wanted`
+                self.clear(cursor, batch.log)
+                return Bookmark(batch.upto)
+            touched = _touched(connection, batch)
+            for table in tables:
+                for season in touched.get(table.name, ()):
+                    feed = FEEDS[table.name]
+                    rows = moved_rows(self._ledger, connection, feed, batch.after, season)
+                    with closing(rows):  # before the connection goes back, also after an error
+                        _write(cursor, batch.log, table, rows)
+            ((councils,),) = connection.execute(_COUNCILS).fetchall()
+            cursor.execute(_SOURCE, (batch.log, councils, *head, _definition(connection, tables)))
+            return Bookmark(head.position, mark_at(connection, head.position))
+
+    def _agreed(self, connection: Connection[Any]) -> bool:
+        if self._at_first is None:
+            return True
+        last = connection.execute(_LAST_TOPIC, (report_sharing.STREAM,)).fetchone()
+        return self._at_first if last is None else last[0] == report_sharing.AGREED
+
+    def _tables(self, cursor: Cursor[DictRow]) -> list[ReportTable]:
+        """Return the tables of feeds that the schema has, with the columns that it has."""
+        there = standing(cursor.connection)
+        self.lacking = lacking(there)
+        return [
+            table._replace(columns=tuple(c for c in table.columns if c.name in there[table.name]))
+            for table in OF_FEEDS
+            if table.name in there
+        ]
+
+
+def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | None]]:
+    """Return the seasons in which rows may have moved, by feed; None stands for all seasons."""
+    streams = {recorded.stream for recorded in batch.events}
+    if batch.after:
+        streams |= {
+            stream for (stream,) in connection.execute(_STREAMS, (batch.upto, _STREAMS_MOST))
+        }
+    if not batch.after or len(streams) >= _STREAMS_MOST:
+        return {name: {None} for name in FEEDS}
+    seasons = {season for (season,) in connection.execute("select season from reading.season")}
+    touched: dict[str, set[str | None]] = {}
+    for stream in streams:
+        kind, *path = stream.split("/")
+        season = path[0] if len(path) > 1 and path[0] in seasons else None
+        for name in _feeds_of(kind):
+            touched.setdefault(name, set()).add(season)
+    return {name: {None} if None in some else some for name, some in touched.items()}
+
+
+@cache
+def _feeds_of(kind: str) -> list[str]:
+    """Return the feeds that read what streams of a kind write."""
+    tables = {t.name for p in PROJECTIONS if kind in p.drafts for t in p.drafts[kind].tables}
+    return [name for name, feed in FEEDS.items() if feed.tables & tables]
+
+
+def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable[FeedRow]) -> None:
+    feed, names, unread = FEEDS[table.name], table.names[1:], iter(rows)
+    while some := [*islice(unread, _ROWS_AT_ONCE)]:
+        present = [{n: row[n] for n in names} for row in some if not feed.is_deleted(row)]
+        gone = [{n: row[n] for n in names[: feed.key]} for row in some if feed.is_deleted(row)]
+        for statement, given in zip(_statements(table), (present, gone), strict=True):
+            if given:
+                cursor.execute(statement, {"log": log, "rows": json.dumps(given)})
+
+
+@cache
+def _statements(table: ReportTable) -> tuple[Composed, Composed]:
+    """Return what writes the rows that differ, and what deletes rows by their keys."""
+
+    def listed(names: Iterable[str], *of: str) -> Composed:
+        return SQL(", ").join(Identifier(*of, name) for name in names)
+
+    key, rest = table.names[1 : table.key], table.names[table.key :]
+    parts = {
+        "table": table.identifier,
+        "given": SQL("json_populate_recordset(null::{}, %(rows)s)").format(table.identifier),
+        "key": listed(key),
+        "rest": listed(rest),
+        "old": listed(rest, "t"),
+        "new": listed(rest, "excluded"),
+    }
+    upsert = SQL(
+        "insert into {table} as t (log, {key}, {rest}) select %(log)s, {key}, {rest} from {given}"
+        " on conflict (log, {key}) do update set ({rest}) = row({new})"
+        " where ({old}) is distinct from ({new})"
+    )
+    delete = SQL(
+        "delete from {table} where log = %(log)s and ({key}) in (select {key} from {given})"
+    )
+    return upsert.format(**parts), delete.format(**parts)
+
+
+def _definition(connection: Connection[Any], tables: Iterable[ReportTable]) -> str:
+    """Return a fingerprint of all that the rows depend on, apart from the events."""
+    read = sorted({name for feed in FEEDS.values() for name in feed.tables})
+    ((read_models,),) = connection.execute(_READ_MODELS, (read,)).fetchall()
+    shape = [(table.name, table.names) for table in tables]
+    return sha256(f"{_code()} {read_models} {shape}".encode()).hexdigest()[:16]
+
+
+@cache
+def _code() -> str:
+    files = (f for part in ("questions", "reporting") for f in (PACKAGE / part).rglob("*.py"))
+    return definition() + sha256(b"".join(f.read_bytes() for f in sorted(files))).hexdigest()

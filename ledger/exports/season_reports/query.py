@@ -1,0 +1,191 @@
+"""Query: the reports of a season, all as of one point in time."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.season import Season
+from ledger.exports.season_reports.losses import losses
+from ledger.exports.season_reports.rows import (
+    ClusterAwards,
+    ClusterYears,
+    CriterionLoss,
+    DisagreementCourse,
+    ReportRow,
+    UnitYears,
+)
+from ledger.exports.season_reports.years import compared, means, ranked_units
+from ledger.journal.journal import Cut
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.projections.disputes import DISPUTE, DisputeDraft
+from ledger.projections.projection import in_memory
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.season_overview import ClusterOverview, season_overview
+from ledger.questions.scoring.self_scoring import season_before
+
+ENDINGS = {
+    "SETTLED": "Cụm, khối tự thống nhất",
+    "ACCEPTED": "Hội đồng chấp nhận",
+    "STANDS": "Hội đồng giữ nguyên",
+    "OTHERWISE": "Hội đồng quyết định khác",
+    "OPEN": "Chưa xong",
+}
+"""How a disagreement can have ended."""
+
+
+class SeasonReport(Answer):
+    """One report of a season. `previous_season` is the one that it is compared with, if any."""
+
+    season: str
+    report: str
+    previous_season: str | None = None
+    rows: tuple[ReportRow, ...]
+
+
+class ReportBasis:
+    """A season at a point in time, from which its reports are made."""
+
+    def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
+        """Fix the point in time. Unknown: there was no such season by then."""
+        cut, at = ledger.cut(as_of, valid_on)
+        seasons = ledger.states(Season, until=Cut(cut.position))
+        if season not in seasons or seasons[season].starts_on is None:
+            raise unknown_season(ledger, season)
+        self.season, self.previous = season, season_before(seasons, season)
+        self.as_of, self.valid_on = cut_view(at), valid_on
+        self.names = names_in_season(ledger, season, as_of, valid_on)
+        self._ledger, self._cut, self._asked = ledger, cut, as_of
+        self._standings: dict[str, tuple[ClusterOverview, ...]] = {}
+        self._units: list[UnitYears] | None = None
+
+    def _overview(self, season: str) -> tuple[ClusterOverview, ...]:
+        if season not in self._standings:
+            at, on = self._cut.position, self.valid_on
+            found = season_overview(self._ledger, season, as_of=at, valid_on=on)
+            self._standings[season] = found.clusters
+        return self._standings[season]
+
+    def units(self) -> list[UnitYears]:
+        """Return each ranked unit beside itself in the season before."""
+        if self._units is None:
+            self._units = ranked_units(self._overview(self.season), self.names)
+            if self.previous and self._units:
+                names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
+                earlier = ranked_units(self._overview(self.previous), names)
+                self._units = compared(self._units, earlier)
+        return self._units
+
+    def unranked(self) -> int:
+        """Return how many members have no complete figures, and so are in no comparison."""
+        clusters = self._overview(self.season)
+        return sum(not (row.rank or row.left_on) for of in clusters for row in of.rows)
+
+    def clusters(self) -> list[ClusterYears]:
+        """Return the means of each cluster, also of one without points."""
+        clusters = self._overview(self.season)
+        members: dict[str | None, list[UnitYears]] = {of.cluster: [] for of in clusters}
+        for row in self.units():
+            members[row.cluster].append(row)
+        return [means(rows, code, self._name(code)) for code, rows in members.items()]
+
+    def awards(self) -> list[ClusterAwards]:
+        """Return the awards by cluster and level, in the regulation's order of levels."""
+        ledger, at = self._ledger, self._cut.position
+        register = award_register(ledger, self.season, as_of=at, valid_on=self.valid_on)
+        counts: dict[tuple[str | None, str, str], Counter[str]] = defaultdict(Counter)
+        for award in (one for one in register.awards if one.status != "PREPARED"):
+            counts[award.cluster, award.level, award.level_name][award.status] += 1
+        order = [rule.code for rule in ledger.regulations.by_id(register.regulation).awards]
+        order += sorted({level for _, level, _ in counts})
+        rows = [
+            ClusterAwards(
+                cluster=cluster,
+                cluster_name=self._name(cluster),
+                level=level,
+                level_name=name,
+                granted=of["GRANTED"],
+                waiting=of.total() - of["GRANTED"] - of["REFUSED"] - of["CANCELLED"],
+                not_granted=of["REFUSED"] + of["CANCELLED"],
+            )
+            for (cluster, level, name), of in counts.items()
+        ]
+        return sorted(rows, key=lambda row: (row.cluster or "", order.index(row.level)))
+
+    def losses(self) -> list[CriterionLoss]:
+        """Return what was lost on each criterion."""
+        return losses(self._ledger.journal, self.season, self._cut, self.names)
+
+    def disagreements(self) -> list[DisagreementCourse]:
+        """Return the disagreements in the order in which they were raised."""
+        ledger, cut = self._ledger, self._cut
+        answer = disputes(ledger, self.season, as_of=cut.position, valid_on=self.valid_on)
+        settled = {
+            key[1]: dict(zip(DISPUTE.names, (*key, *row), strict=True))["settled_on"]
+            for stream, history in ledger.journal.below(
+                Dispute.stream_prefix(self.season), until=cut
+            ).items()
+            for key, row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
+        }
+        rows = []
+        for row in answer.disputes:
+            ending, ended_on = row.outcome or "OPEN", row.decided_on
+            if row.stage == "SETTLED":
+                ending, ended_on = "SETTLED", settled[row.dispute]
+            rows.append(
+                DisagreementCourse(
+                    code=row.dispute,
+                    cluster=row.cluster,
+                    cluster_name=self._name(row.cluster),
+                    raised_by=row.raised_by,
+                    raised_by_name=self.names.get(row.raised_by, row.raised_by),
+                    ending=ending,
+                    ending_name=ENDINGS[ending],
+                    raised_on=row.raised_on,
+                    ended_on=ended_on,
+                    days=max(((ended_on or answer.on) - row.raised_on).days, 0),
+                )
+            )
+        return sorted(rows, key=lambda row: (row.raised_on, row.code))
+
+    def _name(self, cluster: str | None) -> str | None:
+        return cluster and self.names.get(cluster, cluster)
+
+
+class ReportKind(NamedTuple):
+    """What a report is called, the class of its rows, and what makes them."""
+
+    title: str
+    row: type[ReportRow]
+    rows: Callable[[ReportBasis], Sequence[ReportRow]]
+
+
+REPORTS = {
+    "clusters": ReportKind("Điểm từng cụm, khối", ClusterYears, ReportBasis.clusters),
+    "years": ReportKind("Điểm từng đơn vị", UnitYears, ReportBasis.units),
+    "losses": ReportKind("Điểm mất theo tiêu chí", CriterionLoss, ReportBasis.losses),
+    "awards": ReportKind("Khen thưởng theo cụm, khối", ClusterAwards, ReportBasis.awards),
+    "disagreements": ReportKind("Ý kiến khác nhau", DisagreementCourse, ReportBasis.disagreements),
+}
+
+
+def season_report(
+    ledger: Ledger, season: str, name: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> SeasonReport:
+    """Return one of `REPORTS`. Unknown: there is no such report, or was no such season by then."""
+    if name not in REPORTS:
+        raise Unknown(f"không có báo cáo {name}; có: {', '.join(REPORTS)}")
+    basis = ReportBasis(ledger, season, as_of, valid_on)
+    return SeasonReport(
+        as_of=basis.as_of,
+        valid_on=valid_on,
+        season=season,
+        report=name,
+        previous_season=basis.previous,
+        rows=tuple(REPORTS[name].rows(basis)),
+    )

@@ -1,0 +1,95 @@
+"""A season against the one before. Totals are compared as shares of their scales, unrounded."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from decimal import ROUND_HALF_UP, Decimal
+
+from ledger.exports.season_reports.rows import ClusterYears, UnitYears
+from ledger.kernel.values import SCALE
+from ledger.questions.scoring.season_overview import ClusterOverview, is_past
+from ledger.rulebook.eligibility import per_cent
+
+_HUNDRED = Decimal(100)
+
+
+def rounded(figure: Decimal) -> Decimal:
+    """Return a figure with two decimals, rounded as SQL and spreadsheets do, and never −0.
+
+    >>> rounded(Decimal("0.125")), rounded(Decimal("-0.001"))
+    (Decimal('0.13'), Decimal('0.00'))
+    """
+    return figure.quantize(Decimal("0.01"), ROUND_HALF_UP) + 0
+
+
+def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) -> list[UnitYears]:
+    """Return the units that have a rank, by cluster and rank, without a season before."""
+    return [
+        UnitYears(
+            cluster=of.cluster,
+            cluster_name=names.get(of.cluster, of.cluster),
+            unit=row.unit,
+            unit_name=names.get(row.unit, row.unit),
+            points=rounded(row.figure),
+            out_of=rounded(row.out_of or SCALE),
+            percent=per_cent(row.figure, row.out_of or SCALE),
+            provisional=not is_past(row, "COUNCIL"),
+        )
+        for of in clusters
+        for row in of.rows
+        if row.rank and row.figure is not None
+    ]
+
+
+def compared(units: Iterable[UnitYears], earlier: Iterable[UnitYears]) -> list[UnitYears]:
+    """Return each unit with its own figures of the season before, in whichever cluster it was."""
+    before = {row.unit: row for row in earlier}
+    return [_beside(row, before[row.unit]) if row.unit in before else row for row in units]
+
+
+def _beside(now: UnitYears, then: UnitYears) -> UnitYears:
+    change = now.points / now.out_of - then.points / then.out_of
+    return replace(
+        now,
+        previous_cluster=then.cluster,
+        previous_cluster_name=then.cluster_name,
+        previous_points=then.points,
+        previous_out_of=then.out_of,
+        previous_percent=then.percent,
+        previous_provisional=then.provisional,
+        change=rounded(change * 100),
+        change_points=rounded(change * now.out_of),
+    )
+
+
+def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> ClusterYears:
+    """Return the means of some units. A unit that joined or left does not move the change."""
+    shares = [row.points / row.out_of for row in units]
+    pairs = [
+        (row.points / row.out_of, row.previous_points / row.previous_out_of)
+        for row in units
+        if row.previous_points is not None and row.previous_out_of
+    ]
+    changes = [now - then for now, then in pairs]
+    scales = {row.out_of for row in units}
+    scale = scales.pop() if len(scales) == 1 else None
+    return ClusterYears(
+        cluster=cluster,
+        cluster_name=name,
+        units=len(units),
+        points=_mean(shares, scale),
+        out_of=scale,
+        percent=_mean(shares),
+        compared=len(pairs),
+        compared_points=_mean([now for now, _ in pairs], scale),
+        previous_points=_mean([then for _, then in pairs], scale),
+        compared_percent=_mean([now for now, _ in pairs]),
+        previous_percent=_mean([then for _, then in pairs]),
+        change=_mean(changes),
+        change_points=_mean(changes, scale),
+        rose=sum(change > 0 for change in changes),
+        fell=sum(change < 0 for change in changes),
+    )
+
+
+def _mean(shares: Sequence[Decimal], scale: Decimal | None = _HUNDRED) -> Decimal | None:
+    return rounded(sum(shares) * scale / len(shares)) if shares and scale else None

@@ -1,0 +1,237 @@
+"""A workbook (XLSX) as an office prints it: one font, A4, and rows as high as their text.
+
+Text that people typed stays text, whatever it begins with. Numbers and days are real ones, so that
+they can be sorted and summed.
+"""
+
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime, time
+from decimal import Decimal
+from io import BytesIO
+from typing import NamedTuple, Protocol
+
+import xlsxwriter
+from xlsxwriter.format import Format
+from xlsxwriter.utility import xl_range
+from xlsxwriter.worksheet import Worksheet
+
+from ledger.exports.workbooks.wrapping import column_points, lines_of
+from ledger.kernel.values import VIETNAM, viet_moment
+from ledger.questions.answer import CutView
+
+Cell = str | int | Decimal | date | datetime | None
+
+LONGEST_TEXT = 32_767
+"""No cell of a workbook holds more characters."""
+LONGEST_NAME = 31
+_LONGEST_FOOTER = 255
+_NOT_IN_NAMES = str.maketrans(dict.fromkeys("[]:*?/\\", " "))
+_EVERYWHERE = "A1:XFD1048576"
+FONT, SIZE = "Times New Roman", 11
+_LINE, _PADDING, _HIGHEST = 1.28, 3.0, 409.0
+"""A line's height as a multiple of the font size; points around it; no row is higher."""
+_A4, _SHORT_SIDE, _LONG_SIDE = 9, 595.0, 842.0
+_MARGIN, _FOOT, _AN_INCH = 0.5, 0.6, 72.0
+PAGE_HEIGHT = _SHORT_SIDE - (_MARGIN + _FOOT) * _AN_INCH
+"""How high the rows on a page in landscape can be together, in points."""
+_SPARE = 0.95
+"""Programs differ a little in how wide they make a column."""
+_SMALLEST_PRINT = 0.6
+"""A table that would be printed smaller than this goes on beside, on further pages."""
+POINTS = "#,##0.00_)"
+"""How points are shown: with a little room before the frame."""
+GREY, HEAD_GREY = "#F2F2F2", "#E6E6E6"
+TOP = 3
+"""The rows that a title takes above a table."""
+
+
+class Wrapped(NamedTuple):
+    """A text that wraps in a column of so many characters."""
+
+    text: str
+    characters: float
+    bold: bool = False
+
+
+class Drawn(Protocol):
+    """What can be put into a workbook."""
+
+    def draw(self, book: "Book") -> None:
+        """Add it to a workbook."""
+
+
+class Book:
+    """A workbook that is being written; the same content gives the same bytes."""
+
+    def __init__(self, as_of: CutView | None = None, foot: str = "") -> None:
+        """Take the point in time that the workbook shows, and what stands at the foot of pages."""
+        self._written = BytesIO()
+        options = {
+            "in_memory": True,
+            "strings_to_formulas": False,
+            "strings_to_numbers": False,
+            "strings_to_urls": False,
+            "default_format_properties": {"font_name": FONT, "font_size": SIZE},
+        }
+        self._book = xlsxwriter.Workbook(self._written, options)
+        self._looks: dict[tuple[tuple[str, object], ...], Format] = {}
+        self._names: set[str] = set()
+        self._foot = foot
+        if as_of is not None:
+            at = viet_moment(as_of.recorded_at)
+            of = f"Lập từ sổ cái thi đua đến hết sự kiện số {as_of.position}, lúc {at}"
+            self._foot = foot or of
+            made = as_of.recorded_at.astimezone(VIETNAM).replace(tzinfo=None, microsecond=0)
+            self._book.set_properties({"author": "Sổ cái thi đua", "created": made})
+
+    def look(self, **properties: object) -> Format:
+        """Return the format of a cell in a table: framed, with wrapped text, and what is given."""
+        key = tuple(sorted(properties.items()))
+        if key not in self._looks:
+            whole = {"border": 1, "valign": "vcenter", "text_wrap": True, **properties}
+            self._looks[key] = self._book.add_format(
+                {"font_name": FONT, "font_size": SIZE, **whole}
+            )
+        return self._looks[key]
+
+    def sheet(self, name: str) -> Worksheet:
+        """Add a sheet; a name that is too long or taken is changed."""
+        plain = name.translate(_NOT_IN_NAMES).strip("' ") or "Trang"
+        fits, number = plain[:LONGEST_NAME], 1
+        while fits.casefold() in self._names:
+            number += 1
+            mark = f" ({number})"
+            fits = plain[: LONGEST_NAME - len(mark)] + mark
+        self._names.add(fits.casefold())
+        page = self._book.add_worksheet(fits)
+        page.ignore_errors({"number_stored_as_text": _EVERYWHERE})  # codes such as 1.10
+        page.set_paper(_A4)
+        page.set_margins(left=_MARGIN, right=_MARGIN, top=_MARGIN, bottom=_FOOT)
+        style = f'&"{FONT},Regular"&8'
+        left, right, foot = f"&L{style}", f"&R{style}Trang &P/&N", self._foot
+        room = _LONGEST_FOOTER - len(left + right)
+        if len(foot) > room:  # both ends stay: a regulation's title in between may be long
+            half = (room - 1) // 2
+            foot = f"{foot[:half].rstrip('&')}…{foot[-half:].lstrip('&')}"
+        page.set_footer(left + foot + right)
+        return page
+
+    def title(self, page: Worksheet, title: str, about: str, within: Sequence[float] = ()) -> float:
+        """Write a title and what a table is about in the first `TOP` rows; return their height.
+
+        `within`: the widths of the columns that are repeated on every page, to which it must keep.
+        """
+        plain = {"border": 0, "text_wrap": False}
+        page.write_string(0, 0, title, self.look(**plain, bold=True, font_size=14))
+        page.set_row(0, 22)
+        page.set_row(2, 6)
+        if not within:
+            page.write_string(1, 0, about, self.look(**plain, italic=True))
+            return 22 + 16 + 6
+        page.merge_range(1, 0, 1, len(within) - 1, "", self.look(border=0, italic=True))
+        page.write_string(1, 0, about, self.look(border=0, italic=True))
+        return 22 + set_height(page, 1, [Wrapped(about, sum(within))]) + 6
+
+    def write(
+        self, page: Worksheet, row: int, column: int, cell: Cell, **properties: object
+    ) -> None:
+        """Write a value as what it is: text, a number, a day or an instant."""
+        match cell:
+            case None | "":
+                page.write_blank(row, column, None, self.look(**properties))
+            case datetime():
+                local = cell.astimezone(VIETNAM).replace(tzinfo=None, microsecond=0)
+                look = self.look(**{"num_format": "dd/mm/yyyy hh:mm:ss", **properties})
+                page.write_datetime(row, column, local, look)
+            case date():
+                look = self.look(**{"num_format": "dd/mm/yyyy", "align": "center", **properties})
+                page.write_datetime(row, column, datetime.combine(cell, time.min), look)
+            case Decimal():
+                look = self.look(**{"num_format": POINTS, **properties})
+                page.write_number(row, column, float(cell), look)
+            case int():
+                look = self.look(**{"num_format": "0", "align": "center", **properties})
+                page.write_number(row, column, cell, look)
+            case str():
+                aside = {} if "align" in properties else {"indent": 1}
+                look = self.look(**aside, **properties)
+                page.write_string(row, column, cell[:LONGEST_TEXT], look)
+
+    def close(self) -> bytes:
+        """Finish the workbook and return its content."""
+        self._book.close()
+        return self._written.getvalue()
+
+
+def set_height(
+    page: Worksheet, row: int, texts: Iterable[Wrapped], size: float = SIZE, least: float = 16.0
+) -> float:
+    """Make a row as high as the text that takes most lines in it, and return its height."""
+    lines = max(
+        (lines_of(text, width, size, bold=bold) for text, width, bold in texts if text), default=1
+    )
+    height = min(max(lines * size * _LINE + _PADDING, least), _HIGHEST)
+    page.set_row(row, height)
+    return height
+
+
+def short_points(points: Decimal | None) -> Decimal | int | None:
+    """Return points as a whole number where they are one, which is shorter to read."""
+    return int(points) if points is not None and points == int(points) else points
+
+
+def cells_in(column: int, rows: Sequence[int]) -> str:
+    """Return the cells of a column in some rows, as the arguments of a function.
+
+    >>> cells_in(3, [5, 6, 7, 9])
+    'D6:D8,D10'
+    """
+    parts: list[list[int]] = []
+    for row in rows:
+        if parts and parts[-1][-1] == row - 1:
+            parts[-1].append(row)
+        else:
+            parts.append([row])
+    return ",".join(xl_range(part[0], column, part[-1], column) for part in parts)
+
+
+def print_on_a4(
+    page: Worksheet,
+    widths: Sequence[float],
+    *,
+    kept: int = 0,
+    blocks: int = 1,
+    smallest: float = _SMALLEST_PRINT,
+    height: float | None = None,
+) -> None:
+    """Set how a table is printed: as wide as the page, or in parts of readable size.
+
+    The first `kept` columns are repeated on every page; the others are parted in `blocks` of so
+    many columns, none of which is torn. A table whose height is given is printed upright, and is
+    kept on one page if it can still be read then.
+    """
+    side, other = (_LONG_SIDE, _SHORT_SIDE) if height is None else (_SHORT_SIDE, _LONG_SIDE)
+    if height is None:
+        page.set_landscape()
+    room = (side - 2 * _MARGIN * _AN_INCH) * _SPARE
+    upright = (other - (_MARGIN + _FOOT) * _AN_INCH) * _SPARE / height if height else 0.0
+    points = [column_points(width) for width in widths]
+    if room / sum(points) >= smallest:
+        page.fit_to_pages(1, 1 if upright >= _SMALLEST_PRINT else 0)
+        return
+    head = sum(points[:kept])
+    parts = [sum(points[n : n + blocks]) for n in range(kept, len(points), blocks)]
+    breaks, used, widest = [], head, 0.0
+    for n, part in enumerate(parts):
+        if used > head and (used + part) * smallest > room:
+            breaks.append(kept + n * blocks)
+            used = head
+        used += part
+        widest = max(widest, used)
+    scale = min(room / widest, 1.0)
+    if _SMALLEST_PRINT <= upright < scale:
+        scale = upright
+    page.set_print_scale(max(int(scale * 100), 10))
+    page.set_v_pagebreaks(breaks)
+    if kept:
+        page.repeat_columns(0, kept - 1)

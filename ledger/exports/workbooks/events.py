@@ -1,0 +1,60 @@
+"""The list of events as a table: one row for each figure that an event changed, or for the event.
+
+So every figure before and after stands in a cell of its own, and can be summed.
+"""
+
+from collections.abc import Iterator, Mapping
+
+from ledger.exports.workbooks.book import Cell
+from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.questions.inspecting.event_list import EventList
+from ledger.questions.organising.directory import NamesView
+
+COLUMNS = (
+    TabColumn("Số sự kiện", 10), TabColumn("Ngày của việc", 12), TabColumn("Việc đã ghi", 60),
+    TabColumn("Đơn vị", 30), TabColumn("Mã đơn vị", 10), TabColumn("Mã tiêu chí", 10),
+    TabColumn("Tiêu chí", 30), TabColumn("Điểm trước", 10), TabColumn("Điểm sau", 10),
+    TabColumn("Chênh lệch", 10), TabColumn("Vai trò người ghi", 24),
+    TabColumn("Cơ quan, đơn vị ghi", 30), TabColumn("Mã người ghi", 14), TabColumn("Văn bản", 40),
+    TabColumn("Điều khoản", 14), TabColumn("Lý do, nội dung", 40), TabColumn("Ghi vào sổ lúc", 20),
+    TabColumn("Ghi sau (ngày)", 10), TabColumn("Vô hiệu theo sự kiện số", 12),
+)  # fmt: skip
+
+
+def sheet_of_events(
+    answer: EventList, names: NamesView, clauses: Mapping[int, str] | None = None
+) -> Tab:
+    """Return what a list of events shows, with the names of each event's own day.
+
+    `clauses` stand in place of the stored ids, by position.
+    """
+    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names, clauses), kept=1)
+
+
+def _rows(
+    answer: EventList, names: NamesView, clauses: Mapping[int, str] | None
+) -> Iterator[tuple[Cell, ...]]:
+    for event in answer.events:
+        papers = [document.printed for document in event.documents]
+        first = (event.position, event.on, names.within(event.says, event.on, papers))
+        units = (
+            "; ".join(names.on(unit, event.on) for unit in event.units),
+            "; ".join(event.units),
+        )
+        last = (
+            event.by.role_name,
+            names.on(event.by.body, event.on),
+            event.by.person,
+            "; ".join(papers),
+            event.clause if clauses is None else clauses.get(event.position),
+            event.reason,
+            event.recorded_at,
+            event.days_late,
+            event.voided_by,
+        )
+        for one in event.changes:
+            change = one.after - one.before if one.before is not None else None
+            figures = (one.criterion, one.name, one.before, one.after, change)
+            yield (*first, *units, *figures, *last)
+        if not event.changes:
+            yield (*first, *units, None, None, None, None, None, *last)

@@ -1,0 +1,93 @@
+"""Spreadsheet formulas: a criterion's points from its result, and a card's total from its lines.
+
+They are what `ledger.rulebook.formulas` and `scale` compute; the ledger computes them again itself.
+"""
+
+from collections.abc import Mapping, Sequence
+from decimal import Decimal
+
+from xlsxwriter.utility import xl_rowcol_to_cell
+
+from ledger.exports.workbooks.book import cells_in
+from ledger.rulebook.formulas import Counted, Graded, Quantitative, Rule
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import Summing
+
+_NEAR_ZERO = "0.000000001"
+"""Less than any result that can be typed, so that a result of 0 gives the highest points."""
+
+
+def points_formula(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
+    """Return the formula for the result in a cell, blank as long as the cell is.
+
+    None: the points depend on other units, on a target that was not set, or on a chosen level.
+    """
+    exact = _exact(rule, leaf, cell, unit)
+    return f'=IF(ISNUMBER({cell}),ROUND({exact},2),"")' if exact else None
+
+
+def _exact(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
+    low, high = leaf.span()
+    match rule:
+        case Quantitative(formula="LINEAR_CAPPED") if target := rule.target_of(unit):
+            if rule.lower_is_better:
+                return f"MIN({leaf.max}*{target}/MAX({cell},{_NEAR_ZERO}),{high})"
+            return f"MIN({leaf.max}*{cell}/{target},{high})"
+        case Graded(bands=bands):
+            steps, before = [], Decimal(0)
+            for band in sorted(bands, key=lambda b: Decimal(b.at_least)):
+                steps.append(f"({cell}>={band.at_least})*({band.points - before})")
+                before = band.points
+            return "+".join(steps)
+        case Counted():
+            least = low if rule.at_least is None else max(low, rule.at_least)
+            most = high if rule.at_most is None else min(high, rule.at_most)
+            return f"MIN(MAX({rule.start or 0}+({rule.each})*{cell},{least}),{most})"
+        case _:
+            return None
+
+
+def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str:
+    """Return the formula of a card's total, without `=`; `rows` has the row of each leaf.
+
+    A rescaled sum is rounded to six places first, which removes the errors of floating point.
+    """
+    scale = summing.scale
+    counted: dict[str, str | None] = dict.fromkeys(rows)  # None: the cell as it is
+    surpluses = []
+    for code, leaf in summing.leaves.items():
+        if code in rows and leaf.span()[1] > leaf.max:
+            cell = f"SUM({xl_rowcol_to_cell(rows[code], column)})"  # a blank result gives text
+            counted[code] = f"MIN({cell},{leaf.max})"
+            surpluses.append(f"MAX({cell}-{leaf.max},0)")
+
+    def summed(codes: Sequence[str]) -> str:
+        cells = cells_in(column, sorted(rows[code] for code in codes if counted[code] is None))
+        terms = ",".join(filter(None, (cells, *(counted[code] for code in codes))))
+        return f"SUM({terms})" if terms else "0"
+
+    for cap in scale.caps:
+        if below := [code for code in cap.criteria if code in counted]:
+            capped = _at_most(summed(below), cap.cap, taken=summing.part(below[0]) == "penalty")
+            for code in below:
+                del counted[code]
+            counted[below[0]] = capped
+    base, bonus, penalty = (
+        summed([code for code in counted if summing.part(code) == part])
+        for part in ("base", "bonus", "penalty")
+    )
+    over = f"+{_at_most('+'.join(surpluses), scale.surplus_highest)}" if surpluses else ""
+    added = _at_most(bonus + over, scale.bonus_highest)
+    whole = f"{base}+{added}+{_at_most(penalty, scale.penalty_highest, taken=True)}"
+    if summing.rescaling is not None:
+        inside = f"+{_at_most(bonus, scale.bonus_highest)}" if summing.rescales_bonus else ""
+        reach = summing.rescaling.reach
+        whole = f"ROUNDDOWN(ROUND({whole}+({base}{inside})*{scale.total - reach}/{reach},6),2)"
+    return f"MAX(0,MIN({scale.top},{whole}))"
+
+
+def _at_most(formula: str, limit: Decimal | None, *, taken: bool = False) -> str:
+    """Return a formula for points, or for a deduction, that does not exceed a limit."""
+    if limit is None:
+        return formula
+    return f"MAX({formula},-{limit})" if taken else f"MIN({formula},{limit})"

@@ -1,0 +1,410 @@
+"""The self-scoring form (phiếu tự chấm điểm) of a unit, to be filled in and read back.
+
+Only entry cells are open, and they accept what the criteria set accepts. A hidden sheet says for
+which unit, season and criteria the form is; `ledger.tables.score_forms` reads it.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from decimal import Decimal, InvalidOperation
+from typing import NamedTuple
+
+from xlsxwriter.utility import xl_rowcol_to_cell
+
+from ledger.aggregates.criteria import Criterion
+from ledger.exports.workbooks.book import (
+    GREY,
+    HEAD_GREY,
+    PAGE_HEIGHT,
+    POINTS,
+    Book,
+    Wrapped,
+    cells_in,
+    set_height,
+    short_points,
+)
+from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import viet, viet_day, with_point
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import names_in_season, season_called
+from ledger.questions.scoring.unit_criteria import UnitCriteria, unit_criteria
+from ledger.questions.working_year.calendar import calendar
+from ledger.rulebook.formulas import (
+    FAILED,
+    PASSED,
+    Counted,
+    Lookup,
+    Measured,
+    PassFail,
+    Quantitative,
+    Rule,
+)
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import SHIPPED_SCALE
+from ledger.tables import self_scores
+from ledger.tables.score_forms import MARKS
+
+HEAD = 5
+"""The row of the headings; above them are title, unit, help, and how much is missing."""
+_OPEN = "#FFF9D6"
+_HELP = (
+    "Chỉ điền ô nền vàng. Không có điểm thì ghi 0; điểm thưởng, điểm trừ để trống là không có. "
+    "Điểm trừ ghi số âm. Nhiều văn bản thì ngăn bằng dấu chấm phẩy. Điền xong thì lưu lại, rồi nạp "
+    "tệp này ở trang «Tự chấm điểm» của đơn vị."
+)
+_CODE, _NAME, _MOST, _RESULT, _POINTS, _EVIDENCE, _NOTE = range(7)
+_HEADINGS = (
+    "Mục", "Tiêu chí", self_scores.MAXIMUM[0], self_scores.ACHIEVED[0], self_scores.POINTS[0],
+    self_scores.EVIDENCE[0], self_scores.NOTE[0],
+)  # fmt: skip
+_WIDTHS = (7.0, 40.0, 8.0, 17.0, 10.0, 31.0, 20.0)
+_WITHOUT_RESULT = (7.0, 40.0, 8.0, 0.0, 10.0, 41.0, 27.0)
+_PASS = {PASSED: "Đạt", FAILED: "Không đạt"}
+_LONGEST_TITLE, _LONGEST_SAYING = 32, 255
+"""What fits into the hint of a cell."""
+
+
+class TypedLine(NamedTuple):
+    """What is filled in already on a criterion, as it was typed."""
+
+    points: str = ""
+    entered: str = ""
+    """The measured value, the count, or the key of a level."""
+    evidence: Sequence[str] = ()
+    note: str = ""
+
+
+class SelfScoreForm(NamedTuple):
+    """The form of a unit; `due` is the last day on which it may be sent."""
+
+    criteria: UnitCriteria
+    unit_name: str
+    cluster_name: str
+    due: date | None
+    entries: Mapping[str, TypedLine]
+    year: str = ""
+    """What the season is called, such as «năm 2026»."""
+
+    def draw(self, book: Book) -> None:
+        """Add the form and its hidden sheet to a workbook."""
+        _Drawing(self, book).draw()
+
+
+def self_score_form(
+    ledger: Ledger, season: str, unit: str, entries: Mapping[str, TypedLine] | None = None
+) -> SelfScoreForm:
+    """Return the form of a unit. Unknown: it has no criteria in this season yet."""
+    of = unit_criteria(ledger, season, unit)
+    names = names_in_season(ledger, season, None, None)
+    duties = calendar(ledger, season, of.cluster).duties
+    due = [d.due for d in duties if d.unit == unit and d.duty.startswith("SELF_SCORE")]
+    return SelfScoreForm(
+        criteria=of,
+        unit_name=names.get(unit, unit),
+        cluster_name=names.get(of.cluster, of.cluster),
+        due=due[0] if due else None,
+        entries=entries or {},
+        year=season_called(ledger, season),
+    )
+
+
+class _Drawing:
+    """One form while it is drawn."""
+
+    def __init__(self, form: SelfScoreForm, book: Book) -> None:
+        self.form, self.book = form, book
+        issued = form.criteria.issued
+        self.summing = issued.summing(form.criteria.unit)
+        self.leaves = self.summing.leaves
+        self.criteria = [*_applying(issued.sets[issued.latest].criteria, self.leaves)]
+        self.rows = {c.code: HEAD + 1 + n for n, c in enumerate(self.criteria)}
+        computed = any(leaf.rule for leaf in self.leaves.values())
+        self.widths = _WIDTHS if computed else _WITHOUT_RESULT
+        self.page = book.sheet("Tự chấm")
+        self.marks = book.sheet(MARKS)
+        self.marked = 0
+        self.height = 0.0
+
+    def draw(self) -> None:
+        """Write everything, and open only the cells to be filled in."""
+        for n, width in enumerate(self.widths):
+            self.page.set_column(n, n, width or None, None, {} if width else {"hidden": True})
+        self._mark()
+        self._top()
+        for criterion in self.criteria:
+            if leaf := self.leaves.get(criterion.code):
+                self._leaf(criterion, leaf)
+            else:
+                self._heading(criterion)
+        last = self._bottom(HEAD + 1 + len(self.criteria))
+        self.page.freeze_panes(HEAD + 1, _MOST)
+        self.page.repeat_rows(HEAD)
+        self.page.set_landscape()
+        self.page.center_horizontally()
+        self.page.fit_to_pages(1, max(1, int(self.height / PAGE_HEIGHT + 0.4)))
+        self.page.print_area(0, 0, last, _NOTE)
+        self.page.protect("", {"format_columns": True, "format_rows": True})
+
+    # Above the criteria, and below them
+
+    def _top(self) -> None:
+        form, page = self.form, self.page
+        due = f". Hạn gửi: hết ngày {viet_day(form.due)}" if form.due else ""
+        year = form.year or f"năm {form.criteria.season}"
+        title = f"PHIẾU TỰ CHẤM ĐIỂM THI ĐUA {year.upper()}"
+        self._across(0, title, bold=True, font_size=14)
+        self._across(1, f"{form.unit_name}, {form.cluster_name}{due}")
+        self._across(2, _HELP, italic=True)
+        page.set_row(0, 24)
+        self.height += 60 + set_height(page, 2, [Wrapped(_HELP, sum(self.widths))])
+        self._missing(3)
+        page.set_row(4, 6)
+        for n, heading in enumerate(_HEADINGS):
+            self.book.write(page, HEAD, n, heading, bold=True, align="center", bg_color=HEAD_GREY)
+        texts = zip(_HEADINGS, self.widths, strict=True)
+        self.height += set_height(page, HEAD, [Wrapped(h, w, bold=True) for h, w in texts if w])
+
+    def _across(self, row: int, text: str, **look: object) -> None:
+        written = self.book.look(border=0, align="center", **look)
+        self.page.merge_range(row, 0, row, _NOTE, "", written)
+        self.page.write_string(row, 0, text, written)
+
+    def _missing(self, row: int) -> None:
+        """Count the criteria that must have something, and have nothing yet."""
+        must = {
+            code: _RESULT if leaf.rule else _POINTS
+            for code, leaf in self.leaves.items()
+            if leaf.rule or leaf.type not in {"bonus", "penalty"}
+        }
+        cells = [
+            area
+            for column in (_POINTS, _RESULT)
+            if (rows := [self.rows[code] for code, at in must.items() if at == column])
+            for area in cells_in(column, rows).split(",")
+        ]
+        blank = "+".join(f"COUNTBLANK({area})" for area in cells)
+        whole = "Đã chấm đủ mọi tiêu chí"
+        formula = f'=IF({blank}=0,"{whole}","Còn "&({blank})&" tiêu chí chưa chấm")'
+        known = sum(not self._typed(code) for code in must)
+        self._across(row, "", bold=True)
+        look = self.book.look(border=0, align="center", bold=True)
+        says = f"Còn {known} tiêu chí chưa chấm" if known else whole
+        self.page.write_formula(row, 0, formula, look, says)
+        red = self.book.look(border=0, font_color="#B00020")
+        rule = {"type": "text", "criteria": "begins with", "value": "Còn", "format": red}
+        self.page.conditional_format(row, 0, row, 0, rule)
+
+    def _bottom(self, row: int) -> int:
+        """Write the total and the places for signatures; return the last row."""
+        center = {"bold": True, "align": "center"}
+        self.page.merge_range(row, 0, row, 1, "TỔNG CỘNG", self.book.look(**center))
+        self.book.write(self.page, row, _MOST, short_points(self.summing.scale.total), **center)
+        for column in (_RESULT, _EVIDENCE, _NOTE):
+            self.book.write(self.page, row, column, None)
+        self._total(row)
+        self.page.set_row(row, 20)
+        bold = self.book.look(border=0, **center)
+        plain = self.book.look(border=0, italic=True, align="center")
+        for first, last, title, how in (
+            (_CODE, _NAME, "NGƯỜI LẬP PHIẾU", "(Ký, họ tên)"),
+            (_POINTS, _NOTE, "THỦ TRƯỞNG ĐƠN VỊ", "(Ký, họ tên, đóng dấu)"),
+        ):
+            self.page.merge_range(row + 2, first, row + 2, last, title, bold)
+            self.page.merge_range(row + 3, first, row + 3, last, how, plain)
+        self.page.set_row(row + 4, 60)
+        self.height += 130
+        return row + 4
+
+    def _total(self, row: int) -> None:
+        """Write the total: on the shipped scale the plain sum, on any other what would count."""
+        if self.summing.scale == SHIPPED_SCALE:
+            self._sum(row, None, {"bold": True})
+            return
+        formula = total_formula(self.summing, {c: self.rows[c] for c in self.leaves}, _POINTS)
+        known = self.summing.total({c: self._counted(c) or Decimal(0) for c in self.leaves})
+        look = self.book.look(num_format=POINTS, bold=True)
+        self.page.write_formula(row, _POINTS, f"={formula}", look, float(known))
+
+    def _sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
+        """Write the sum of what stands directly below a heading, or at the top."""
+        below = [self.rows[c.code] for c in self.criteria if c.parent == above]
+        written = self.book.look(num_format=POINTS, **look)
+        formula = f"=SUM({cells_in(_POINTS, below)})"
+        self.page.write_formula(row, _POINTS, formula, written, float(self._known(above)))
+
+    # The criteria
+
+    def _heading(self, criterion: Criterion) -> None:
+        look = {"bold": True, "bg_color": GREY}
+        row = self._named(criterion, criterion.cap or criterion.max, "", look)
+        for column in (_RESULT, _EVIDENCE, _NOTE):
+            self.book.write(self.page, row, column, None, **look)
+        self._sum(row, criterion.code, look)
+
+    def _leaf(self, criterion: Criterion, leaf: Leaf) -> None:
+        entry = self.form.entries.get(criterion.code, TypedLine())
+        papers = "; ".join(entry.evidence)
+        most = -leaf.max if leaf.type == "penalty" else leaf.max
+        row = self._named(criterion, most, papers, {})
+        if leaf.rule is None:
+            self.book.write(self.page, row, _RESULT, None)
+            self._enter(row, _POINTS, self._typed(criterion.code), num_format=POINTS)
+            self._expect_points(row, criterion.code, leaf)
+        else:
+            self._result(row, criterion.code, leaf, leaf.rule)
+        for column, text in ((_EVIDENCE, papers), (_NOTE, entry.note)):
+            self.book.write(self.page, row, column, text, locked=False, bg_color=_OPEN)
+
+    def _named(
+        self, criterion: Criterion, most: Decimal | None, papers: str, look: Mapping[str, object]
+    ) -> int:
+        """Write which criterion a row is about, and its maximum; return the row."""
+        row = self.rows[criterion.code]
+        self.book.write(self.page, row, _CODE, criterion.code, **look)
+        self.book.write(self.page, row, _NAME, criterion.name, **look)
+        self.book.write(self.page, row, _MOST, short_points(most), align="center", **look)
+        texts = [Wrapped(criterion.name, self.widths[_NAME], "bold" in look)]
+        texts.append(Wrapped(papers, self.widths[_EVIDENCE]))
+        self.height += set_height(self.page, row, texts, least=20)
+        return row
+
+    def _typed(self, code: str) -> str:
+        """Return what is filled in already as the points or the result of a criterion."""
+        leaf, entry = self.leaves[code], self.form.entries.get(code, TypedLine())
+        if leaf.full_marks:
+            return str(leaf.max)
+        return entry.entered if leaf.rule else entry.points
+
+    def _enter(self, row: int, column: int, typed: str, **look: object) -> None:
+        """Write an open cell with what is filled in already, as a number where it is one."""
+        number = _number(typed)
+        cell = typed if number is None else number
+        self.book.write(self.page, row, column, cell, locked=False, bg_color=_OPEN, **look)
+
+    def _expect_points(self, row: int, code: str, leaf: Leaf) -> None:
+        low, high = leaf.span()
+        cell = xl_rowcol_to_cell(row, _POINTS)
+        rule = f"=AND(ISNUMBER({cell}),{cell}>={low},{cell}<={high},ROUND({cell},2)={cell})"
+        says = f"Số từ {viet(low)} đến {viet(high)}, có tối đa hai chữ số thập phân."
+        self._expect(row, _POINTS, code, says, {"validate": "custom", "value": rule})
+
+    def _expect(self, row: int, column: int, code: str, says: str, rule: Mapping[str, str]) -> None:
+        """Say what a cell accepts, and refuse all else."""
+        title = f"Mục {code}"[:_LONGEST_TITLE]
+        hint = {"input_title": title, "input_message": says[:_LONGEST_SAYING]}
+        error = {"error_title": title, "error_message": f"Chưa đúng. {says}"[:_LONGEST_SAYING]}
+        self.page.data_validation(row, column, row, column, {**rule, **hint, **error})
+
+    def _result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
+        """Write the cell for a result, and the formula that gives its points."""
+        cell, typed = xl_rowcol_to_cell(row, _RESULT), self._typed(code)
+        if isinstance(rule, Lookup | PassFail):
+            first = self.marked + 1
+            words = self._levels(code, leaf, rule)
+            chosen = words.get(typed, typed)
+            self.book.write(self.page, row, _RESULT, chosen, locked=False, bg_color=_OPEN)
+            levels = {"validate": "list", "source": f"={MARKS}!$C${first}:$C${self.marked}"}
+            self._expect(row, _RESULT, code, "Chọn một mức trong danh sách.", levels)
+            table = f"{MARKS}!$C${first}:$E${self.marked}"
+            formula: str | None = f'=IF({cell}="","",VLOOKUP({cell},{table},3,FALSE))'
+        else:
+            self._enter(row, _RESULT, typed, num_format="General", align="center")
+            places = 0 if isinstance(rule, Counted) else 6
+            number = f"=AND(ISNUMBER({cell}),{cell}>=0,ROUND({cell},{places})={cell})"
+            says = self._asked(rule, leaf)
+            self._expect(row, _RESULT, code, says, {"validate": "custom", "value": number})
+            formula = points_formula(rule, leaf, cell, self.form.criteria.unit)
+        look = self.book.look(num_format=POINTS)
+        if formula is None:
+            self.page.write_blank(row, _POINTS, None, look)
+        else:
+            counted = self._counted(code)
+            known = "" if counted is None else float(counted)
+            self.page.write_formula(row, _POINTS, formula, look, known)
+
+    def _asked(self, rule: Rule, leaf: Leaf) -> str:
+        """Return what is to be typed as the result."""
+        if isinstance(rule, Counted):
+            return "Số lần, là số nguyên."
+        says = "Kết quả đo được, từ 0 trở lên."
+        target = rule.target_of(self.form.criteria.unit) if isinstance(rule, Quantitative) else None
+        if target:
+            says += f" Chỉ tiêu: {target.replace('.', ',')}."
+        if isinstance(rule, Quantitative) and rule.lower_is_better:
+            says += " Càng thấp càng tốt."
+        if leaf.span()[1] > leaf.max:
+            says += f" Vượt chỉ tiêu được thưởng đến {viet(leaf.span()[1] - leaf.max)} điểm."
+        if leaf.compares:
+            says += " Điểm được tính sau, so với các đơn vị khác."
+        return says
+
+    def _counted(self, code: str) -> Decimal | None:
+        """Return the points of a criterion as the form is filled in; None if there are none yet."""
+        leaf, typed = self.leaves[code], self._typed(code)
+        if leaf.rule is None:
+            return _number(typed)
+        if leaf.compares or not typed:
+            return None
+        try:
+            of = Measured(self.form.criteria.unit, with_point(typed))
+            return leaf.settled(code, None, of)[0]
+        except Refused:
+            return None
+
+    def _known(self, above: str | None) -> Decimal:
+        """Return the sum below a heading, or of all criteria, as the form is filled in."""
+        below = (c.code for c in self.criteria if c.parent == above)
+        found = (self._counted(c) if c in self.leaves else self._known(c) for c in below)
+        return sum((points for points in found if points is not None), Decimal(0))
+
+    # The hidden sheet
+
+    def _mark(self) -> None:
+        """Write what the form is for."""
+        of = self.form.criteria
+        for name, value in (
+            ("season", of.season), ("cluster", of.cluster), ("unit", of.unit),
+            ("criteria", of.issued.stream), ("version", str(of.issued.latest)),
+            ("position", str(of.as_of.position)),
+        ):  # fmt: skip
+            self.marks.write_string(self.marked, 0, name)
+            self.marks.write_string(self.marked, 1, value)
+            self.marked += 1
+        self.marks.very_hidden()
+        self.marks.protect()
+
+    def _levels(self, code: str, leaf: Leaf, rule: Lookup | PassFail) -> dict[str, str]:
+        """Write the levels that can be chosen, with their points; return their words by key."""
+        low, high = leaf.span()
+        worth = {PASSED: high, FAILED: low}
+        if isinstance(rule, Lookup):
+            worth = {level.key: level.points for level in rule.table}
+        words = {key: key if isinstance(rule, Lookup) else _PASS[key] for key in worth}
+        for key, points in worth.items():
+            for column, text in enumerate(("level", code, words[key], key)):
+                self.marks.write_string(self.marked, column, text)
+            self.marks.write_number(self.marked, 4, float(points))
+            self.marked += 1
+        return words
+
+
+def _applying(criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]) -> Iterator[Criterion]:
+    """Yield the criteria on which a unit is scored, with the headings above them."""
+    parents = {criterion.code: criterion.parent for criterion in criteria}
+    used: set[str | None] = set()
+    for code in leaves:
+        at: str | None = code
+        while at is not None and at not in used:
+            used.add(at)
+            at = parents.get(at)
+    return (criterion for criterion in criteria if criterion.code in used)
+
+
+def _number(typed: str) -> Decimal | None:
+    """Return a typed number; None if the text is none."""
+    try:
+        number = Decimal(with_point(typed.strip()))
+    except InvalidOperation:
+        return None
+    return number if number.is_finite() else None

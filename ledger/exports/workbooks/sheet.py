@@ -1,0 +1,107 @@
+"""Write tables as a workbook (XLSX) or as CSV: one row a thing, one column a fact about it."""
+
+import csv
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime
+from io import StringIO
+from typing import NamedTuple
+
+from ledger.exports.workbooks.book import (
+    HEAD_GREY,
+    TOP,
+    Book,
+    Cell,
+    Drawn,
+    Wrapped,
+    print_on_a4,
+    set_height,
+)
+from ledger.kernel.csv_cells import as_text
+from ledger.kernel.values import VIETNAM
+from ledger.questions.answer import CutView
+
+XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+CSV = "text/csv; charset=utf-8"
+
+
+class TabColumn(NamedTuple):
+    """A column: its name, its width in characters, and whether it is in bold."""
+
+    name: str
+    width: int = 16
+    bold: bool = False
+
+
+class Tab(NamedTuple):
+    """A table with its name, columns and rows.
+
+    With a title it also says above the table what it is about. The first `kept` columns stay in
+    view, and are repeated where a table is printed over several pages.
+    """
+
+    name: str
+    columns: Sequence[TabColumn]
+    rows: Iterable[Sequence[Cell]]
+    title: str = ""
+    about: str = ""
+    kept: int = 0
+
+    def draw(self, book: Book) -> None:
+        """Add the table to a workbook, with a header that stays in view, and filters."""
+        page = book.sheet(self.name)
+        head = TOP if self.title else 0
+        if self.title:
+            book.title(page, self.title, self.about)
+        for n, column in enumerate(self.columns):
+            page.set_column(n, n, column.width)
+            book.write(page, head, n, column.name, bold=True, align="center", bg_color=HEAD_GREY)
+        set_height(page, head, [Wrapped(c.name, c.width - 2, bold=True) for c in self.columns])
+        last = head
+        for last, row in enumerate(self.rows, start=head + 1):
+            for n, (column, cell) in enumerate(zip(self.columns, row, strict=True)):
+                if column.bold:
+                    book.write(page, last, n, cell, bold=True)
+                else:
+                    book.write(page, last, n, cell)
+            texts = zip(self.columns, row, strict=True)
+            set_height(
+                page, last, [Wrapped(t, c.width, c.bold) for c, t in texts if type(t) is str]
+            )
+        page.freeze_panes(head + 1, self.kept)
+        page.autofilter(head, 0, last, len(self.columns) - 1)
+        page.repeat_rows(head)
+        print_on_a4(page, [column.width for column in self.columns], kept=self.kept)
+
+
+def workbook(sheets: Iterable[Drawn], as_of: CutView | None = None, foot: str = "") -> bytes:
+    """Return a workbook; its pages say what it was made from: `as_of`, or what `foot` says."""
+    book = Book(as_of, foot)
+    for sheet in sheets:
+        sheet.draw(book)
+    return book.close()
+
+
+def csv_text(sheet: Tab) -> bytes:
+    """Return a table as CSV in UTF-8, with days as 2024-12-31 and points as 70.50.
+
+    Text that a spreadsheet would take for a formula gets an apostrophe before it.
+    """
+    written = StringIO(newline="")
+    writer = csv.writer(written)
+    writer.writerow(column.name for column in sheet.columns)
+    writer.writerows([_plain(cell) for cell in row] for row in sheet.rows)
+    return written.getvalue().encode("utf-8-sig")  # without the mark Excel spoils the accents
+
+
+def _plain(cell: Cell) -> str:
+    match cell:
+        case None:
+            return ""
+        case datetime():
+            return cell.astimezone(VIETNAM).isoformat(timespec="seconds")
+        case date():
+            return cell.isoformat()
+        case str():
+            return as_text(cell)
+        case _:
+            return str(cell)

@@ -1,0 +1,132 @@
+"""A cache of answers; each is valid until a stream that it depends on gets a new event.
+
+Every page asks who its reader is, what things are called, and which acts may come next. All that
+depends on streams that change rarely, such as roles and clusters, while on the last day of a season
+scorecards change all the time.
+
+Only a request that has called `look` to check for new events uses the cache. For all other callers
+each question goes to the database. Everything is dropped when the head has gone back, when a known
+position has another event, and when another server answers: an answer may be newer than the last
+look, and come from events that a failover has lost.
+"""
+
+from collections.abc import Callable, Collection, Hashable
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from itertools import repeat
+from threading import Lock
+from time import monotonic
+from typing import Any, TypeVar
+
+from ledger.journal.recorder import LedgerRecorder
+from ledger.kernel.events import STREAMS
+
+T = TypeVar("T")
+
+MOST = 20_000
+"""The most answers that are cached: a ledger has many pages and may not change for months."""
+_FAR = 1_000
+"""After more new events than this, the whole cache is cleared."""
+_ERASES = "erasure"
+"""The kind of stream whose events take words out of any other, so they clear the whole cache."""
+_SINCE = (
+    "select notification_id, originator_id, salt from ledger.events"
+    " where notification_id between (select %s::bigint) and (select position from ledger.head)"
+    f" order by notification_id desc limit {_FAR + 1}"
+)
+"""The events back to a known one. The random salt tells an event from another at its position as
+its hash does, without a second table. With both ends in subqueries the server plans it only once.
+"""
+_LOOKED: ContextVar["Kept | None"] = ContextVar("looked", default=None)
+
+
+@dataclass(slots=True)
+class _Cache:
+    """Answers from one history. It is replaced, never emptied: other threads still write to it."""
+
+    history: int
+    begun: int
+    head: tuple[int, bytes | None]
+    """The last position that was seen, and the salt of its event."""
+    changed: dict[str, int] = field(default_factory=dict)
+    answers: dict[Hashable, tuple[int, Any]] = field(default_factory=dict)
+
+
+class Kept:
+    """The kept answers of one ledger in one process."""
+
+    def __init__(self, recorder: LedgerRecorder) -> None:
+        """Keep nothing yet."""
+        self._recorder = recorder
+        self._lock = Lock()
+        self._looked = 0.0
+        self._cache = _Cache(-1, -1, (-1, None))
+
+    def look(self, since: float | None = None) -> None:
+        """Check for new or lost events with one statement, and enable the cache for this request.
+
+        `since` is when the request arrived, by `time.monotonic`. Under load, another request has
+        often checked since then, and the statement is skipped.
+        """
+        if since is not None and self._looked > since:
+            self.go_on()
+            return
+        looked, recorder = monotonic(), self._recorder
+        with recorder.reading() as connection:
+            history, seen = recorder.history(), self._cache
+            known, mark = seen.head
+            rows = connection.execute(_SINCE, (known,), prepare=True).fetchall()
+            if known > 0 and not rows:  # the head has gone back
+                rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
+        upto, _, salt = rows[0] if rows else (0, "", None)
+        is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to tell
+        streams = {stream for position, stream, _ in rows if position > known}
+        changed = {*streams, *(stream.partition("/")[0] for stream in streams)}
+        with self._lock:
+            if is_other and seen.history == history == recorder.history():
+                recorder.history_changed()
+                history += 1
+            cache = self._cache
+            if cache.history < history:
+                self._cache = _Cache(history, upto, (upto, salt))
+            elif cache.history == history and upto > cache.head[0]:
+                far = upto - known > _FAR or seen.history != history
+                if far or len(cache.changed) > MOST or _ERASES in changed:
+                    self._cache = _Cache(history, upto, (upto, salt))
+                else:  # the head last: other threads read without the lock
+                    cache.changed |= dict.fromkeys(changed, upto)
+                    cache.head = upto, salt
+            self._looked = max(self._looked, looked)
+        self.go_on()
+
+    def go_on(self) -> None:
+        """Enable the cache in this context; its request called `look` in another thread."""
+        _LOOKED.set(self)
+
+    def answer(
+        self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], *, at: int | None = None
+    ) -> T:
+        """Return the answer to a question that depends on some kinds of streams only.
+
+        `kinds` may name single streams too. `at` is the position that it is asked for, if not the
+        present one.
+        """
+        cache = self._cache
+        if _LOOKED.get() is not self or cache.history != self._recorder.history():
+            return ask()
+        now = cache.head[0]
+        last = max([*map(cache.changed.get, kinds, repeat(0)), cache.begun])
+        if at is not None and not last <= at <= now:
+            return ask()
+        since, answer = cache.answers.get(key, (-1, None))
+        if since < last:
+            answer = ask()
+            if len(cache.answers) >= MOST:
+                cache.answers = {}
+            cache.answers[key] = now, answer
+        kept: T = answer
+        return kept
+
+    def until_any_event(self, key: Hashable, ask: Callable[[], T], *, at: int | None = None) -> T:
+        """Return the answer to a question that an event of any kind can change."""
+        return self.answer(STREAMS.keys(), key, ask, at=at)

@@ -1,0 +1,1 @@
+"""The database server: finding or running it, connections, roles and standbys."""

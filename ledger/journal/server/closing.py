@@ -1,0 +1,72 @@
+"""Close the database of a ledger that has moved, so that nobody can record events there any more.
+
+The ledger continues from its last backup. If the old database accepted events too, one key would
+sign two different histories. A trigger refuses them; only the owner can create or drop it. Reading
+still works.
+"""
+
+import psycopg
+from psycopg.sql import SQL, Identifier, Literal
+
+from ledger.journal.server.connecting import connect
+from ledger.kernel.refusals import Refused
+
+_BAR = "moved_away"
+_BARRED = (
+    "update on ledger.head for each row when (new.position <> old.position)",
+    "insert on ledger.commands for each statement",
+    "insert on ledger.files for each statement",
+)
+"""Every act takes positions or stores a file. Migrations of a later release can still run."""
+_SAYS = (
+    "sổ này đã chuyển sang nơi khác, ở đây chỉ còn xem được; hãy hỏi người quản trị hệ thống địa "
+    "chỉ mới"
+)
+_MADE = """
+    create or replace function ledger.moved_away() returns trigger language plpgsql as {body}
+"""
+_BODY = """
+begin
+    raise exception using message = {says}, errcode = 'object_not_in_prerequisite_state';
+end
+"""
+
+
+def close(owner: str) -> bool:
+    """Close a ledger to new events. False: it was closed already.
+
+    This waits for running transactions, so everything that was confirmed to a user is in the
+    database.
+    """
+    with connect(owner) as connection:
+        if is_closed(connection):
+            return False
+        body = SQL(_BODY).format(says=Literal(_SAYS)).as_string(connection)
+        connection.execute(SQL(_MADE).format(body=Literal(body)))
+        for event in _BARRED:
+            connection.execute(
+                SQL("create trigger {} before {} execute function ledger.moved_away()").format(
+                    Identifier(_BAR), SQL(event)
+                )
+            )
+    return True
+
+
+def reopen(owner: str) -> bool:
+    """Let a closed ledger accept events again. False: it was not closed."""
+    with connect(owner) as connection:
+        if not is_closed(connection):
+            return False
+        connection.execute("drop function ledger.moved_away() cascade")
+    return True
+
+
+def refusal(error: psycopg.errors.ObjectNotInPrerequisiteState) -> Exception:
+    """Return the answer for an act that the trigger refused, and other errors unchanged."""
+    return Refused(_SAYS) if error.diag.message_primary == _SAYS else error
+
+
+def is_closed(connection: psycopg.Connection[tuple[object, ...]]) -> bool:
+    """Say whether the ledger in a database is closed to new events."""
+    found = connection.execute("select to_regprocedure('ledger.moved_away()') is not null")
+    return found.fetchone() == (True,)

@@ -1,0 +1,124 @@
+"""The service's database role and password, if only the owner's address is configured.
+
+The password is set when the role is created and never changed automatically, because another
+service may be using it. It is stored in the data directory.
+"""
+
+from pathlib import Path
+from typing import NamedTuple
+
+import psycopg
+from psycopg import Connection
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
+from psycopg.rows import TupleRow
+
+from ledger.journal.server.connecting import connect, reason, refusal
+from ledger.journal.server.passwords import Login, file_of, keep, kept, new_password
+from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.roles import (
+    APP_ROLE,
+    elsewhere,
+    exists,
+    make_role,
+    role_of,
+    serving,
+    set_password,
+)
+
+_LOCK = 7_271_900_004
+
+
+class PasswordUnknown(MendFirst):
+    """The service's role exists, but its password is not known here. In Vietnamese."""
+
+
+class Service(NamedTuple):
+    """The role that the service uses for a database, and the address with which it logs in."""
+
+    role: str
+    address: str
+
+
+def service_login(owner: str, data: Path) -> Service:
+    """Return the service's login; if none is known, use a role made for this database.
+
+    An existing role of the database is preferred: the one whose password is stored, or one that
+    needs none. PasswordUnknown, RoleMissing: says what an administrator must do first.
+    psycopg.OperationalError: the server accepts no logins at the moment, so the password is
+    untested.
+    """
+    if login := kept(data):
+        service = _service(owner, data, login.role, login)
+        if _refused(service) is None:
+            return service
+    with connect(owner, autocommit=True) as connection:
+        connection.execute("select pg_advisory_lock(%s)", (_LOCK,))  # two starts at once create one
+        login, own = kept(data), role_of(_database(connection))
+        before = [role for role in serving(connection) if role.startswith(APP_ROLE)]
+        refusals = []
+        for role in dict.fromkeys([*([login.role] if login else []), own, *before]):
+            if not exists(connection, role):
+                continue
+            service = _service(owner, data, role, login)
+            if (says := _refused(service)) is None:
+                return service
+            refusals.append(says)
+        if exists(connection, own):
+            raise PasswordUnknown(
+                f"vai trò «{own}» của dịch vụ đã có trên máy chủ cơ sở dữ liệu, nhưng không vào "
+                f"được bằng mật khẩu giữ tại {file_of(data)} ({'; '.join(refusals)}). Nếu dịch vụ "
+                "còn chạy ở máy khác, hãy chép tệp đó từ thư mục dữ liệu của máy ấy; nếu không, "
+                "chạy «thidua migrate --new-password» để đặt mật khẩu mới"
+            )
+        if login is None or login.role != own:  # else an earlier start could not create it
+            login = Login(own, new_password())
+            keep(data, login)
+        make_role(connection, own, login.password)
+    return _service(owner, data, own, login)
+
+
+def renew_password(owner: str, data: Path) -> list[str]:
+    """Give the service's role a new password; return the other databases that use the role.
+
+    A running service continues: its open connections stay open, and for new ones it reads the new
+    password from the file. RoleMissing: the owner may not change it; says who must run which
+    statement.
+    """
+    with connect(owner, autocommit=True) as connection:
+        connection.execute("select pg_advisory_lock(%s)", (_LOCK,))
+        login, role = kept(data), role_of(_database(connection))
+        if login and exists(connection, login.role):
+            service = _service(owner, data, login.role, login)
+            role = login.role if _refused(service) is None else role
+        login = Login(role, new_password())
+        keep(data, login)  # before the server: until it has the new one, the old one is tried too
+        if exists(connection, role):
+            set_password(connection, role, login.password)
+        else:
+            make_role(connection, role, login.password)
+        return elsewhere(connection, role)
+
+
+def _service(owner: str, data: Path, role: str, login: Login | None) -> Service:
+    """Return the owner's address with another role, and with its password if that is stored."""
+    address = {**conninfo_to_dict(owner), "user": role}
+    address.pop("password", None)
+    if login and login.role == role:
+        address |= {"password": login.password, "passfile": str(file_of(data))}
+    return Service(role, make_conninfo("", **address))
+
+
+def _refused(service: Service) -> str | None:
+    """Return the message with which the server refuses a login; None: the login works."""
+    try:
+        connect(service.address).close()
+    except psycopg.OperationalError as error:
+        if refusal(error) is None:
+            raise
+        return reason(error)
+    return None
+
+
+def _database(connection: Connection[TupleRow]) -> str:
+    ((name,),) = connection.execute("select current_database()::text").fetchall()
+    return str(name)

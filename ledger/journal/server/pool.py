@@ -1,0 +1,195 @@
+"""A pool of connections to one database, in which the waiting thread opens the connection itself.
+
+Existing pools reconnect in the background, at growing intervals: after an outage they still wait
+for the last interval when the server is back already. Here the first request after an outage is
+answered as soon as the server accepts connections.
+"""
+
+import select
+import time
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from queue import Empty, SimpleQueue
+from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
+
+import psycopg
+from psycopg import Connection
+from psycopg.pq import TransactionStatus
+from psycopg.rows import dict_row
+
+from ledger.journal.server.connecting import connect
+from ledger.journal.server.connection_budget import BUDGET
+from ledger.journal.server.replication import WAIT_SECONDS, Standbys
+
+LIFETIME_SECONDS = 3600
+"""Age at which a connection is replaced, because the server's memory for it keeps growing."""
+IDLE_SECONDS = 600
+"""After this time an unused connection is closed."""
+STATEMENTS = 1_000
+"""How many prepared statements a connection keeps: more than the service has, so that none is ever
+prepared twice.
+"""
+_RETRY_SECONDS = 0.1
+_ENDED = {TransactionStatus.INTRANS, TransactionStatus.INERROR}
+
+
+class _Idle(NamedTuple):
+    connection: Connection[Any]
+    since: float
+
+
+class Pool:
+    """At most `size` connections, each lent to one user at a time, in autocommit."""
+
+    def __init__(
+        self, conninfo: str, *, size: int, patience: int, idle_in_transaction: int
+    ) -> None:
+        """Store the settings; no connection is opened yet.
+
+        `patience`: how many seconds a user waits for a connection. `idle_in_transaction`: after how
+        many seconds the server ends a session that is idle in a transaction, and releases its
+        locks.
+        """
+        self.size = size
+        self._conninfo, self._patience = conninfo, patience
+        self._session = {"idle_in_transaction_session_timeout": f"{idle_in_transaction}s"}
+        self._places: SimpleQueue[None] = SimpleQueue()  # faster than a semaphore
+        for _ in range(size):
+            self._places.put(None)
+        self._idle: deque[_Idle] = deque()
+        self._made: WeakKeyDictionary[Connection[Any], float] = WeakKeyDictionary()
+        self._closed = self._away = False
+        self.standbys = Standbys(WAIT_SECONDS)
+        self.history = 0
+        """Rises whenever positions may have come to mean other events, as on another server."""
+        self._server: str | None = None
+        BUDGET.include(self)
+
+    @property
+    def closed(self) -> bool:
+        """Say whether the pool was closed."""
+        return self._closed
+
+    def open(self, *_: object) -> None:
+        """Do nothing: connections are opened when they are needed."""
+
+    @contextmanager
+    def connection(self) -> Iterator[Connection[Any]]:
+        """Lend a connection. A server that accepts no writes now counts as unavailable."""
+        connection = self.getconn()
+        try:
+            yield connection
+        except psycopg.errors.ReadOnlySqlTransaction as error:
+            connection.close()  # another server may have taken over; new connections will reach it
+            self.close_unused(time.monotonic())
+            raise psycopg.OperationalError(str(error)) from error
+        finally:
+            self.putconn(connection)
+
+    def getconn(self) -> Connection[Any]:
+        """Return a working connection, which must be given back.
+
+        psycopg.OperationalError: all are in use, or the server does not answer.
+        """
+        deadline = time.monotonic() + self._patience
+        try:
+            self._places.get(timeout=self._patience)
+        except Empty:
+            says = f"no connection was free within {self._patience} seconds"
+            raise psycopg.OperationalError(says) from None
+        try:
+            return self._found(deadline)
+        except BaseException:
+            self._places.put(None)
+            raise
+
+    def putconn(self, connection: Connection[Any]) -> None:
+        """Take a connection back, and roll back a transaction that is still open."""
+        try:
+            if connection.pgconn.transaction_status in _ENDED:
+                with suppress(psycopg.Error):
+                    connection.rollback()
+            now = time.monotonic()
+            idle = connection.pgconn.transaction_status == TransactionStatus.IDLE
+            if idle and not self._closed and now - self._made[connection] < LIFETIME_SECONDS:
+                self._idle.append(_Idle(connection, now))
+            else:
+                connection.close()
+            self.close_unused(now - IDLE_SECONDS)
+        finally:
+            self._places.put(None)
+
+    def counts(self) -> dict[str, int]:
+        """Return how many connections are allowed, how many exist, and how many are idle."""
+        made = [
+            known() for known in self._made.keyrefs()
+        ]  # in one step, as other threads add to it
+        there = sum(connection is not None and not connection.closed for connection in made)
+        return {"most": self.size, "open": there, "idle": len(self._idle)}
+
+    def close(self) -> None:
+        """Close the idle connections; those in use are closed when they are given back."""
+        self._closed = True
+        self.close_unused(time.monotonic())
+
+    def _found(self, deadline: float) -> Connection[Any]:
+        while True:
+            with suppress(IndexError):
+                while True:
+                    connection = self._idle.pop().connection
+                    if not _readable(connection):
+                        self._away = False
+                        return connection
+                    connection.close()
+            if self._closed:
+                raise psycopg.OperationalError("the pool is closed")
+            try:
+                return self._new()
+            except psycopg.OperationalError:
+                # Waiting helps while a server restarts. After one failed, requests fail at once.
+                if self._away or time.monotonic() + _RETRY_SECONDS > deadline:
+                    self._away = True
+                    raise
+            time.sleep(_RETRY_SECONDS)
+
+    def _new(self) -> Connection[Any]:
+        watched = connect(
+            self._conninfo, autocommit=True, session=self._session, connect_timeout=self._patience
+        )
+        watched.standbys = self.standbys
+        if self._server not in {None, watched.server}:
+            self.history += 1
+        self._server = watched.server
+        connection: Connection[Any] = watched
+        connection.row_factory = dict_row
+        connection.prepared_max = STATEMENTS
+        self._made[connection] = time.monotonic()
+        self._away = False
+        return connection
+
+    def idle_since(self) -> float | None:
+        """Return when the oldest idle connection was given back; None if there is none."""
+        with suppress(IndexError):
+            return self._idle[0].since
+        return None
+
+    def close_unused(self, before: float) -> None:
+        """Close the connections that were given back before an instant."""
+        with suppress(IndexError):
+            while self._idle[0].since <= before:
+                self._idle.popleft().connection.close()
+
+
+def _readable(connection: Connection[Any]) -> bool:
+    """Say whether an idle connection has data to read, which means that the server closed it.
+
+    This needs no round trip. A server may send other data unasked, but then the connection is not
+    worth keeping either.
+    """
+    if connection.closed:
+        return True
+    poll = select.poll()
+    poll.register(connection.fileno(), select.POLLIN)
+    return bool(poll.poll(0))

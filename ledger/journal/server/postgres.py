@@ -1,0 +1,76 @@
+"""The ledger's database: a configured PostgreSQL server, or the embedded one."""
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+import psycopg
+
+from ledger.journal.server.connecting import cause, look, reason, refusal
+from ledger.journal.server.embedded import embedded
+from ledger.journal.server.programs import MendFirst, ServerUnavailable
+
+__all__ = ["HOLD_TABLES", "MendFirst", "ServerUnavailable", "database", "no_connection"]
+
+HOLD_TABLES = "lock table ledger.reading_lock in access share mode"
+"""Runs first in a transaction that reads several read models in one snapshot. Until it ends, no
+read model is replaced by a rebuilt one, and the snapshot includes the last replacement.
+"""
+
+_VERSION_MIN = 150000
+
+
+def no_connection(name: str, error: psycopg.Error) -> ServerUnavailable:
+    """Return the error for an address in a setting that does not work."""
+    says = reason(error)
+    if words := refusal(error):
+        return MendFirst(f"{name}: {words}; hãy sửa {name} rồi chạy lại ({says})")
+    if isinstance(error, psycopg.ProgrammingError):  # the value is not an address
+        return MendFirst(
+            f"không kết nối được PostgreSQL theo {name}: địa chỉ phải có dạng "
+            f"postgresql://VAI_TRÒ:MẬT_KHẨU@MÁY:CỔNG/CƠ_SỞ_DỮ_LIỆU ({says})"
+        )
+    return ServerUnavailable(
+        f"không kết nối được PostgreSQL theo {name}: {cause(error) or 'chưa rõ vì sao'}; hãy xem "
+        f"PostgreSQL có chạy ở địa chỉ đó không, rồi chạy lại ({says})"
+    )
+
+
+@contextlib.contextmanager
+def database(
+    address: str | None, data_directory: Path, *, programs: Path | None = None
+) -> Iterator[str]:
+    """Yield the owner's connection string: the configured address, or that of the embedded server.
+
+    A configured address is tried once, so that a wrong one is reported at the start and not by a
+    request. ServerUnavailable: the server does not answer. MendFirst: it is too old, not in UTF-8,
+    behind a pooler that does not keep sessions, or the role does not own the database.
+    """
+    if address is None:
+        with embedded(data_directory, programs=programs) as conninfo:
+            yield conninfo
+    else:
+        _check(address)
+        try:
+            yield address
+        except psycopg.errors.InsufficientPrivilege as error:
+            raise MendFirst(NOT_OWNER.format(error.diag.message_primary)) from error
+
+
+NOT_OWNER = (
+    "vai trò trong DATABASE_URL không phải chủ của cơ sở dữ liệu này: hãy dùng địa chỉ của vai trò "
+    "chủ sở hữu, hoặc giao quyền sở hữu bằng ALTER DATABASE … OWNER TO … ({})"
+)
+
+
+def _check(address: str) -> None:
+    try:
+        version, encoding = look(address)
+    except (psycopg.OperationalError, psycopg.ProgrammingError) as error:
+        raise no_connection("DATABASE_URL", error) from error
+    if version < _VERSION_MIN:
+        message = f"cần PostgreSQL 15 trở lên; máy chủ theo DATABASE_URL là {version // 10000}"
+        raise MendFirst(message)
+    if encoding != "UTF8":
+        message = f"cơ sở dữ liệu theo DATABASE_URL phải dùng bảng mã UTF8, đang là {encoding}"
+        raise MendFirst(message)

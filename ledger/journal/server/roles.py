@@ -1,0 +1,174 @@
+"""The database roles of the service. Their rights are defined in the migrations only.
+
+A role belongs to the whole server, so each database has its own role. The roles of a database are
+those that may insert events there.
+"""
+
+import re
+from collections.abc import Iterable
+from hashlib import sha256
+from typing import Any
+
+import psycopg
+from psycopg import Connection
+from psycopg.rows import tuple_row
+from psycopg.sql import SQL, Composable, Identifier, Literal
+
+from ledger.journal.server.programs import MendFirst
+
+APP_ROLE = "thidua_app"
+"""The name of the service's role in the migrations, and in databases without a role of their own.
+"""
+
+_NAME_BYTES = 63
+"""PostgreSQL truncates longer names."""
+_RIGHT = re.compile(r"^(?:grant|revoke)\b[^;]*;", re.MULTILINE)
+_TO_SERVICE = re.compile(rf"^grant\b[^;]*\b{APP_ROLE};", re.MULTILINE)
+
+
+class RoleMissing(MendFirst):
+    """The service has no role and the owner may not create one; says who must run what."""
+
+
+def role_of(database: str) -> str:
+    """Return the name of the role that is made for one database.
+
+    >>> role_of("thidua")
+    'thidua_app_thidua'
+    """
+    name = f"{APP_ROLE}_{database}"
+    if len(name.encode()) <= _NAME_BYTES and name.isprintable():
+        return name
+    return f"{APP_ROLE}_{sha256(database.encode()).hexdigest()[:16]}"
+
+
+def serving(connection: Connection[Any]) -> list[str]:
+    """Return the roles that may add events to this database; none if it holds no ledger yet."""
+    found = connection.cursor(row_factory=tuple_row).execute(
+        "select distinct r.rolname from pg_class c, aclexplode(c.relacl) a, pg_roles r"
+        " where c.oid = to_regclass('ledger.events') and a.privilege_type = 'INSERT'"
+        " and r.oid = a.grantee and a.grantee <> c.relowner order by 1"
+    )
+    return [name for (name,) in found]
+
+
+def exists(connection: Connection[Any], role: str) -> bool:
+    """Say whether the server has a role."""
+    found = connection.execute("select from pg_roles where rolname = %s", (role,))
+    return found.rowcount > 0
+
+
+def make_role(connection: Connection[Any], role: str, password: str | None) -> None:
+    """Create a role unless the server has it; an existing one keeps its password.
+
+    RoleMissing: the owner may not create it.
+    """
+    if exists(connection, role):
+        return
+    made = SQL("create role {} login").format(Identifier(role))
+    try:
+        connection.execute(made + _with(connection, role, password))
+    except (psycopg.errors.DuplicateObject, psycopg.errors.UniqueViolation):
+        return  # another process created it first
+    except psycopg.errors.InsufficientPrivilege:
+        raise RoleMissing(_to_be_run(connection, role, made, password)) from None
+
+
+def set_password(connection: Connection[Any], role: str, password: str) -> None:
+    """Change the password of a role. RoleMissing: the owner may not do that."""
+    changed = SQL("alter role {}").format(Identifier(role))
+    try:
+        connection.execute(changed + _with(connection, role, password))
+    except psycopg.errors.InsufficientPrivilege:
+        raise RoleMissing(_to_be_run(connection, role, changed, password)) from None
+
+
+def elsewhere(connection: Connection[Any], role: str) -> list[str]:
+    """Return the other databases of the server in which a role has rights."""
+    found = connection.cursor(row_factory=tuple_row).execute(
+        "select distinct d.datname from pg_shdepend s join pg_database d on d.oid = s.dbid"
+        " where s.refclassid = 'pg_authid'::regclass and s.refobjid = to_regrole(%s)::oid"
+        " and d.datname <> current_database() order by 1",
+        (Identifier(role).as_string(connection),),
+    )
+    return [name for (name,) in found]
+
+
+def without_rights(text: str) -> str:
+    """Return the text of a migration without the statements that grant rights to the service."""
+    return _TO_SERVICE.sub("", text)
+
+
+_STANDING = """
+    with ours as (select oid, relname, relacl from pg_class where relnamespace = %(ledger)s)
+    select coalesce(md5(string_agg(acl, ' ' order by acl)), '') from (
+        select relname || relacl::text from ours
+        union all
+        select relname || relacl::text from pg_class where relnamespace = to_regnamespace('desk')
+        union all
+        select relname || attname || attacl::text from ours join pg_attribute on attrelid = ours.oid
+        union all
+        select oid::regprocedure::text || proacl::text from pg_proc where pronamespace = %(ledger)s
+        union all
+        select nspname || nspacl::text from pg_namespace
+         where nspname in ('ledger', 'reading', 'desk')
+    ) rights (acl)
+""".replace("%(ledger)s", "to_regnamespace('ledger')")
+
+
+def grant(connection: Connection[Any], migrations: Iterable[str], roles: Iterable[str]) -> None:
+    """Give roles all rights that the migrations grant, without those that they revoke later.
+
+    This runs whenever the rights differ from what it set last, for example after a restore without
+    them. Otherwise nothing is written, because a running service would have to plan its queries
+    again.
+    """
+    rights = [right for text in migrations for right in _RIGHT.findall(text)]
+    of_service = "\n".join(right for right in rights if _TO_SERVICE.match(right))
+    said = [right for right in rights if not _TO_SERVICE.match(right)]
+    named = [Identifier(role).as_string(connection) for role in roles]
+    said += [of_service.replace(APP_ROLE, name) for name in named]
+    statements = "\n".join(said)
+    if not statements or _mark(connection, statements) == _marked(connection):
+        return
+    connection.execute(statements.encode())
+    mark = Literal(_mark(connection, statements))
+    connection.execute(SQL("comment on table public.migrations is {}").format(mark))
+
+
+def _mark(connection: Connection[Any], statements: str) -> str:
+    """Return a hash of the current rights and of those to be granted."""
+    ((standing,),) = connection.execute(_STANDING).fetchall()
+    return f"rights {sha256(f'{standing} {statements}'.encode()).hexdigest()}"
+
+
+def _marked(connection: Connection[Any]) -> str | None:
+    found = "select obj_description('public.migrations'::regclass, 'pg_class')"
+    ((mark,),) = connection.execute(found).fetchall()
+    return None if mark is None else str(mark)
+
+
+def _with(connection: Connection[Any], role: str, password: str | None) -> Composable:
+    """Return the SQL that sets a password by its hash, as logs and screens may show statements."""
+    if password is None:
+        return SQL("")
+    hashed = connection.pgconn.encrypt_password(password.encode(), role.encode())
+    return SQL(" password {}").format(Literal(hashed.decode()))
+
+
+def _to_be_run(
+    connection: Connection[Any], role: str, statement: Composable, password: str | None
+) -> str:
+    found = connection.cursor(row_factory=tuple_row).execute(
+        "select current_user::text, current_database()::text"
+    )
+    ((owner, database),) = found.fetchall()
+    connecting = SQL("grant connect on database {} to {}").format(
+        Identifier(database), Identifier(role)
+    )
+    statements = (statement + _with(connection, role, password), connecting)
+    return (
+        f"vai trò «{owner}» của chủ cơ sở dữ liệu không được lập hay sửa vai trò «{role}» của dịch "
+        "vụ; người quản trị máy chủ PostgreSQL hãy chạy hai lệnh sau, rồi chạy lại chương trình:\n"
+        + "\n".join(f"    {each.as_string(connection)};" for each in statements)
+    )

@@ -1,0 +1,52 @@
+"""Whether the synchronous standbys that the server's settings ask for are there.
+
+An ordinary role sees `synchronous_standby_names`, and the names in `pg_stat_replication` but not
+their states. Whether those answer is shown by an empty commit, so the service needs no more rights.
+"""
+
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from psycopg import Connection
+from psycopg.rows import tuple_row
+
+from ledger.journal.server.replication import SYNCHRONOUS, NotReplicated, wait_replicated
+
+_SEEN = (
+    "select current_setting('synchronous_standby_names'),"
+    f" array(select application_name from pg_stat_replication) where {SYNCHRONOUS}"
+)
+_COUNTED = re.compile(r"\s*(?:first\s+|any\s+)?(\d+)\s*\((.*)\)\s*", re.DOTALL)
+_NAME = re.compile(r'"((?:[^"]|"")*)"|([^\s,]+)')
+_TO_DO = "việc ghi phải chờ, việc xem vẫn chạy; hãy chạy lại máy dự phòng hoặc nối lại mạng đến nó"
+
+
+def missing_standby(connection: Connection[Any]) -> str | None:
+    """Return why commits wait for a standby, in Vietnamese; None if they do not."""
+    cursor = connection.cursor(row_factory=tuple_row)
+    row = cursor.execute(_SEEN).fetchone()
+    if row is None:
+        return None
+    setting, connected = row
+    if lacks := lacking(setting, connected):
+        return f"thiếu {lacks} máy theo synchronous_standby_names = '{setting}': {_TO_DO}"
+    try:
+        wait_replicated(connection, briefly=True)
+    except NotReplicated:
+        return f"còn nối mà không xác nhận việc ghi: {_TO_DO}"
+    return None
+
+
+def lacking(setting: str, connected: Sequence[str]) -> int:
+    """Return how many more standbys `synchronous_standby_names` asks for than are connected.
+
+    >>> lacking('ANY 2 (db1, "DB-2", db3)', ["db-2", "pg_basebackup"])
+    1
+    >>> lacking("db1, db2", ["db2"]), lacking("*", []), lacking("2 (*)", ["a", "b", "c"])
+    (0, 1, 0)
+    """
+    counted = _COUNTED.fullmatch(setting.lower())
+    wanted, listed = (int(counted[1]), counted[2]) if counted else (1, setting.lower())
+    names = {quoted.replace('""', '"') or plain for quoted, plain in _NAME.findall(listed)}
+    return max(wanted - sum("*" in names or name.lower() in names for name in connected), 0)

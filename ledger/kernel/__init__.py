@@ -1,0 +1,1 @@
+"""The kernel: values, fields, events, actors and refusals. It imports no other package."""

@@ -1,0 +1,472 @@
+"""Parse JSON input, one object or JSON Lines, strictly; each error has its line and field.
+
+A duplicate key is an error, and its last value does not win. Numbers and NaN are kept as written,
+so that fields which need text can refuse them. Lines are counted from 1 by line feeds, as in
+editors.
+"""
+
+import json
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, partial
+from typing import Any, NamedTuple, TypeVar
+
+from pydantic import BaseModel, ValidationError
+from pydantic_core import ErrorDetails
+
+from ledger.kernel.code_names import named
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import WholeNumber, with_point
+
+M = TypeVar("M", bound=BaseModel)
+
+Path = tuple[str | int, ...]
+"""The path to a value: keys and list indexes, from the outside in."""
+
+Schema = dict[str, Any]
+
+WHOLE = "(cả đối tượng)"
+"""The field name of an error that concerns the whole object."""
+
+SLIPS = 100
+"""With more syntax errors than this, no other errors are looked for."""
+
+LIST_ENTRIES = 2_000
+"""The most entries of a list in a request, unless its field states another `max_length`.
+
+Only input is held to it: a stored event loads whatever its size.
+"""
+VALUES = 100_000
+"""The most values in one request, because lists within lists multiply."""
+
+_TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
+_WITH_COMMA = re.compile(r'"(-?[0-9.]+,[0-9]{1,2})"')
+_PLACE = re.compile(r"\[(\d+)\](\.?)")
+_PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]{0,39}")
+_SHOWN = 40
+_DIGITS = 18
+_DEEPEST = 20
+"""No model is nested so deeply, so nothing looks at what lies deeper."""
+
+
+class InputFault(NamedTuple):
+    """An error in the input: its line, its field and a message in Vietnamese."""
+
+    line: int
+    field: str
+    says: str
+
+    def __str__(self) -> str:
+        """Return the error as text for people, with list items counted from one.
+
+        >>> str(InputFault(4, "lines[1].points", "quá điểm tối đa"))
+        'dòng 4, trường lines, mục 2, points: quá điểm tối đa'
+        """
+        where = _PLACE.sub(lambda at: f", mục {int(at[1]) + 1}{', ' if at[2] else ''}", self.field)
+        return f"dòng {self.line}, trường {where}: {self.says}"
+
+
+class FaultyInput(Invalid):
+    """The input has errors; nothing of it was used."""
+
+    def __init__(self, faults: tuple[InputFault, ...]) -> None:
+        """Take the errors in the order of the input."""
+        super().__init__("\n".join(map(str, faults)))
+        self.faults = faults
+
+
+class PartlyRead(FaultyInput):
+    """The input is valid JSON, but some parts have errors."""
+
+    def __init__(
+        self, faults: tuple[InputFault, ...], value: object, unread: Sequence[Path]
+    ) -> None:
+        """Take the value too, and the paths to those parts."""
+        super().__init__(faults)
+        self.value = value
+        self.unread = unread
+
+
+@dataclass(frozen=True, slots=True)
+class JsonNumber:
+    """A JSON number, NaN or Infinity as written, because binary floats would be inexact."""
+
+    written: str
+
+
+class InputEntry(NamedTuple):
+    """One JSON value of the input: its text, and the line where it begins."""
+
+    text: str
+    line: int
+
+
+def entries(text: str, *, lines: bool) -> Iterator[InputEntry]:
+    """Yield the values of the input: all of it as one, or one for each line that is not blank."""
+    if not lines:
+        yield InputEntry(text, 1)
+        return
+    for number, line in enumerate(text.split("\n"), start=1):
+        if line.strip():
+            yield InputEntry(line, number)
+
+
+def is_json_lines(text: str) -> bool:
+    """Return whether a text has more than one JSON value, so that it must be JSON Lines."""
+    try:
+        _, end = json.JSONDecoder(parse_int=str).raw_decode(text.lstrip())
+    except (ValueError, RecursionError):
+        whole = [line for line in map(str.strip, text.split("\n")) if line[:1] + line[-1:] == "{}"]
+        return len(whole) > 1
+    return bool(text.lstrip()[end:].strip())
+
+
+def read(
+    entry: InputEntry, *, whole: Callable[[str], object] = JsonNumber
+) -> tuple[Any, tuple[InputFault, ...]]:
+    """Return a value and its syntax errors; None if it cannot be parsed.
+
+    `whole` converts whole numbers to int.
+    """
+    if not entry.text.strip():
+        return None, (InputFault(entry.line, WHOLE, "không có dữ liệu"),)
+    repeated: list[str] = []
+    try:
+        value = json.loads(
+            entry.text,
+            object_pairs_hook=partial(_object, repeated),
+            parse_int=whole,
+            parse_float=JsonNumber,
+            parse_constant=JsonNumber,
+        )
+    except json.JSONDecodeError as error:
+        says = f"không phải JSON hợp lệ (cột {error.colno})"
+        return None, (InputFault(entry.line + error.lineno - 1, WHOLE, says),)
+    except RecursionError:
+        return None, (InputFault(entry.line, WHOLE, "lồng nhau quá sâu"),)
+    if not repeated:
+        return value, ()
+    _, twice = _places(entry)
+    return value, tuple(InputFault(line, field_name(path), "ghi hai lần") for path, line in twice)
+
+
+def located(entry: InputEntry, details: Iterable[ErrorDetails]) -> Iterator[InputFault]:
+    """Yield the errors that a model found in a value, each with its line."""
+    line_of = lines_of(entry)
+    for detail in details:
+        path = detail["loc"]
+        yield InputFault(line_of(path), field_name(path), in_vietnamese(detail))
+
+
+def lines_of(entry: InputEntry) -> Callable[[Path], int]:
+    """Return a function that gives the line of each part of a valid text, or of a missing one."""
+    lines, _ = _places(entry)
+
+    def line_of(path: Path) -> int:
+        while path and path not in lines:
+            path = path[:-1]
+        return lines.get(path, entry.line)
+
+    return line_of
+
+
+def way_in(value: object, path: Path) -> Path:
+    """Return the part of a path that exists in a JSON value.
+
+    pydantic's paths also contain names of types that it tried, and missing fields.
+
+    >>> way_in({"lines": [{"code": "x"}]}, ("lines", 0, "SET_LINE", "points"))
+    ('lines', 0)
+    """
+    way: Path = ()
+    for step in path:
+        if (isinstance(value, dict) and step in value) or (
+            isinstance(value, list) and isinstance(step, int) and step < len(value)
+        ):
+            value, way = value[step], (*way, step)  # type: ignore[index]
+    return way
+
+
+def faults_of_form(model: type[BaseModel], value: object, text: str) -> list[ErrorDetails]:
+    """Return all errors that a model finds in a JSON value parsed from this text.
+
+    It is validated twice: as Python values, which gives normalised values and messages, and as
+    JSON, which refuses every wrong type. Errors found by both are reported once. A list
+    that is too long is one error, and is emptied in `value`.
+    """
+    too_long = long_lists(model, value)
+    emptied = {detail["loc"] for detail in too_long}
+    if () in emptied:
+        return too_long
+    found = _placed(value, _errors(lambda: model.model_validate(value)))
+    if too_long or len(found) > SLIPS:
+        return too_long + [detail for detail in found if detail["loc"] not in emptied]
+    strictly = _errors(lambda: model.model_validate_json(typed(text), strict=True))
+    known = {detail["loc"] for detail in found}
+    holding = {way for place in known for way in _ways_to(place)}
+    return found + [
+        detail
+        for detail in _placed(value, strictly)
+        if detail["loc"] not in holding and known.isdisjoint(_ways_to(detail["loc"]))
+    ]
+
+
+def lists_in(
+    schema: Schema, definitions: Mapping[str, Schema], names: Path = ()
+) -> Iterator[tuple[Path, Schema]]:
+    """Yield the schema of each list in a JSON schema, with the names of the fields that lead to it.
+
+    A list that states no limit is given `LIST_ENTRIES`.
+    """
+    if "$ref" in schema:
+        schema = definitions[schema["$ref"].rpartition("/")[2]]
+    if schema.get("type") == "array":
+        schema.setdefault("maxItems", LIST_ENTRIES)
+        yield names, schema
+    entries = [schema["items"]] if "items" in schema else schema.get("prefixItems", ())
+    for part in (*entries, *schema.get("anyOf", ()), *schema.get("oneOf", ())):
+        yield from lists_in(part, definitions, names)
+    for name, part in schema.get("properties", {}).items():
+        yield from lists_in(part, definitions, (*names, name))
+
+
+@cache
+def _limits(model: type[BaseModel]) -> dict[Path, int]:
+    """Return the limit of each list in a model, by the names of the fields that lead to it."""
+    schema, limits = model.model_json_schema(), dict[Path, int]()
+    for names, listed in lists_in(schema, schema.get("$defs", {})):
+        limits[names] = max(limits.get(names, 0), listed["maxItems"])
+    return limits
+
+
+def long_lists(model: type[BaseModel], value: object) -> list[ErrorDetails]:
+    """Empty each list that exceeds its limit, before any entry is validated; return the errors."""
+    found: list[ErrorDetails] = []
+    waiting: list[tuple[object, Path]] = [(value, ())]
+    values = 0
+    while waiting:
+        part, path = waiting.pop()
+        if isinstance(part, list) and part:
+            most = _limits(model).get(tuple(step for step in path if isinstance(step, str)), VALUES)
+            if len(part) > most:
+                found.append(_too_much(path, f"không được quá {most} mục"))
+                part.clear()
+        if isinstance(part, list | dict) and len(path) < _DEEPEST:
+            values += len(part)
+            if values > VALUES:
+                return [_too_much((), f"có quá {VALUES} giá trị; hãy chia làm nhiều lần gửi")]
+            held = part.items() if isinstance(part, dict) else enumerate(part)
+            waiting += [(one, (*path, step)) for step, one in held if isinstance(one, list | dict)]
+    return found[::-1]
+
+
+def _too_much(path: Path, says: str) -> ErrorDetails:
+    return {"type": "invalid", "loc": path, "msg": says, "input": None}
+
+
+def _errors(judge: Callable[[], object]) -> list[ErrorDetails]:
+    try:
+        judge()
+    except ValidationError as error:
+        return error.errors(include_url=False)
+    return []
+
+
+def _ways_to(place: Path) -> Iterator[Path]:
+    """Yield the paths to a part and to everything that contains it."""
+    return (place[:n] for n in range(len(place) + 1))
+
+
+def _placed(value: object, found: list[ErrorDetails]) -> list[ErrorDetails]:
+    """Return errors with their places in the value, without the names of types that were tried."""
+    for detail in found:
+        detail["loc"] = _place_of(value, detail)
+    return found
+
+
+def _place_of(value: object, detail: ErrorDetails) -> Path:
+    *there, last = detail["loc"] or ("",)
+    if detail["type"] == "missing":
+        return (*way_in(value, tuple(there)), last)
+    place = way_in(value, detail["loc"])
+    if detail["type"] in {"union_tag_invalid", "union_tag_not_found"}:
+        return (*place, detail["ctx"]["discriminator"].strip("'"))
+    return place
+
+
+def judged(model: type[M], text: str) -> M:
+    """Return a JSON object as a model, validated as strictly as a request's body.
+
+    FaultyInput: it has errors, and all are reported with line and field. PartlyRead: the same, but
+    the text is valid JSON.
+    """
+    entry = InputEntry(text, 1)
+    value, faults = read(entry, whole=whole_number)
+    if faults:
+        raise FaultyInput(faults)
+    if wrong := faults_of_form(model, value, text):
+        raise PartlyRead(tuple(located(entry, wrong)), value, [detail["loc"] for detail in wrong])
+    return model.model_validate(value)
+
+
+def typed(text: str) -> str:
+    """Return JSON for checking types, with decimal points instead of commas.
+
+    >>> typed('{"points": "380,5", "reason": "1,2 và 3"}')
+    '{"points": "380.5", "reason": "1,2 và 3"}'
+    """
+    return _WITH_COMMA.sub(lambda found: f'"{with_point(found[1])}"', text)
+
+
+def whole_number(written: str) -> WholeNumber | JsonNumber:
+    """Return the number for a position or count; one too long for either is returned as written."""
+    return WholeNumber(written) if len(written) <= _DIGITS else JsonNumber(written)
+
+
+def field_name(path: Path) -> str:
+    """Return a path as text for people.
+
+    >>> field_name(("inspections", 0, "status")), field_name(())
+    ('inspections[0].status', '(cả đối tượng)')
+    """
+    name = ""
+    for step in path:
+        if isinstance(step, int):
+            name += f"[{step}]"
+        else:
+            key = step if _PLAIN_KEY.fullmatch(step) else f"«{shown(step)}»"
+            name += f".{key}" if name else key
+    return name or WHOLE
+
+
+def shown(given: object) -> str:
+    """Return a short form of the input that is safe to print anywhere."""
+    if isinstance(given, JsonNumber):
+        given = given.written
+    text = given if isinstance(given, str) else json.dumps(given, ensure_ascii=False, default=shown)
+    short = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
+    return "".join(c if c.isprintable() else f"\\u{ord(c):04x}" for c in short)
+
+
+def in_vietnamese(detail: Mapping[str, Any]) -> str:
+    """Return pydantic's message for a field in Vietnamese; `detail` is an entry of `errors()`.
+
+    >>> in_vietnamese({"type": "too_short", "ctx": {"min_length": 1}})
+    'phải có ít nhất 1 mục'
+    """
+    kind, context = detail["type"], detail.get("ctx", {})
+    if kind == "invalid":
+        return str(detail["msg"])
+    if kind in {"literal_error", "enum"}:
+        accepted = _accepted(context["expected"])
+        return f"«{shown(detail['input'])}» không được nhận; các giá trị được nhận: {accepted}"
+    if kind == "string_pattern_mismatch" and context["pattern"] in PATTERNS:
+        return f"«{shown(detail['input'])}» {PATTERNS[context['pattern']]}"
+    if says := _SAYS_WITH.get(kind):
+        return says(context)
+    return _SAYS.get(kind, "giá trị không được nhận")
+
+
+def _accepted(codes: str) -> str:
+    """Return the codes that pydantic lists in quotes, each with its name."""
+    return named(re.findall(r"'([^']*)'", codes))
+
+
+PATTERNS: Mapping[str, str] = {
+    r"^20\d{2}-(0[1-9]|1[0-2])$": "không phải là tháng viết theo năm-tháng, như 2024-11",
+    r"^\w[\w.+-]{0,39}$": "không phải là mã của một điều kiện hay điều khoản, như 7.2",
+    "^[0-9a-f]{64}$": (
+        "không phải là mã SHA-256 của tệp: 64 chữ số và chữ cái thường từ a đến f, như sổ trả lời "
+        "khi nhận tệp"
+    ),
+    r"^[A-Za-z][A-Za-z0-9._:/+-]{0,79}$": (
+        "không phải là mã nhiệm vụ của lịch năm, như MODELS/PX05; xem mã trong lịch của cụm, khối"
+    ),
+    r"^[^\x00-\x1f\x7f]+$": "có ký tự xuống dòng hoặc ký tự không in được",
+}
+"""Messages for texts that do not match a pattern."""
+
+_SAYS = {
+    "missing": "thiếu, đây là trường bắt buộc",
+    "extra_forbidden": "không có trường này",
+    "string_type": "phải là chuỗi chữ",
+    "bool_type": "phải là true hoặc false",
+    "list_type": "phải là danh sách",
+    "tuple_type": "phải là danh sách",
+    "dict_type": "phải là một đối tượng JSON",
+    "model_type": "phải là một đối tượng JSON",
+    "model_attributes_type": "phải là một đối tượng JSON",
+    "json_invalid": "không phải JSON hợp lệ",
+    "string_unicode": "có ký tự không phải Unicode",
+    "int_type": "phải là số nguyên",
+    "int_parsing": "phải là số nguyên",
+    "int_parsing_size": "số quá lớn",
+    "int_from_float": "phải là số nguyên",
+    "bool_parsing": "phải là true hoặc false",
+    "decimal_type": 'phải là chuỗi số như "12.50"',
+    "decimal_parsing": 'phải là chuỗi số như "12.50"',
+    "finite_number": "phải là một số hữu hạn",
+    "date_type": 'phải là ngày dạng "2024-12-31"',
+    "date_parsing": 'phải là ngày có thật dạng "2024-12-31"',
+    "date_from_datetime_parsing": 'phải là ngày có thật dạng "2024-12-31"',
+    "date_from_datetime_inexact": 'phải là ngày dạng "2024-12-31", không kèm giờ',
+}
+_SAYS_WITH: Mapping[str, Callable[[Mapping[str, Any]], str]] = {
+    "greater_than_equal": lambda c: f"phải từ {c['ge']} trở lên",
+    "greater_than": lambda c: f"phải lớn hơn {c['gt']}",
+    "less_than_equal": lambda c: f"không được quá {c['le']}",
+    "less_than": lambda c: f"phải nhỏ hơn {c['lt']}",
+    "string_too_short": lambda c: f"phải có ít nhất {c['min_length']} ký tự",
+    "string_too_long": lambda c: f"không được quá {c['max_length']} ký tự",
+    "string_pattern_mismatch": lambda c: f"không đúng mẫu {c['pattern']}",
+    "too_short": lambda c: f"phải có ít nhất {c['min_length']} mục",
+    "too_long": lambda c: f"không được quá {c['max_length']} mục",
+    "union_tag_invalid": lambda c: (
+        f"«{shown(c['tag'])}» không được nhận; các giá trị được nhận: "
+        f"{_accepted(c['expected_tags'])}"
+    ),
+    "union_tag_not_found": lambda _: "thiếu, đây là trường bắt buộc cho biết loại",
+}
+
+
+def _object(repeated: list[str], pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    members: dict[str, Any] = {}
+    for key, value in pairs:
+        if key in members:
+            repeated.append(key)
+        members[key] = value
+    return members
+
+
+def _places(entry: InputEntry) -> tuple[dict[Path, int], list[tuple[Path, int]]]:
+    """Return the line of every value in a valid text, and the duplicate keys with their lines."""
+    lines: dict[Path, int] = {}
+    twice: list[tuple[Path, int]] = []
+    way: list[str | int] = []
+    awaits_key: list[bool] = []  # for each open container; always false for a list
+    line, seen = entry.line, 0
+    for token in _TOKEN.finditer(entry.text):
+        line += entry.text.count("\n", seen, token.start())
+        seen = token.start()
+        mark = token[0]
+        if mark in "}]":
+            way.pop()
+            awaits_key.pop()
+        elif mark == ",":
+            last = way[-1]
+            awaits_key[-1] = not isinstance(last, int)
+            way[-1] = last + 1 if isinstance(last, int) else last
+        elif mark == ":":
+            awaits_key[-1] = False
+        elif awaits_key and awaits_key[-1]:
+            way[-1] = json.loads(mark)
+            if tuple(way) in lines:
+                twice.append((tuple(way), line))
+            lines[tuple(way)] = line
+        else:
+            lines.setdefault(tuple(way), line)
+            if mark in "{[":
+                way.append("" if mark == "{" else 0)
+                awaits_key.append(mark == "{")
+    return lines, twice

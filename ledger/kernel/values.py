@@ -1,0 +1,458 @@
+"""Basic types: points, text, codes, dates, documents. All are immutable and validated.
+
+There are two ways to create them. Values from Python (requests, files, decisions) are normalised
+and validated, with error messages in Vietnamese. Values from the journal's canonical JSON are only
+converted to their types: they were validated when they were written, never change, and are read
+very often.
+"""
+
+import re
+import unicodedata
+from collections.abc import Callable, Iterable
+from datetime import date, datetime, time
+from decimal import Decimal
+from typing import Annotated, Any, NewType
+from zoneinfo import ZoneInfo
+
+from pydantic import BaseModel, ConfigDict, Field, GetCoreSchemaHandler, GetJsonSchemaHandler
+from pydantic_core import CoreSchema, PydanticCustomError, core_schema
+
+from ledger.kernel.code_names import names_of
+from ledger.kernel.fields import EVENT, Called, describe_fields
+from ledger.kernel.refusals import Invalid
+
+_ZERO = Decimal("0.00")
+_CENT = Decimal("0.01")
+SCALE = Decimal("1000.00")
+"""The scale of the shipped regulations, and so of every scorecard that names no other."""
+MOST_POINTS = Decimal("9999.99")
+"""The most that any figure can be, on whatever scale; the read models have room for no more."""
+
+VIETNAM = ZoneInfo("Asia/Ho_Chi_Minh")
+"""The time zone of all times in the guidance."""
+
+TEXT_LENGTH = 4_000
+"""The longest free text, in characters; longer texts belong in an attached document."""
+
+LAST_POSITION = 2**63 - 1
+"""The highest position that the database can store."""
+
+_COMMA_DECIMAL = re.compile(r"-?(\d{1,9}|\d{1,3}(\.\d{3})+),\d{1,2}")
+"""Points with a decimal comma. With three digits after it, the comma could separate thousands."""
+_PLAIN_DECIMAL = re.compile(r"-?\d{1,9}(\.\d+)?")
+_TWO_PLACES = re.compile(r"-?\d+(\.\d{1,2})?")
+_CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}")
+_CONTROL = re.compile(
+    r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
+)
+"""Control characters, which are refused and not removed.
+
+Line breaks are converted to one form. Characters that change the writing direction make people read
+something other than the stored text, so the author must see that and correct it.
+"""
+_BREAK = re.compile(r"(?<! ) *[\t\n][\t\n ]*")
+_INVISIBLE = re.compile(r"[\u061c\u200b-\u200f\u2060\ufeff]")
+"""Invisible characters without meaning, which often come with pasted text; they are removed."""
+
+
+class Value(BaseModel):
+    """An immutable record that refuses unknown fields."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid", ser_json_inf_nan="strings")
+
+    @classmethod
+    def __get_pydantic_json_schema__(
+        cls, schema: CoreSchema, handler: GetJsonSchemaHandler
+    ) -> dict[str, Any]:
+        """Return the schema with the words of its fields and the names of their codes."""
+        described = handler(schema)
+        properties = handler.resolve_ref_schema(described).get("properties", {})
+        describe_fields(cls, properties)
+        for name, said in properties.items():
+            if (field := cls.model_fields.get(name)) and (codes := names_of(field.annotation)):
+                listed = "; ".join(f"{code}: {called}" for code, called in codes.items())
+                said["description"] = f"{said.get('description', '')} {listed}.".lstrip()
+        return described
+
+
+class _From:
+    """Makes a type use `judged` for Python values, and only check the type for canonical JSON."""
+
+    def __init__(
+        self, judged: Callable[[Any], Any], typed: CoreSchema, example: dict[str, Any]
+    ) -> None:
+        self._judged = judged
+        self._typed = typed
+        self._example = example
+
+    def __get_pydantic_core_schema__(
+        self, _source: object, _handler: GetCoreSchemaHandler
+    ) -> CoreSchema:
+        def enter(given: object) -> object:
+            try:
+                return self._judged(given)
+            except Invalid as invalid:
+                raise PydanticCustomError("invalid", "{says}", {"says": invalid.says}) from None
+
+        return core_schema.json_or_python_schema(
+            json_schema=self._typed,
+            python_schema=core_schema.no_info_plain_validator_function(enter),
+        )
+
+    def __get_pydantic_json_schema__(self, *_: object) -> dict[str, Any]:
+        return dict(self._example)  # pydantic writes defaults and titles into what it is given
+
+
+class _Judged:
+    """Does the same, but validates values from Python after converting them to the type."""
+
+    def __init__(self, judge: Callable[[Any], Any]) -> None:
+        self._judge = judge
+
+    def __get_pydantic_core_schema__(
+        self, source: object, handler: GetCoreSchemaHandler
+    ) -> CoreSchema:
+        typed = handler(source)
+        return core_schema.json_or_python_schema(
+            json_schema=typed,
+            python_schema=core_schema.no_info_after_validator_function(self._judge, typed),
+        )
+
+
+class WholeNumber(int):
+    """A whole number as written in JSON.
+
+    For positions and counts, never for points, which are text there.
+    """
+
+
+def points(given: object) -> Decimal:
+    """Return points with exactly two decimals.
+
+    Accepts Decimal, int and text of ASCII digits with a dot and at most two decimals, up to
+    `MOST_POINTS` either way, or with a comma if it can only be a decimal comma. Floats are refused
+    because they are inexact; more decimals are refused and never rounded.
+
+    >>> points("900.5"), points(0), points("380,5"), points("1.000,00")
+    (Decimal('900.50'), Decimal('0.00'), Decimal('380.50'), Decimal('1000.00'))
+    >>> points("899.995")
+    Traceback (most recent call last):
+    ledger.refusals.Invalid: điểm «899.995» có quá hai chữ số thập phân
+    """
+    if isinstance(given, Decimal) and given.same_quantum(_CENT) and abs(given) <= MOST_POINTS:
+        return given + _ZERO  # the form that the ledger computes: most points of a large act
+    if isinstance(given, bool | WholeNumber) or not isinstance(given, str | int | Decimal):
+        raise Invalid('điểm phải là chuỗi số như "12.50"')
+    text = with_point(str(given))
+    if not text.isascii() or not _PLAIN_DECIMAL.fullmatch(text):
+        raise Invalid(f"điểm «{text[:40]}» không phải là số viết như 380.5 hoặc 380,5")
+    rounded = Decimal(text).quantize(_CENT)
+    if not _TWO_PLACES.fullmatch(text):
+        raise Invalid(f"điểm «{text[:40]}» có quá hai chữ số thập phân")
+    if abs(rounded) > MOST_POINTS:
+        raise Invalid(f"điểm «{text[:40]}» nằm ngoài khoảng từ -9999,99 đến 9999,99")
+    return rounded + _ZERO  # −0.00 becomes 0.00
+
+
+def with_point(written: str) -> str:
+    """Return a number with a decimal point instead of an unambiguous decimal comma.
+
+    >>> with_point("1.000,50"), with_point("380,5"), with_point("380,500")
+    ('1000.50', '380.5', '380,500')
+    """
+    if not written.isascii() or not _COMMA_DECIMAL.fullmatch(written):
+        return written
+    return written.replace(".", "").replace(",", ".")
+
+
+def text(given: object) -> str:
+    """Return text in NFC without invisible characters and surrounding spaces.
+
+    Control characters and empty text are refused.
+    """
+    if not isinstance(given, str):
+        raise Invalid("cần một chuỗi chữ")
+    if len(given) > TEXT_LENGTH:
+        raise Invalid(f"nội dung dài {len(given)} ký tự, tối đa {TEXT_LENGTH}")
+    composed = unicodedata.normalize("NFC", given)
+    if composed.isprintable() and (clean := composed.strip()):  # nothing to remove or to refuse
+        return clean
+    clean = _INVISIBLE.sub("", composed).replace("\u00a0", " ").strip()
+    if not clean:
+        raise Invalid("nội dung để trống")
+    if control := _CONTROL.search(clean):
+        raise Invalid(f"nội dung có ký tự điều khiển U+{ord(control[0]):04X}")
+    return clean
+
+
+def line(given: object) -> str:
+    r"""Return a text of one line, such as a name. More lines would forge some in mail and terminal.
+
+    >>> line("Phường A\nPhường B")
+    Traceback (most recent call last):
+    ledger.refusals.Invalid: phải viết trên một dòng, không có dấu xuống dòng hay dấu tab
+    """
+    clean = text(given)
+    if _BREAK.search(clean):
+        raise Invalid("phải viết trên một dòng, không có dấu xuống dòng hay dấu tab")
+    return clean
+
+
+def on_one_line(given: str) -> str:
+    r"""Return a text with a space in the place of line feeds and tabs.
+
+    >>> on_one_line("Cụm 1 \n\t(khu vực Bắc)")
+    'Cụm 1 (khu vực Bắc)'
+    """
+    return _BREAK.sub(" ", given)
+
+
+def is_code(given: str) -> bool:
+    """Tell whether a text has the form of a code, without spaces or accents.
+
+    >>> is_code("TTT"), is_code("Thanh tra quận")
+    (True, False)
+    """
+    return _CODE.fullmatch(given) is not None
+
+
+def code(given: object) -> str:
+    """Return an opaque code: 1 to 64 of A–Z, a–z, 0–9, dot, dash, underscore.
+
+    The first a letter or digit.
+    """
+    if not isinstance(given, str) or not _CODE.fullmatch(given):
+        raise Invalid(
+            f"mã «{str(given)[:80]}» không hợp lệ: chỉ dùng chữ không dấu, số, «.», «-», «_»,"
+            " tối đa 64 ký tự"
+        )
+    return given
+
+
+def day(given: date) -> date:
+    """Return a date between 2000 and 2100; any other must be a typing error."""
+    if not 2000 <= given.year <= 2100:  # noqa: PLR2004 — the two years are the rule itself
+        raise PydanticCustomError(
+            "invalid", "{says}", {"says": f"ngày {given.isoformat()} nằm ngoài các năm 2000–2100"}
+        )
+    return given
+
+
+_POINTS_SCHEMA = {"type": "string", "pattern": r"^-?\d{1,4}(\.\d{1,2})?$", "examples": ["73.00"]}
+_TEXT_SCHEMA = {"type": "string", "minLength": 1, "maxLength": TEXT_LENGTH}
+_CODE_SCHEMA = {"type": "string", "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}
+
+Points = Annotated[Decimal, _From(points, core_schema.decimal_schema(), _POINTS_SCHEMA)]
+PointsLeftOut = Annotated[
+    Decimal | None, _From(points, core_schema.decimal_schema(), _POINTS_SCHEMA)
+]
+"""Points that may be omitted, with the default None; null is refused."""
+Text = Annotated[str, _From(text, core_schema.str_schema(), _TEXT_SCHEMA)]
+_STORED_LINE = core_schema.no_info_after_validator_function(on_one_line, core_schema.str_schema())
+OneLine = Annotated[str, _From(line, _STORED_LINE, _TEXT_SCHEMA)]
+"""A name. One that was stored with several lines is read as one line; its bytes stay."""
+Code = Annotated[str, _From(code, core_schema.str_schema(), _CODE_SCHEMA)]
+Day = Annotated[date, _Judged(day)]
+
+
+class DayMark:
+    """Says which dates a request may contain; every date of an act has one of the two marks."""
+
+    def __init__(self, *, may_lie_ahead: bool) -> None:
+        """Take whether the date may be in the future."""
+        self.may_lie_ahead = may_lie_ahead
+
+
+PastDay = Annotated[Day, DayMark(may_lie_ahead=False)]
+"""The date of something that has happened; acts refuse one in the future."""
+EffectiveDay = Annotated[Day, DayMark(may_lie_ahead=True)]
+"""The first or last date of an effect, a deadline or a plan; it may be in the future."""
+Position = Annotated[int, Field(ge=1), EVENT]
+"""A position in the journal, 1, 2, 3, … without gaps, used by feeds, points in time and proofs."""
+
+
+def position_written(text: str) -> int | None:
+    """Return the position in a text of ASCII digits; None if it has other characters.
+
+    >>> position_written("125"), position_written("9" * 5_000), position_written("x")
+    (125, None, None)
+    """
+    digits = text.lstrip("0") or text[-1:]
+    if not digits.isascii() or not digits.isdecimal() or len(digits) > len(str(LAST_POSITION)):
+        return None
+    position = int(digits)
+    return position if position <= LAST_POSITION else None
+
+
+Clause = NewType("Clause", str)
+"""The id of a clause of the regulation, such as B.III.1.2-3."""
+
+
+class _KeptFile:
+    """Marks a field that contains the SHA-256 of a file stored in the ledger."""
+
+
+KEPT_FILE = _KeptFile()
+"""Acts are refused if they name a file that is not stored."""
+
+
+Sha256 = Annotated[str, Field(pattern="^[0-9a-f]{64}$")]
+_DIGEST = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+
+
+class DocumentRef(Value):
+    """A document (văn bản) that an act is based on, as it is printed.
+
+    Document numbers have no single pattern (NĐ 30/2020, 05-HD/VPTW), so they are not validated.
+    `file` is the signed document, which the ledger stores; `sha256` is the hash of the unsigned
+    original, which it need not store.
+    """
+
+    printed: Annotated[
+        Text,
+        Called(
+            "Văn bản",
+            "Loại, số và ngày của văn bản, ghi như trên bản giấy.",
+            "Quyết định số 77/QĐ-UBND ngày 05/12/2024",
+        ),
+    ]
+    number: Annotated[Text | None, Called("Số", "Số của văn bản.", "77")] = None
+    symbol: Annotated[Text | None, Called("Ký hiệu", "Phần ghi sau số của văn bản.", "QĐ-UBND")] = (
+        None
+    )
+    issuer: Annotated[
+        Text | None, Called("Cơ quan ban hành", "Tên cơ quan ký văn bản.", "UBND xã Mẫu")
+    ] = None
+    date: Annotated[PastDay | None, Called("Ngày ban hành", "Ngày ghi trên văn bản.")] = None
+    subject: Annotated[
+        Text | None,
+        Called(
+            "Trích yếu", "Nội dung chính của văn bản.", "Về việc khen thưởng phong trào thi đua"
+        ),
+    ] = None
+    sha256: Annotated[
+        Sha256 | None,
+        Called(
+            "Mã kiểm SHA-256",
+            "Mã SHA-256 của văn bản chưa ký, như khi ban hành; không phải gửi tệp.",
+            _DIGEST,
+        ),
+    ] = None
+    file: Annotated[
+        Sha256 | None,
+        Called("Tệp", "Mã SHA-256 của tệp văn bản đã ký; tệp phải được gửi vào sổ trước.", _DIGEST),
+        KEPT_FILE,
+    ] = None
+
+    def key(self) -> tuple[str, str, str, int] | None:
+        """Return issuer, symbol, number and year in normalised form; None if one is missing.
+
+        Together they are unique (NĐ 30/2020 Đ.15.1).
+
+        >>> DocumentRef(printed="05/UBND-VP", number="05", symbol="UBND-VP",
+        ...     issuer="Ủy ban nhân dân quận", date="2024-11-05").key()
+        ('uy ban nhan dan quan', 'ubnd-vp', '5', 2024)
+        """
+        if self.issuer and self.number and self.symbol and self.date:
+            number = self.number.lstrip("0") or self.number
+            return fold_marks(self.issuer), fold_marks(self.symbol), number, self.date.year
+        return None
+
+
+def total(lines: Iterable[Decimal]) -> Decimal:
+    """Return the exact sum, limited to the shipped scale."""
+    return min(max(sum(lines, _ZERO), _ZERO), SCALE)
+
+
+def fold_marks(given: str) -> str:
+    """Return text for searching: without accents, đ as d, in lower case.
+
+    >>> fold_marks("Ủy ban Đống Đa")
+    'uy ban dong da'
+    """
+    bare = "".join(c for c in unicodedata.normalize("NFD", given) if not unicodedata.combining(c))
+    return bare.replace("đ", "d").replace("Đ", "D").casefold()
+
+
+_PRINTED = str.maketrans({",": ".", ".": ",", "-": "−"})
+_THOUSAND = len("1000.00")
+
+
+def counted(number: int) -> str:
+    """Return a whole number with dots between the thousands.
+
+    >>> counted(1509)
+    '1.509'
+    """
+    return f"{number:,}".replace(",", ".")
+
+
+def viet(number: Decimal | None) -> str:
+    """Return points in Vietnamese format: decimal comma, thousands dot; a dash for None.
+
+    >>> viet(Decimal("1000.00")), viet(None)
+    ('1.000,00', '—')
+    """
+    if number is None:
+        return "—"
+    plain = str(number)
+    if plain[-3:-2] == "." and len(plain) < _THOUSAND and plain[0] != "-":  # nearly all points
+        return plain.replace(".", ",")
+    return f"{number:,.2f}".translate(_PRINTED)
+
+
+def viet_whole(points: Decimal | None) -> str:
+    """Return points without decimals that are noughts."""
+    return viet(points).removesuffix(",00")
+
+
+def viet_count(count: int) -> str:
+    """Return a count as in a sentence: in words up to ten.
+
+    >>> viet_count(6), viet_count(12)
+    ('sáu', '12')
+    """
+    words = ("không", "một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười")
+    return words[count] if count < len(words) else str(count)
+
+
+def viet_day(given: date) -> str:
+    """Return a date as in official documents: 05/02/2025."""
+    return f"{given.day:02d}/{given.month:02d}/{given.year}"
+
+
+def viet_clause(clause: str) -> str:
+    """Return a clause's id as people write it; one without dashes is unchanged.
+
+    >>> viet_clause("B.III.1.2-5+2"), viet_clause("B.II.2")
+    ('mục B.III.1.2, gạch đầu dòng thứ 5, dấu cộng thứ 2', 'B.II.2')
+    >>> viet_clause("A.II.3.N-3")
+    'mục A.II.3, phần lưu ý, gạch đầu dòng thứ 3'
+    """
+    found = re.fullmatch(r"(.+?)(\.N)?-(\d+)(?:\+(\d+))?", clause)
+    if found is None:
+        return clause
+    section, note, dash, plus = found.groups()
+    noted = ", phần lưu ý" if note else ""
+    added = f", dấu cộng thứ {plus}" if plus else ""
+    return f"mục {section}{noted}, gạch đầu dòng thứ {dash}{added}"
+
+
+def end_of_day(day: date) -> datetime:
+    """Return the last instant of a day in Vietnam.
+
+    >>> end_of_day(date(2024, 12, 12)).isoformat()
+    '2024-12-12T23:59:59.999999+07:00'
+    """
+    return datetime.combine(day, time.max, VIETNAM)
+
+
+def viet_moment(at: datetime) -> str:
+    """Return an instant in Vietnam's time, as text.
+
+    >>> from datetime import UTC
+    >>> viet_moment(datetime(2024, 12, 20, 3, 4, 5, tzinfo=UTC))
+    '10:04:05 ngày 20/12/2024'
+    """
+    local = at.astimezone(VIETNAM)
+    return f"{local:%H:%M:%S} ngày {viet_day(local.date())}"

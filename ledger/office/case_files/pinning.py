@@ -1,0 +1,117 @@
+"""Pinning (ghim): a snapshot is taken from the ledger, at the position that a page showed."""
+
+from datetime import date
+from typing import NamedTuple
+
+from pydantic import TypeAdapter
+
+from ledger.audit.signals.query import signals
+from ledger.audit.signals.view import SignalView
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import position_written
+from ledger.ledger import Ledger
+from ledger.office.case_files.cases import case_heading, random_id, writing_in
+from ledger.office.case_files.contents import PinKind, PinnedFigure
+from ledger.questions.inspecting.history import event
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.scorecard import LAYER_FIELDS
+
+STORED_SIGNAL = TypeAdapter(SignalView)
+"""Pins are read for ever, so a new field of a signal needs a default."""
+
+_SAME = """
+    select id from desk.case_pins
+     where case_id = %s and kind = %s and subject = %s and snapshot = %s::jsonb
+"""
+_PIN = """
+    insert into desk.case_pins (case_id, kind, subject, snapshot, id, position, valid_on, person)
+    values (%s, %s, %s, %s::jsonb, %s, %s, %s, %s)
+"""
+_WORKED_ON = """
+    select from desk.case_notes where pin = %(pin)s union all
+    select from desk.case_closings where pin = %(pin)s union all
+    select from desk.case_questions where pin = %(pin)s
+"""
+
+
+class ToPin(NamedTuple):
+    """What a page showed, and at which point in time.
+
+    `subject` is the key of a signal, `unit` or `unit/criterion`, or the position of an event.
+    """
+
+    kind: PinKind
+    subject: str
+    position: int
+    valid_on: date | None = None
+
+
+def pin(ledger: Ledger, case: str, person: str, what: ToPin) -> str:
+    """Pin something of the case's season, and return the id of the matter.
+
+    What is there already, and unchanged, is not pinned again. Unknown: it did not exist then.
+    """
+    season = case_heading(ledger, case, person).season
+    same = (case, what.kind, what.subject, snapshot_of(ledger, season, what))
+    with writing_in(ledger, case, person) as connection:
+        if row := connection.execute(_SAME, same).fetchone():
+            return str(row[0])
+        matter = random_id()
+        connection.execute(_PIN, (*same, matter, what.position, what.valid_on, person))
+    return matter
+
+
+def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
+    """Take a matter out. Refused: somebody has written or asked about it."""
+    with writing_in(ledger, case, person) as connection:
+        gone = "delete from desk.case_pins where case_id = %s and id = %s"
+        worked_on = connection.execute(_WORKED_ON, {"pin": matter}).rowcount
+        if connection.execute(gone, (case, matter)).rowcount and worked_on:
+            raise Refused("nội dung này đã có ghi chú, câu hỏi hoặc kết luận, nên không gỡ được")
+
+
+def snapshot_of(ledger: Ledger, season: str, what: ToPin) -> str:
+    """Return as JSON what a pin keeps; of an event nothing, since the journal has it. Unknown."""
+    at = (what.position, what.valid_on)
+    if what.kind == "FIGURE":
+        return figure_at(ledger, season, what.subject, *at).model_dump_json()
+    if what.kind == "SIGNAL":
+        signal = signals_at(ledger, season, *at).get(what.subject)
+        if signal is None:
+            raise Unknown("ở mốc đã xem không có dấu hiệu này")
+        return STORED_SIGNAL.dump_json(signal).decode()
+    position = position_written(what.subject)
+    if not position or str(position) != what.subject:
+        raise Unknown("không có sự kiện này")
+    event(ledger, position, as_of=what.position, valid_on=what.valid_on)
+    return "{}"
+
+
+def signals_at(
+    ledger: Ledger, season: str, position: int, valid_on: date | None = None
+) -> dict[str, SignalView]:
+    """Return the signals of a season by their keys."""
+    answer = signals(ledger, season, as_of=position, valid_on=valid_on)
+    return {signal.key: signal for signal in answer.signals}
+
+
+def figure_at(
+    ledger: Ledger, season: str, subject: str, position: int, valid_on: date | None = None
+) -> PinnedFigure:
+    """Return a total or a line in the last step that gave it points. Unknown: it had none."""
+    unit, _, criterion = subject.partition("/")
+    card = explanation(ledger, season, unit, criterion or None, as_of=position, valid_on=valid_on)
+    layers = card.lines[0] if criterion else card.totals
+    reached = [layer for layer, name in LAYER_FIELDS.items() if getattr(layers, name) is not None]
+    if not reached:
+        raise Unknown("ở mốc đã xem chưa có số điểm này")
+    steps = (step for line in card.lines for step in line.steps if not step.voided_by)
+    return PinnedFigure(
+        unit=unit,
+        criterion=criterion or None,
+        name=card.lines[0].name if criterion else "",
+        points=getattr(layers, LAYER_FIELDS[reached[-1]]),
+        layer=reached[-1],
+        own=layers.own,
+        positions=tuple(sorted({step.position for step in steps})),
+    )

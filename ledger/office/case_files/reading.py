@@ -1,0 +1,168 @@
+"""Query: a whole case file, with what has become of each matter since it was pinned."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date, datetime
+from typing import NamedTuple
+
+from ledger.audit.signals.view import SignalView
+from ledger.journal.journal import Cut
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.office.case_files.cases import case_heading, cases_of, inspecting_as
+from ledger.office.case_files.contents import (
+    CaseFile,
+    CaseNote,
+    ConcludedSignal,
+    PinKind,
+    PinnedFigure,
+    PinnedMatter,
+    SignalClosing,
+)
+from ledger.office.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
+from ledger.questions.answer import EventView, cut_view, event_view, voiders
+from ledger.questions.inspecting.inquiries import inquiries
+from ledger.questions.organising.directory import names_now
+
+_INSPECTORS = "select person from desk.case_inspectors where case_id = %s order by at"
+_PINS = """
+    select id, kind, subject, position, valid_on, snapshot::text, person, at from desk.case_pins
+     where case_id = %s order by at
+"""
+_NOTES = "select pin, id, written, person, at from desk.case_notes where case_id = %s order by at"
+_CLOSINGS = """
+    select pin, outcome, written, c.position, positions, c.person, c.at
+      from desk.case_closings c join desk.case_pins p on p.id = pin where case_id = %s order by c.at
+"""
+_QUESTIONS = """
+    select pin, q.position from desk.case_questions q join desk.case_pins p on p.id = pin
+     where case_id = %s order by q.position
+"""
+_LAST_CLOSINGS = """
+    select distinct on (subject) subject, case_id, pin, outcome, positions
+      from desk.case_closings c join desk.case_pins p on p.id = pin
+     where case_id = any(%s) order by subject, c.at desc
+"""
+
+
+class _Pin(NamedTuple):
+    id: str
+    kind: PinKind
+    subject: str
+    position: int
+    valid_on: date | None
+    snapshot: str
+    person: str
+    at: datetime
+
+
+def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
+    """Return a case as one of its inspectors reads it now. Unknown: to everybody else."""
+    heading = case_heading(ledger, case, person)
+    notes: defaultdict[str | None, list[CaseNote]] = defaultdict(list)
+    closings: defaultdict[str, list[SignalClosing]] = defaultdict(list)
+    questions: defaultdict[str, list[int]] = defaultdict(list)
+    with ledger.reading() as connection:
+        inspectors = [one for (one,) in connection.execute(_INSPECTORS, (case,))]
+        pins = [_Pin(*row) for row in connection.execute(_PINS, (case,))]
+        for pin, note, text, by, at in connection.execute(_NOTES, (case,)):
+            notes[pin].append(CaseNote(id=note, text=text, person=by, at=at))
+        for pin, outcome, why, seen, positions, by, at in connection.execute(_CLOSINGS, (case,)):
+            closing = SignalClosing(
+                outcome=outcome,
+                reason=why,
+                position=seen,
+                positions=(*positions,),
+                person=by,
+                at=at,
+            )
+            closings[pin].append(closing)
+        for pin, position in connection.execute(_QUESTIONS, (case,)):
+            questions[pin].append(position)
+
+    _, now = ledger.cut(None)
+    has_signal = any(one.kind == "SIGNAL" for one in pins)
+    present = signals_at(ledger, heading.season, now.position) if has_signal else {}
+    asked = inquiries(ledger, heading.season, as_of=now.position)
+    put = {inquiry.question.position: inquiry for inquiry in asked.inquiries}
+    matters = []
+    for one in pins:
+        if one.kind == "EVENT" and int(one.subject) in put:
+            questions[one.id].insert(0, int(one.subject))
+        matter = replace(
+            _as_pinned(ledger, one),
+            signal_now=present.get(one.subject) if one.kind == "SIGNAL" else None,
+            notes=(*notes[one.id],),
+            closings=(*closings[one.id],),
+            questions=(*questions[one.id],),
+            inquiries=tuple(put[position] for position in questions[one.id] if position in put),
+            volunteered=tuple(v.event for v in asked.volunteered if v.signal == one.subject),
+        )
+        if matter.signal and matter.signal_now:
+            gained = {*matter.signal_now.positions} - {*matter.signal.positions}
+            matter = replace(matter, added=_as_counted(ledger, gained, Cut(now.position, None)))
+        if one.kind == "FIGURE":
+            with suppress(Unknown):  # its self-score was entered in error
+                figure = figure_at(ledger, heading.season, one.subject, now.position)
+                matter = replace(matter, figure_now=figure)
+        matters.append(matter)
+    return CaseFile(
+        **vars(heading),
+        as_of=cut_view(now),
+        inspectors=tuple(one for one in inspectors if inspecting_as(ledger, one)),
+        matters=tuple(matters),
+        notes=(*notes[None],),
+    )
+
+
+def concluded_signals(
+    ledger: Ledger, person: str, season: str, present: Iterable[SignalView]
+) -> dict[str, ConcludedSignal]:
+    """Return by key the signals that were closed in a case of the season which a person sees."""
+    own = [case.id for case in cases_of(ledger, person) if case.season == season]
+    if not own:
+        return {}
+    now = {signal.key: [*signal.positions] for signal in present}
+    with ledger.glancing() as connection:
+        rows = connection.execute(_LAST_CLOSINGS, (own,)).fetchall()
+    return {
+        key: ConcludedSignal(case=case, matter=pin, outcome=outcome if then == now[key] else None)
+        for key, case, pin, outcome, then in rows
+        if key in now
+    }
+
+
+def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventView, ...]:
+    """Return events as they counted at a cut."""
+    if not positions:
+        return ()
+    recorded = ledger.journal.chosen(sorted(positions))
+    void = voiders(ledger.journal.errors(sorted({one.stream for one in recorded}), cut))
+    return tuple(event_view(one, void.get(one.position)) for one in recorded)
+
+
+def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
+    """Return a matter with its snapshot, and its events as they counted then."""
+    signal = STORED_SIGNAL.validate_json(pin.snapshot) if pin.kind == "SIGNAL" else None
+    figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
+    kept = signal or figure
+    positions = kept.positions if kept else [int(pin.subject)]
+    events = _as_counted(ledger, positions, Cut(pin.position, pin.valid_on))
+    if signal:
+        says, units = signal.says, signal.units
+    elif figure:
+        what = f"Tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
+        unit = names_now(ledger).get(figure.unit, figure.unit)
+        says, units = f"{what} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
+    else:
+        recorded = ledger.journal.chosen(positions)
+        kind, *codes = recorded[0].stream.split("/")
+        says = events[0].says
+        units = (codes[1],) if kind == "scorecard" else tuple(recorded[0].facts.concerns())
+    return PinnedMatter(
+        id=pin.id, kind=pin.kind, position=pin.position, valid_on=pin.valid_on, person=pin.person,
+        at=pin.at, says=says, units=units, events=events, signal=signal, figure=figure,
+    )  # fmt: skip

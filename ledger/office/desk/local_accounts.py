@@ -1,0 +1,427 @@
+"""Local accounts (tài khoản tại chỗ): names and passwords that the ledger itself checks.
+
+An account begins with an invitation: an ADMIN links a new account to a person, as the journal
+records, and gives that person a link. Whoever opens it first chooses a name and a password. A lost
+password or telephone is a new invitation, which ends the account before it.
+"""
+
+import secrets
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from hashlib import sha256
+from ipaddress import ip_address
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+from psycopg.errors import UniqueViolation
+
+from ledger.acts.act import ACTIONS, put
+from ledger.journal.accounts import IssuerAccount
+from ledger.journal.statements import Write, columns
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Faults
+from ledger.ledger import Ledger
+from ledger.office.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
+from ledger.questions.organising.accounts import (
+    account_of,
+    accounts_of,
+    ever_linked,
+    linked_accounts,
+)
+
+LOCAL = "urn:thidua:local"
+"""The issuer of local accounts in the table of all accounts."""
+INVITED_DAYS = 7
+NAME_LENGTHS = range(3, 65)
+EMAIL_LONGEST = mail_addresses.LONGEST
+
+_COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
+_INVITE = (
+    "insert into ledger.local_accounts (id, name, invitation, invited_until)"  # noqa: S608 — constants
+    f" values (%s, %s, %s, clock_timestamp() + interval '{INVITED_DAYS} days')"
+    " returning invited_until"
+)
+_LINK_ALL = (
+    "insert into ledger.accounts (issuer, subject, person, salt, email)"
+    " select * from unnest(%s::text[], %s::text[], %s::text[], %s::bytea[], %s::text[])"
+)
+_INVITE_ALL = (
+    "insert into ledger.local_accounts (invited_until, id, invitation)"
+    " select %s, * from unnest(%s::text[], %s::bytea[])"
+)
+_INVITED = (
+    f"select {_COLUMNS} from ledger.local_accounts"  # noqa: S608 — constants
+    " where invitation = %s and invited_until > clock_timestamp()"
+)
+_ACCEPT = (
+    "update ledger.local_accounts set name = %s, password = %s, changed = clock_timestamp(),"
+    " invitation = null, invited_until = null"
+    " where invitation = %s and invited_until > clock_timestamp() returning id"
+)
+_READY = "insert into ledger.local_accounts (id, name, password) values (%s, %s, %s)"
+_EMAIL = "update ledger.accounts set email = %s where issuer = %s and subject = %s"
+_EMAILS = "select subject, email from ledger.accounts where issuer = %s and email is not null"
+_EMAIL_OF = "select email from ledger.accounts where issuer = %s and person = %s"
+_BY_NAME = "select id, password, code_key from ledger.local_accounts where name = %s"
+_IN_USE = "select from ledger.local_accounts where password is not null limit 1"
+_USE_CODE = "update ledger.local_accounts set code_step = %s where id = %s and code_step < %s"
+_SET_PASSWORD = (
+    "update ledger.local_accounts set password = %s, changed = clock_timestamp() where id = %s"  # noqa: S105 — a statement
+)
+_SET_CODES = "update ledger.local_accounts set code_key = %s, code_step = %s where id = %s"
+
+
+class LocalAccount(NamedTuple):
+    """A local account as pages show it: never with what opens it."""
+
+    id: str
+    name: str | None
+    """None until the first invitation was used."""
+    ready: bool
+    """Whether a password was chosen."""
+    changed: datetime
+    invited_until: datetime | None
+    asks_codes: bool
+    """Whether one-time codes are asked for as well."""
+
+
+class SignedIn(NamedTuple):
+    """Who has signed in, and what their browser is to hold until the next time."""
+
+    person: str
+    browser: str
+
+
+class Invitation(NamedTuple):
+    """An invitation, whose secret is stored nowhere but in a letter that waits to be sent."""
+
+    person: str
+    secret: str
+    until: datetime
+
+    @property
+    def path(self) -> str:
+        """Return the path of the page that it opens."""
+        return f"/sign-in/invitations/{self.secret}"
+
+
+def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
+    """Invite a person of the ledger to choose a name and a password.
+
+    The person's local account so far ends, and keeps its name and address for the next. The first
+    account of a ledger also ends every session: until then, anybody may have been anybody.
+    NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
+    """
+    first, earlier, email = not ever_linked(ledger), own(ledger, person), email_of(ledger, person)
+    id = secrets.token_hex(16)  # noqa: A001 — the word that fits
+    # The link comes first, so that the last administrator is never without an account. One that an
+    # interrupted invitation left behind ends with the others.
+    ending = _ids_of(ledger, person)
+    _put(ledger, "account.link", person, by, account=id)
+    for account in ending:
+        _put(ledger, "account.unlink", person, by, account=account)
+    secret = secrets.token_urlsafe(32)
+    with ledger.glancing() as connection:
+        connection.execute(_EMAIL, (email or None, LOCAL, id))
+        row = connection.execute(
+            _INVITE, (id, earlier.name if earlier else None, _hash(secret))
+        ).fetchone()
+    if row is None:
+        raise RuntimeError("an invitation was not stored")
+    if first:
+        sessions.end_all(ledger)
+    return Invitation(person, secret, row[0])
+
+
+def invitations_for(
+    accounts: Sequence[IssuerAccount], addresses: Mapping[str, str]
+) -> tuple[list[Invitation], list[Write]]:
+    """Return invitations to the accounts of new persons, and the rows to write with their links."""
+    until = datetime.now(UTC) + timedelta(days=INVITED_DAYS)
+    made = [Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts]
+    linked = columns((*account, addresses.get(account.person) or None) for account in accounts)
+    ids, hashes = [a.subject for a in accounts], [_hash(one.secret) for one in made]
+    return made, [(_LINK_ALL, linked), (_INVITE_ALL, (until, ids, hashes))]
+
+
+def unreachable(address: str) -> str:
+    """Return a warning if invitations to an address open on the server alone; else nothing.
+
+    >>> bool(unreachable("http://127.0.0.1:8000")), unreachable("https://thidua.example.vn")
+    (True, '')
+    """
+    host = urlsplit(address).hostname or ""
+    is_here = host == "localhost"
+    with suppress(ValueError):
+        is_here = ip_address(host).is_loopback or ip_address(host).is_unspecified
+    if not is_here:
+        return ""
+    return (
+        f"Điện thoại và máy khác chưa mở được lời mời, vì sổ đang ở địa chỉ {host}. Hãy nhờ người "
+        "cài sổ chạy lại sổ với THIDUA_PUBLIC_URL là địa chỉ mọi người dùng để vào sổ (không qua "
+        "máy chủ trung gian thì thêm HOST=0.0.0.0), rồi mới mời."
+    )
+
+
+def invited_person(ledger: Ledger, account: LocalAccount) -> str:
+    """Return whom an invitation is for; nobody if its account has ended."""
+    linked = account_of(ledger, LOCAL, account.id)
+    return linked.person if linked else ""
+
+
+def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
+    """Return the account of an invitation; None if it was used, has ended, or never existed."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_INVITED, (_hash(secret),)).fetchone()
+    return LocalAccount(*row) if row and account_of(ledger, LOCAL, row[0]) else None
+
+
+def accept(
+    ledger: Ledger, secret: str, *, name: str, password: str, again: str, email: str = ""
+) -> str | None:
+    """Use an invitation and return its person; None if it was used meanwhile.
+
+    Refused: with everything that is wrong with the name, the password or the address.
+    """
+    faults, chosen, email = Faults(), known_as(name), email.strip()
+    _check_chosen(faults, chosen, password, again, email)
+    faults.refuse()
+    stored = passwords.hashed(password)
+    with ledger.glancing() as connection:
+        try:
+            row = connection.execute(_ACCEPT, (chosen, stored, _hash(secret))).fetchone()
+        except UniqueViolation:
+            faults.check(sound=False, says="đã có người dùng tên này", field="name")
+            faults.refuse()
+        if row is None:
+            return None
+        connection.execute(_EMAIL, (email or None, LOCAL, row[0]))
+    account = account_of(ledger, LOCAL, row[0])
+    return account.person if account else None
+
+
+def with_password(
+    faults: Faults, person: str, *, name: str, password: str, again: str, email: str
+) -> tuple[str, list[Write]]:
+    """Return a ready account: the mark for the event that links it, and the rows written with it.
+
+    Refused: with the faults given, and all that is wrong with the name, password or address.
+    """
+    chosen, email = known_as(name), email.strip()
+    _check_chosen(faults, chosen, password, again, email)
+    faults.refuse()
+    account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
+    return account.mark, [
+        (_LINK_ALL, columns([(*account, email or None)])),
+        (_READY, (account.subject, chosen, passwords.hashed(password))),
+    ]
+
+
+def _check_chosen(faults: Faults, name: str, password: str, again: str, email: str) -> None:
+    faults.check(
+        len(name) in NAME_LENGTHS and name.isprintable(),
+        f"cần từ {NAME_LENGTHS[0]} đến {NAME_LENGTHS[-1]} ký tự",
+        field="name",
+    )
+    _check_email(faults, email)
+    passwords.check_new(faults, password, again, name)
+
+
+def signed_in(
+    ledger: Ledger,
+    name: str,
+    password: str,
+    code: str = "",
+    *,
+    browser: str = "",
+    clock: Callable[[], float] = time.time,
+) -> SignedIn | None:
+    """Return who signs in; None if name, password or code is wrong, never which.
+
+    `browser` is what a browser holds of its last sign-in. TooSoon: too many were tried.
+    """
+    known = known_as(name)
+    counted = guesses.counted_as(ledger, known, browser)
+    guesses.count(ledger, counted)
+    with ledger.glancing() as connection:
+        row = connection.execute(_BY_NAME, (known,)).fetchone()
+    id, stored, key = row or ("", None, None)  # noqa: A001 — the word that fits
+    right = passwords.matches(stored, password)
+    step = one_time_codes.step_of(key, code, clock()) if key else 0
+    if not right or step is None or (key and not _first_use(ledger, id, step)):
+        return None
+    account = account_of(ledger, LOCAL, id)
+    if account is None:
+        return None
+    guesses.forget(ledger, counted)
+    return SignedIn(account.person, guesses.know(ledger, id, browser))
+
+
+def in_use(ledger: Ledger) -> bool:
+    """Return whether anybody can sign in with a password."""
+    with ledger.glancing() as connection:
+        return connection.execute(_IN_USE).rowcount > 0
+
+
+def own(ledger: Ledger, person: str) -> LocalAccount | None:
+    """Return a person's local account."""
+    found = _accounts(ledger, _ids_of(ledger, person))
+    return found[0] if found else None
+
+
+def _ids_of(ledger: Ledger, person: str) -> list[str]:
+    return [account.subject for account in accounts_of(ledger, person) if account.issuer == LOCAL]
+
+
+def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:
+    """Return every local account by its person."""
+    persons = {a.subject: a.person for a in linked_accounts(ledger) if a.issuer == LOCAL}
+    return {persons[account.id]: account for account in _accounts(ledger, [*persons])}
+
+
+def change_password(ledger: Ledger, person: str, *, now: str, password: str, again: str) -> None:
+    """Change a person's password, and end all their sessions.
+
+    Refused: with everything that is wrong. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    passwords.check_new(faults, password, again, account.name or "")
+    faults.refuse()
+    _execute(ledger, _SET_PASSWORD, (passwords.hashed(password), account.id))
+    sessions.end_all(ledger, person)
+
+
+def ask_codes(
+    ledger: Ledger,
+    person: str,
+    *,
+    now: str,
+    key: bytes,
+    code: str,
+    clock: Callable[[], float] = time.time,
+) -> None:
+    """Ask this person for one-time codes from now on, made with a key that their app has.
+
+    All their sessions end.
+
+    Refused: the password is wrong, or the app makes other codes. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    step = one_time_codes.step_of(key, code, clock())
+    faults.check(
+        step is not None,
+        "không đúng: hãy xem lại khóa trong ứng dụng, và đồng hồ của điện thoại",
+        field="code",
+    )
+    faults.refuse()
+    _execute(ledger, _SET_CODES, (key, step, account.id))
+    sessions.end_all(ledger, person)
+
+
+def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
+    """Ask this person for no more codes, and end all their sessions.
+
+    Refused: the password is wrong. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    faults.refuse()
+    _execute(ledger, _SET_CODES, (None, 0, account.id))
+    sessions.end_all(ledger, person)
+
+
+def email_of(ledger: Ledger, person: str) -> str:
+    """Return the address for letters to a person with a local account; empty if there is none."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_EMAIL_OF, (LOCAL, person)).fetchone()
+    return row[0] or "" if row else ""
+
+
+def emails(ledger: Ledger) -> dict[str, str]:
+    """Return the address for letters of each person who gave one."""
+    with ledger.glancing() as connection:
+        found = dict(connection.execute(_EMAILS, (LOCAL,)).fetchall())
+    linked = linked_accounts(ledger) if found else []
+    return {a.person: found[a.subject] for a in linked if a.issuer == LOCAL and a.subject in found}
+
+
+def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
+    """Change the address for letters, or remove it.
+
+    Refused: with everything that is wrong. TooSoon: too many passwords were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    _check_email(faults, email.strip())
+    faults.refuse()
+    _execute(ledger, _EMAIL, (email.strip() or None, LOCAL, account.id))
+
+
+def known_as(name: str) -> str:
+    """Return a name as it is stored, however it was typed.
+
+    >>> known_as("  Nguyen.Van.An ")
+    'nguyen.van.an'
+    """
+    return " ".join(passwords.plain(name).casefold().split())
+
+
+def is_email(text: str) -> bool:
+    """Tell whether a text is an address that letters from another machine can reach."""
+    return mail_addresses.is_mail_address(text) and "." in text.partition("@")[2]
+
+
+def _check_email(faults: Faults, email: str) -> None:
+    faults.check(
+        not email or is_email(email),
+        "cần một địa chỉ thư như nguyen.van.an@don-vi.vn: chữ không dấu, không có dấu cách, "
+        "không có dấu chấm ở cuối",
+        field="email",
+    )
+
+
+def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
+    """Return a person's account, and a fault if this is not its password."""
+    account, faults = own(ledger, person), Faults()
+    faults.check(account and account.ready, "anh/chị không có mật khẩu ở sổ cái này", field="now")
+    faults.refuse()
+    if account is None or account.name is None:
+        raise AssertionError("an account without a name has no password")
+    counted = f"{account.name}\n"  # apart from those who are not signed in
+    guesses.count(ledger, counted)
+    with ledger.glancing() as connection:
+        row = connection.execute(_BY_NAME, (account.name,)).fetchone()
+    right = passwords.matches(row[1] if row else None, password)
+    if right:
+        guesses.forget(ledger, counted)
+    faults.check(right, "không đúng", field="now")
+    return account, faults
+
+
+def _put(ledger: Ledger, act: str, person: str, by: Actor, **fields: str) -> None:
+    body = ACTIONS[act].body(identity_issuer=LOCAL, **fields)
+    put(ledger, act, {"person": person}, body, by=by)
+
+
+def _accounts(ledger: Ledger, ids: list[str]) -> list[LocalAccount]:
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)",  # noqa: S608 — constants
+            (ids,),
+        ).fetchall()
+    return [LocalAccount(*row) for row in rows]
+
+
+def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits
+    """Return whether a code, of which each is good once, was not used before; it is from now on."""
+    with ledger.glancing() as connection:
+        return connection.execute(_USE_CODE, (step, id, step)).rowcount == 1
+
+
+def _execute(ledger: Ledger, statement: str, values: tuple[Any, ...]) -> None:
+    with ledger.glancing() as connection:
+        connection.execute(statement, values)
+
+
+def _hash(secret: str) -> bytes:
+    return sha256(secret.encode()).digest()

@@ -1,0 +1,28 @@
+"""Meetings (cuộc họp) that a form offers: those that the act can name."""
+
+from ledger.acts.offering import offer_of
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.kernel.actors import Role
+
+
+def offered(act: str, meeting: Meeting) -> bool:
+    """Tell whether a meeting can be named in the form of an act.
+
+    >>> signing = Meeting(stream="meeting/2024/HOP-01", kind=MeetingKind.SIGNING)
+    >>> offered("meeting.hold", signing), offered("award.nominate", signing)
+    (True, False)
+    """
+    offer = offer_of(act)
+    if offer.before_meeting:
+        return meeting.held_on is None
+    return not offer.meetings or (meeting.held_on is not None and meeting.kind in offer.meetings)
+
+
+def kinds_for(role: Role) -> frozenset[MeetingKind]:
+    """Return the kinds of meetings that a role reports and records.
+
+    >>> [kind.value for kind in kinds_for(Role.STANDING_BODY)]
+    ['COUNCIL']
+    """
+    of_council = frozenset({MeetingKind.COUNCIL})
+    return of_council if role is Role.STANDING_BODY else frozenset(MeetingKind) - of_council

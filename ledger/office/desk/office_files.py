@@ -1,0 +1,100 @@
+"""Spreadsheets that offices send (tệp của cơ quan), kept while a form is filled in from them.
+
+What somebody says about a file, such as the mark before decimals, counts for this file only. What
+a column means is remembered for the next file of the same office.
+"""
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import new_id
+
+KEPT_DAYS = 7
+"""So long after it was sent a file is removed."""
+
+_COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
+_CLEAR = (
+    f"delete from desk.office_files where sent < clock_timestamp() - interval '{KEPT_DAYS} days'"  # noqa: S608 — constants
+)
+_KEEP = (
+    "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings)"
+    " values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb)"
+)
+_FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
+_EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
+_KNOWN = "select heading, means from desk.column_meanings where body = %s and act = %s"
+_REMEMBER = (
+    "insert into desk.column_meanings (body, act, heading, means, person)"
+    " values (%s, %s, %s, %s, %s) on conflict (body, act, heading)"
+    " do update set means = excluded.means, person = excluded.person, at = clock_timestamp()"
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class OfficeFile:
+    """A file with what its author said about it; `place` is what the act concerns."""
+
+    id: str
+    by: Actor
+    act: str
+    place: Mapping[str, str]
+    name: str
+    content: bytes
+    answers: Mapping[str, str]
+    meanings: Mapping[str, str]
+    """Columns by the plain words of their headings."""
+    sent: datetime
+
+
+def keep_file(
+    ledger: Ledger, *, by: Actor, act: str, place: Mapping[str, str], name: str, content: bytes
+) -> str:
+    """Store a file, with what its office said about such columns before; return its id."""
+    id_ = new_id()
+    with ledger.glancing() as connection:
+        connection.execute(_CLEAR)
+        known = dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
+        given = (act, json.dumps(dict(place)), name, content, json.dumps(known))
+        connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))
+    return id_
+
+
+def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noqa: A002
+    """Return a file that somebody sent in a role; None: there is none, or its days are over."""
+    with ledger.glancing() as connection:
+        connection.execute(_CLEAR)
+        row = connection.execute(_FOUND, (id, by.person)).fetchone()
+    if row is None:
+        return None
+    id_, person, body, role, act, place, name, content, answers, meanings, sent = row
+    sender = Actor(person=person, body=body, role=Role(role))
+    if sender != by:
+        return None
+    return OfficeFile(
+        id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
+        answers=answers, meanings=meanings, sent=sent,
+    )  # fmt: skip
+
+
+def explain(
+    ledger: Ledger, file: OfficeFile, answers: Mapping[str, str], meanings: Mapping[str, str]
+) -> None:
+    """Store what its author said about a file, and remember the columns for the next one."""
+    new = {
+        heading: means for heading, means in meanings.items() if file.meanings.get(heading) != means
+    }
+    with ledger.glancing() as connection:
+        given = (json.dumps(dict(answers)), json.dumps(dict(meanings)), file.id)
+        connection.execute(_EXPLAINED, given)
+        for heading, means in new.items():
+            connection.execute(_REMEMBER, (file.by.body, file.act, heading, means, file.by.person))
+
+
+def remove_file(ledger: Ledger, file: OfficeFile) -> None:
+    """Remove a file that is not wanted any more."""
+    with ledger.glancing() as connection:
+        connection.execute("delete from desk.office_files where id = %s", (file.id,))

@@ -1,0 +1,104 @@
+"""Matters (việc) on which an act is still possible: which ones lists offer, and which drafts wait.
+
+The decisions themselves refuse the rest. This only spares people a form that cannot be recorded.
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.award import Award
+from ledger.aggregates.complaint import Complaint
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard.stages import LOCKED, TAKES
+from ledger.kernel.events import State
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Form
+from ledger.office.desk.meetings import offered
+from ledger.questions.scoring.awaited_scores import cards_in
+
+
+class _Kind(NamedTuple):
+    """A kind of matter, as an act's path names it."""
+
+    state: type[State]
+    is_ended: Callable[[Any], object]
+    among: str = ""
+    """Where the state has it by code, if one stream holds several."""
+
+
+_KINDS: Mapping[str, _Kind] = {
+    "dispute": _Kind(Dispute, lambda d: d.is_closed),
+    "complaint": _Kind(Complaint, lambda c: not c.is_undecided),
+    "meeting": _Kind(Meeting, lambda m: m.held_on),
+    "inspection": _Kind(Conduct, lambda i: i.status != "OPEN", "inspections"),
+    "discipline": _Kind(Conduct, lambda d: d.withdrawn, "disciplines"),
+    "prosecution": _Kind(Conduct, lambda p: p.ended, "prosecutions"),
+    "shortcoming": _Kind(Conduct, lambda s: s.withdrawn, "shortcomings"),
+    "replacement": _Kind(Conduct, lambda r: r.withdrawn, "replacements"),
+    "matter": _Kind(Matters, lambda m: m.violation is not None, "matters"),
+}
+_STAGES = list(CardStage)
+
+
+def takes(ledger: Ledger, act: str, place: Mapping[str, str]) -> bool:
+    """Tell whether the stage of the matter at a place allows an act; True if it names none."""
+    return _standing(ledger, act, place)[0]
+
+
+def is_overtaken(ledger: Ledger, form: Form) -> bool:
+    """Tell whether what a draft is about has been decided, so that it can no longer be recorded."""
+    place, action = form.place, ACTIONS.get(form.act)
+    if action is None or not all(place.get(name) for name in action.parameters):
+        return False
+    if action.offer.levels is Award.is_open:
+        award = ledger.state(Award, place["season"], place["unit"])
+        return award.granted(dict(form.typed).get("level", ""))
+    if action.offer.until_agreed:
+        return is_agreed(ledger, place["season"], place["cluster"])
+    if action.stages and "unit" in place:
+        card = ledger.state(Scorecard, place["season"], place["unit"])
+        return not {*action.stages} & {*_STAGES[_STAGES.index(card.stage) :]}
+    possible, ended = _standing(ledger, form.act, place)
+    return ended and not possible
+
+
+def is_agreed(ledger: Ledger, season: str, cluster: str) -> bool:
+    """Tell whether a cluster has agreed its scores, and no card is left for its head to change."""
+    stages = {card.stage for card in cards_in(ledger, season, cluster)}
+    return bool(stages & LOCKED) and not stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES}
+
+
+def open_within(ledger: Ledger, act: str, season: str) -> frozenset[str] | None:
+    """Return the units that have a matter on which an act is possible; None if it names none."""
+    name = (ACTIONS[act].parameters or ("",))[-1]
+    if name not in _KINDS or not (kind := _KINDS[name]).among:
+        return None
+    possible = ACTIONS[act].offer.when or (lambda matter: not kind.is_ended(matter))
+    return frozenset(
+        unit
+        for unit, state in ledger.states(kind.state, season).items()
+        if any(map(possible, getattr(state, kind.among).values()))
+    )
+
+
+def _standing(ledger: Ledger, act: str, place: Mapping[str, str]) -> tuple[bool, bool]:
+    """Return whether an act is possible on the matter at a place, and whether that has ended."""
+    parameters = ACTIONS[act].parameters
+    name = parameters[-1] if parameters else ""
+    if name not in _KINDS or not {*parameters} <= place.keys():
+        return True, False
+    kind = _KINDS[name]
+    matter: Any = ledger.state(kind.state, *(place[part] for part in kind.state.stream_key))
+    if kind.among:
+        matter = getattr(matter, kind.among).get(place[name])
+    if matter is None:
+        return True, False
+    ended = bool(kind.is_ended(matter))
+    if when := ACTIONS[act].offer.when:
+        return bool(when(matter)), ended
+    return offered(act, matter) if name == "meeting" else not ended, ended

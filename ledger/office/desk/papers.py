@@ -1,0 +1,307 @@
+"""Issued papers (văn bản đã lập để ký): kept as they were, with what they were made with."""
+
+from collections.abc import Collection, Sequence
+from datetime import date
+from typing import Any
+
+from psycopg.errors import UniqueViolation
+from pydantic import AwareDatetime, BaseModel
+
+from ledger.acts.kept_files import files_named
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
+from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.printing import PDF, printed
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Faults, LedgerError, Refused, Unknown
+from ledger.kernel.values import Code, DocumentRef, Position, Value, viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import new_id
+from ledger.office.desk.letterheads import expect_own, letterhead
+from ledger.questions.answer import Moment
+
+_COLUMNS = (
+    "id, season, kind, about, office, version, typed::text, position, valid_on, document::text,"
+    " sha256, signed, at"
+)
+_LISTED = (
+    f"select {_COLUMNS} from desk.papers where season = %s and (%s::text is null or kind = %s)"  # noqa: S608 — constants
+    " and (%s::text is null or about = %s) order by at desc, id"
+)
+_OF_OFFICES = (
+    f"select {_COLUMNS} from desk.papers"  # noqa: S608 — constants
+    " where signed is not null and office = any(%s) order by at desc, id"
+)
+_SIGNED_IN = f"select {_COLUMNS} from desk.papers where signed = any(%s) order by at, id"  # noqa: S608 — constants
+_ONE = f"select {_COLUMNS} from desk.papers where id = %s"  # noqa: S608 — constants
+_NUMBERED = (
+    "select from desk.papers where office = %s and document ->> 'symbol' = %s"
+    " and document ->> 'number' = %s and left(document ->> 'date', 4) = %s"
+)
+_SAVE = (
+    "insert into desk.papers (id, season, kind, about, office, version, typed, position, valid_on,"
+    " document, sha256, person) values (%s, %s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb, %s,"
+    " %s)"
+)
+_SIGNED = (
+    "update desk.papers set signed = %s,"
+    " document = document || jsonb_build_object('file', %s::text) where id = %s"
+)
+
+
+class IssuedPaper(Value):
+    """A paper that was made to be signed.
+
+    `office` issued it, with this `version` of its letterhead. `position` is the last event that it
+    counts, `document` is how acts name it. `sha256` is the file as it was issued, `signed` the
+    signed one.
+    """
+
+    id: str
+    season: Code
+    kind: PaperKind
+    about: Code
+    office: Code
+    version: int | None = None
+    typed: Particulars
+    position: Position
+    valid_on: date | None = None
+    document: DocumentRef
+    sha256: str
+    signed: str | None = None
+    at: AwareDatetime
+
+    @property
+    def wanted(self) -> WantedPaper:
+        """Return which paper it is."""
+        return WantedPaper(self.kind, self.about)
+
+    @classmethod
+    def of(cls, row: Sequence[Any]) -> "IssuedPaper":
+        """Return the paper in a row."""
+        given = dict(zip(cls.model_fields, row, strict=True))
+        given["typed"] = Particulars.model_validate_json(given["typed"])
+        given["document"] = DocumentRef.model_validate_json(given["document"])
+        given["kind"] = PaperKind(given["kind"])
+        return cls(**given)
+
+
+def drawing(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> Drawing:
+    """Return what draws the papers of a season, with the present letterheads."""
+
+    def settings(office: str) -> OfficeSettings:
+        return letterhead(ledger, office).settings
+
+    return Drawing(ledger, season, settings, as_of=as_of, valid_on=valid_on)
+
+
+def issue(
+    ledger: Ledger,
+    season: str,
+    wanted: WantedPaper,
+    typed: Particulars,
+    *,
+    by: Actor,
+    id: str | None = None,  # noqa: A002 — the word that fits
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> IssuedPaper:
+    """Make a paper with its number and day, and keep it as it is.
+
+    The same id again gets the same paper. NotAllowed: another office issues it. Refused: the number
+    or the day is missing, or the number is taken.
+    """
+    if known := _issued_before(ledger, id, season, wanted, typed):
+        ledger.journal.wait_replicated()
+        return known
+    drawn = drawing(ledger, season, as_of=as_of, valid_on=valid_on)
+    office = drawn.office(wanted)
+    expect_own(ledger, office, by)
+    own = letterhead(ledger, office)
+    drawn = Drawing(ledger, season, lambda _: own.settings, as_of=drawn.position, valid_on=valid_on)
+    paper, letter = drawn.paper(wanted, typed), drawn.letter(wanted, typed)
+    document = _named(paper, letter)
+    _check(ledger, office, document, letter)
+    id_ = id or new_id()
+    kept = ledger.keep_file(printed(paper, drawn.at), PDF, by=by, command=f"paper-{id_}")
+    document = document.model_copy(update={"sha256": kept.sha256})
+    values = (
+        id_, season, wanted.kind.value, wanted.about, office, own.version, typed.model_dump_json(),
+        drawn.position, valid_on, document.model_dump_json(exclude_none=True), kept.sha256,
+        by.person,
+    )  # fmt: skip
+    try:
+        with ledger.glancing() as connection:
+            connection.execute(_SAVE, values)
+    except UniqueViolation:
+        raise _taken(document) from None
+    return issued_paper(ledger, id_)
+
+
+def _issued_before(
+    ledger: Ledger,
+    id: str | None,  # noqa: A002 — the word that fits
+    season: str,
+    wanted: WantedPaper,
+    typed: Particulars,
+) -> IssuedPaper | None:
+    """Return the paper that has an id already. Refused: it is another one."""
+    if id is None:
+        return None
+    try:
+        known = issued_paper(ledger, id)
+    except Unknown:
+        return None
+    if (known.season, known.wanted, known.typed) != (season, wanted, typed):
+        raise Refused("khóa này đã dùng cho một văn bản khác")
+    return known
+
+
+def issued_papers(
+    ledger: Ledger, season: str, wanted: WantedPaper | None = None
+) -> tuple[IssuedPaper, ...]:
+    """Return the issued papers of a season, or those of one kind on one thing, the last first."""
+    kind, about = (wanted.kind.value, wanted.about) if wanted else (None, None)
+    with ledger.glancing() as connection:
+        rows = connection.execute(_LISTED, (season, kind, kind, about, about)).fetchall()
+    return tuple(IssuedPaper.of(row) for row in rows)
+
+
+def signed_papers(ledger: Ledger, offices: Sequence[str]) -> tuple[IssuedPaper, ...]:
+    """Return the signed papers of some offices, the last first."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(_OF_OFFICES, ([*offices],)).fetchall()
+    return tuple(IssuedPaper.of(row) for row in rows)
+
+
+def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the word that fits
+    """Return an issued paper. Unknown: there is none of this id."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_ONE, (id,)).fetchone()
+    if row is None:
+        raise Unknown("không có văn bản này: có thể đã được bỏ trước khi ký")
+    return IssuedPaper.of(row)
+
+
+def keep_signed(ledger: Ledger, paper: IssuedPaper, file: str, by: Actor) -> IssuedPaper:
+    """Remember the signed file of a paper, which must be kept already.
+
+    NotAllowed: another office issued the paper. Refused: there is no such file, it is not signed,
+    or it belongs to another paper.
+    """
+    expect_own(ledger, paper.office, by)
+    if file == paper.sha256:
+        raise Refused("đây là bản chưa ký; hãy gửi tệp đã ký số hoặc bản quét", field="file")
+    if any(other.signed == file for other in signed_papers(ledger, [paper.office])):
+        raise Refused("tệp này đã gửi cho một văn bản khác", field="file")
+    if ledger.unkept([file]):
+        raise Refused("tệp đã ký phải được gửi vào sổ trước", field="file")
+    with ledger.glancing() as connection:
+        connection.execute(_SIGNED, (file, file, paper.id))
+    return issued_paper(ledger, paper.id)
+
+
+def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
+    """Forget a paper that was not signed, so that its number can be used again.
+
+    NotAllowed: another office issued the paper. Refused: it was signed.
+    """
+    expect_own(ledger, paper.office, by)
+    if paper.signed:
+        raise Refused("văn bản đã ký thì không bỏ được")
+    with ledger.glancing() as connection:
+        connection.execute("delete from desk.papers where id = %s and signed is null", (paper.id,))
+
+
+def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
+    """Return the receipt of an act, with a notice for each signed paper that it rested on too late.
+
+    Such a paper already said something else than the ledger before the act was recorded.
+    """
+    files = files_named(body)
+    before = receipt.events[0].position - 1 if receipt.events else None
+    found = outdated_among(ledger, files, as_of=before) if files else []
+    notices = (
+        f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi" for paper in found
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def outdated_among(ledger: Ledger, files: Collection[str], *, as_of: Moment = None) -> list[str]:
+    """Return the names of the papers signed in some files that would say something else by then."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(_SIGNED_IN, ([*files],)).fetchall()
+    papers = [IssuedPaper.of(row) for row in rows]
+    return [paper.document.printed for paper in papers if is_outdated(ledger, paper, as_of=as_of)]
+
+
+def made_again(ledger: Ledger, paper: IssuedPaper) -> bytes:
+    """Return an issued paper, made again for its point in time with the settings it had."""
+    drawn = _as_issued(ledger, paper, paper.position)
+    return printed(drawn.paper(paper.wanted, paper.typed), drawn.at)
+
+
+def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
+    """Tell whether the paper would say something else, or nothing, if it were made later.
+
+    `as_of` is the later point in time, by default now.
+    """
+    then = _as_issued(ledger, paper, paper.position).paper(paper.wanted, paper.typed)
+    try:
+        later = _as_issued(ledger, paper, as_of).paper(paper.wanted, paper.typed)
+    except LedgerError:  # there is nothing left that it could say
+        return True
+    return then.parts != later.parts
+
+
+def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
+    settings = (
+        letterhead(ledger, paper.office, paper.version).settings
+        if paper.version
+        else OfficeSettings()
+    )
+    return Drawing(ledger, paper.season, lambda _: settings, as_of=as_of, valid_on=paper.valid_on)
+
+
+def _named(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
+    """Return how acts name a paper; number and day are missing while they are not typed."""
+    typed = letter.typed
+    number = f" số {letter.number}" if letter.kind else ""
+    day = f" ngày {viet_day(typed.date)}" if typed.date else ""
+    return DocumentRef(
+        printed=f"{paper.title}{number}{day}",
+        number=typed.number if letter.kind else None,
+        symbol=letter.symbol if letter.kind else None,
+        issuer=letter.issuer,
+        date=typed.date,
+        subject=paper.about or None,
+    )
+
+
+def _check(ledger: Ledger, office: str, document: DocumentRef, letter: Letterhead) -> None:
+    """Refuse to issue a paper without what it must have, all at once."""
+    faults = Faults()
+    faults.check(document.date, "phải ghi ngày ban hành", field="date")
+    if letter.kind:
+        faults.check(document.number, "phải ghi số do văn thư cấp", field="number")
+        bare = "/" not in (document.number or "")
+        faults.check(bare, "chỉ ghi số, không ghi ký hiệu sau dấu /", field="number")
+        faults.check(letter.office.symbol, "thể thức văn bản của cơ quan còn thiếu chữ viết tắt")
+    faults.refuse()
+    if document.number and document.date:
+        key = (office, document.symbol, document.number, str(document.date.year))
+        with ledger.glancing() as connection:
+            if connection.execute(_NUMBERED, key).rowcount:
+                raise _taken(document)
+
+
+def _taken(document: DocumentRef) -> Refused:
+    year = document.date.year if document.date else ""
+    return Refused(
+        f"số {document.number}/{document.symbol} năm {year} đã dùng cho văn bản khác",
+        field="number",
+    )

@@ -1,0 +1,70 @@
+"""Passwords (mật khẩu): which ones are accepted, after NIST SP 800-63B, and how they are stored.
+
+Length counts, and that nobody guesses it first; no kind of letter or sign is asked for.
+"""
+
+import unicodedata
+from functools import cache
+
+from argon2 import PasswordHasher
+from argon2.exceptions import VerificationError
+from zxcvbn import zxcvbn  # type: ignore[import-untyped]
+
+from ledger.kernel.refusals import Faults
+
+SHORTEST, LONGEST = 15, 200
+"""NIST SP 800-63B-4, 3.1.1.2, asks for 15 where the password alone lets somebody in."""
+_HARD_TO_GUESS = 4
+"""The library's best mark: more than ten thousand million guesses."""
+_JUDGED_LENGTH = 72
+"""What comes after is not judged: the time that takes grows faster than the length."""
+_NEAR = ("matkhau", "thidua", "khenthuong", "thiduakhenthuong", "socai", "anhyeuem", "emyeuanh")
+"""Words that are guessed first here, besides those that the library knows."""
+
+_HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
+"""As OWASP recommends: 19 MiB and two passes, so that many can sign in at once."""
+
+
+def plain(password: str) -> str:
+    """Return a password in one spelling: keyboards write «ế» as one letter, or as up to three."""
+    return unicodedata.normalize("NFKC", password)
+
+
+def check_new(faults: Faults, password: str, again: str, *about: str) -> None:
+    """Add what is wrong with a new password; `about` are words that are guessed for this person."""
+    given = plain(password)
+    if not given:
+        faults.check(sound=False, says="chưa có; hãy đặt một mật khẩu", field="password")
+    elif len(given) < SHORTEST:
+        says = (
+            f"cần ít nhất {SHORTEST} ký tự, ở đây mới có {len(given)}; một câu ngắn dễ nhớ, có dấu "
+            "cách, là đủ"
+        )
+        faults.check(sound=False, says=says, field="password")
+    elif len(given) > LONGEST:
+        faults.check(sound=False, says=f"dài quá {LONGEST} ký tự", field="password")
+    else:
+        words = [word for name in about for word in (name, *name.split()) if word]
+        found = zxcvbn(given[:_JUDGED_LENGTH], user_inputs=[*_NEAR, *words])
+        says = "quá dễ đoán: hãy chọn một câu mà chỉ mình anh/chị nghĩ ra"
+        faults.check(found["score"] >= _HARD_TO_GUESS, says, field="password")
+    faults.check(plain(again) == given, "không giống mật khẩu ở ô trên", field="again")
+
+
+def hashed(password: str) -> str:
+    """Return what is stored of a password."""
+    return _HASHER.hash(plain(password))
+
+
+def matches(stored: str | None, password: str) -> bool:
+    """Return whether a password is the stored one; None takes as long, and is never matched."""
+    try:
+        _HASHER.verify(stored or _nobodys(), plain(password))
+    except VerificationError:
+        return False
+    return stored is not None
+
+
+@cache
+def _nobodys() -> str:
+    return _HASHER.hash("")

@@ -1,0 +1,25 @@
+"""Choosing a person without credentials: it ends for good once people come in another way.
+
+Else a setting that was lost, or an account that was removed, would let anybody be anybody again.
+"""
+
+from ledger.ledger import Ledger
+from ledger.questions.organising.accounts import ever_linked
+
+_END = "insert into desk.choice_ended default values on conflict do nothing"
+_ENDED = "select from desk.choice_ended"
+
+
+def end(ledger: Ledger) -> None:
+    """Let nobody be chosen in this ledger any more."""
+    if not has_ended(ledger):
+        with ledger.glancing() as connection:
+            connection.execute(_END)
+
+
+def has_ended(ledger: Ledger) -> bool:
+    """Return whether an account was ever linked, or the choice was ended otherwise."""
+    if ever_linked(ledger):
+        return True
+    with ledger.glancing() as connection:
+        return connection.execute(_ENDED).rowcount > 0

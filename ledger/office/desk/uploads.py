@@ -1,0 +1,61 @@
+"""Uploads (tệp gửi kèm): files that stay with a form until it is recorded or they are removed."""
+
+from hashlib import sha256
+from typing import NamedTuple
+
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Form
+
+_CHANGED = (
+    "update desk.forms set version = version + 1 where id = %s and recorded is null returning id"
+)
+"""A form with another file is another form to confirm."""
+_KEEP = (
+    f"with changed as ({_CHANGED})"  # noqa: S608 — constants
+    " insert into desk.uploads (form, field, name, media_type, sha256, body)"
+    " select id, %s, %s, %s, %s, %s from changed on conflict (form, field) do update set"
+    " name = excluded.name, media_type = excluded.media_type, sha256 = excluded.sha256,"
+    " body = excluded.body"
+)
+_REMOVE = (
+    f"with changed as ({_CHANGED})"  # noqa: S608 — constants
+    " delete from desk.uploads where form = %s and field = %s"
+)
+_LISTED = (
+    "select field, name, media_type, sha256, octet_length(body) from desk.uploads"
+    " where form = %s order by field"
+)
+
+
+class Upload(NamedTuple):
+    """A file in a field of a form; `field` ends with `.upload`."""
+
+    field: str
+    name: str
+    media_type: str
+    sha256: str
+    bytes: int
+
+
+def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, body: bytes) -> bool:
+    """Store a file with a form, in the place of an earlier one in the same field.
+
+    False: the form was recorded meanwhile, and takes no more files.
+    """
+    with ledger.glancing() as connection:
+        stored = connection.execute(
+            _KEEP, (form.id, field, name, media_type, sha256(body).hexdigest(), body)
+        )
+        return stored.rowcount == 1
+
+
+def listed(ledger: Ledger, form: Form) -> list[Upload]:
+    """Return the files of a form, without their content."""
+    with ledger.glancing() as connection:
+        return [Upload(*row) for row in connection.execute(_LISTED, (form.id,))]
+
+
+def remove(ledger: Ledger, form: Form, field: str) -> None:
+    """Take a file away from a form."""
+    with ledger.glancing() as connection:
+        connection.execute(_REMOVE, (form.id, form.id, field))

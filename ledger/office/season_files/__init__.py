@@ -1,0 +1,10 @@
+"""Read, check and record a season from an office's own files (tệp của cơ quan).
+
+files -> cells and tables -> all errors at once -> a plan of decisions -> one transaction
+"""
+
+from ledger.office.season_files.founding import init
+from ledger.office.season_files.recording import Loaded, season_load
+from ledger.tables.faults import FaultyFiles, FileFault
+
+__all__ = ["FaultyFiles", "FileFault", "Loaded", "init", "season_load"]

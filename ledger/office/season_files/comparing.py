@@ -1,0 +1,182 @@
+"""Compare a cluster's summary (bảng tổng hợp) with the ledger; nothing is recorded."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.kernel.refusals import Invalid, Unknown
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.questions.organising.season_names import season_names, season_years
+from ledger.questions.scoring.scorecard import LineView, ScorecardView, scorecard
+from ledger.questions.scoring.standings import Standing, standings
+from ledger.tables.cells import words
+from ledger.tables.faults import shown
+from ledger.tables.headings import plain
+from ledger.tables.meant_rows import other_year, years_in
+from ledger.tables.names import suggestion, unit_named
+from ledger.tables.opening import open_sheets
+from ledger.tables.printed_sums import LOOK_AGAIN, on_line
+from ledger.tables.questions import NOTHING_ANSWERED, Answers
+from ledger.tables.sheets import Sheets
+from ledger.tables.summaries import LAYERS, SummaryFigure, SummaryRank, cluster_summary
+
+_RANK = "thứ hạng"
+
+
+class FigureDifference(NamedTuple):
+    """A figure that differs: its place in the file, what it is, and both figures."""
+
+    place: str
+    what: str
+    file: Decimal
+    ledger: Decimal
+
+    def __str__(self) -> str:
+        """Return it as text for people."""
+        given, held = map(str if self.what.endswith(_RANK) else viet, (self.file, self.ledger))
+        return f"{self.place}: {self.what}: tệp ghi {given}, sổ cái có {held}"
+
+
+class ComparedFigures(NamedTuple):
+    """How many figures are equal, which differ, and how many the ledger lacks so far.
+
+    `strangers` are rows that name no unit of the cluster. `uncompared` has the places of the cells
+    that were not compared, by the reason.
+    """
+
+    equal: int
+    missing: int
+    differences: tuple[FigureDifference, ...]
+    strangers: tuple[str, ...]
+    uncompared: Mapping[str, Sequence[str]] = {}
+    remarks: tuple[str, ...] = ()
+
+    def words(self) -> str:
+        """Return the result as the command line prints it."""
+        left = sum(map(len, self.uncompared.values()))
+        if self.differences or (self.equal and not left and not self.missing):
+            first = f"{self.equal} số khớp, {len(self.differences)} số lệch với sổ cái"
+        elif self.equal:
+            first = f"Mới đối chiếu được một phần: {self.equal} số khớp"
+        else:
+            first = "Chưa đối chiếu được số nào"
+        more = f", {left} chỗ chưa đối chiếu" if left else ""
+        lines = [f"{first}, {self.missing} số sổ cái chưa có{more}.", *map(str, self.differences)]
+        lines += (f"Chưa đối chiếu {_places(at)}: {why}." for why, at in self.uncompared.items())
+        lines += (f"{says[:1].upper()}{says[1:]}." for says in self.remarks)
+        return "\n".join(lines)
+
+
+def _places(places: Sequence[str]) -> str:
+    """Return places with each sheet named once."""
+    of_sheet: dict[str, dict[str, None]] = {}
+    for place in places:
+        sheet, cell, name = place.rpartition(", ô ")
+        of_sheet.setdefault(sheet + cell, {})[name] = None
+    return "; ".join(sheet + ", ".join(names) for sheet, names in of_sheet.items())
+
+
+def compare_summary(
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    file: str,
+    raw: bytes,
+    answers: Answers = NOTHING_ANSWERED,
+) -> ComparedFigures:
+    """Compare the sums and ranks in a summary with those of the cluster's scorecards.
+
+    Invalid: the file is no summary. Unknown: there is no such season or cluster.
+    """
+    sheets = open_sheets(file, raw)
+    summary = cluster_summary(sheets, answers)
+    if summary is None:
+        raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
+    places = {row.unit: row for row in standings(ledger, season, cluster).rows}
+    names = season_names(ledger, season, places)
+    cards = {unit: _card(ledger, season, unit) for unit in places}
+    given: list[SummaryFigure | SummaryRank] = [*summary.figures, *summary.ranks]
+    units = {cell.unit: unit_named(cell.unit, names) for cell in given}
+    equal = missing = 0
+    differences: list[FigureDifference] = []
+    for cell in given:
+        if (unit := units[cell.unit]) is None:
+            alike = f"; hãy ghi {one}" if (one := suggestion(cell.unit, names)) else ""
+            summary.leave(cell.place, f"không rõ «{cell.unit}» là đơn vị nào của cụm, khối{alike}")
+            continue
+        card, rank = cards[unit], places[unit].rank
+        if isinstance(cell, SummaryRank):
+            what, figure, held = _RANK, Decimal(cell.rank), Decimal(rank) if rank else None
+        elif cell.group and card and _group(cell.group, card) is None:
+            summary.leave(cell.place, f"không rõ «{cell.group}» là nhóm tiêu chí nào")
+            continue
+        else:
+            layer = LAYERS[cell.layer][1] if cell.layer else "tổng điểm"
+            what = f"{cell.group}, {layer}" if cell.group else layer
+            figure, held = cell.points, _held(cell, places[unit], card)
+        if held is None:
+            missing += 1
+        elif held == figure:
+            equal += 1
+        else:
+            differences.append(FigureDifference(cell.place, f"{cell.unit}, {what}", figure, held))
+    if absent := [name for unit, name in names.items() if unit not in units.values()]:
+        summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
+    summary.remarks += _other_years(sheets, season_years(ledger, season))
+    strangers = tuple(name for name, unit in units.items() if unit is None)
+    return ComparedFigures(
+        equal, missing, tuple(differences), strangers, summary.unread, tuple(summary.remarks)
+    )
+
+
+def _other_years(sheets: Sheets, years: Sequence[int]) -> Iterator[str]:
+    """Yield a remark for each title or heading that names another year than the season's."""
+    for sheet in sheets.visible if years else ():
+        for row in sheet.rows:
+            for cell in row.cells or ():
+                if other := other_year(years_in(words(cell)), years):
+                    says = f"«{shown(words(cell))}» ghi năm {other}; {LOOK_AGAIN}"
+                    yield on_line(sheet.name, row.number, says)
+
+
+def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
+    try:
+        return scorecard(ledger, season, unit)
+    except Unknown:
+        return None
+
+
+def _held(figure: SummaryFigure, place: Standing, card: ScorecardView | None) -> Decimal | None:
+    """Return the ledger's sum for a figure; None if there is none yet."""
+    if card is None:
+        return None
+    if not figure.group:
+        return getattr(card.totals, figure.layer) if figure.layer else place.figure
+    top = _group(figure.group, card)
+    if top is None or figure.layer is None:
+        return None
+    parents = {line.criterion: line.parent for line in card.lines}
+    below = [
+        getattr(line, figure.layer)
+        for line in card.lines
+        if not line.heading and _is_within(line.criterion, top, parents)
+    ]
+    return None if not below or None in below else sum(below, Decimal("0.00"))
+
+
+def _group(heading: str, card: ScorecardView) -> str | None:
+    """Return the criterion that a heading such as «I. Kinh tế - xã hội (600 điểm)» names."""
+    number = heading.partition(".")[0].strip()
+    tops: list[LineView] = [line for line in card.lines if line.parent is None]
+    by_name = [line.criterion for line in tops if plain(line.name) == plain(heading)]
+    return next((line.criterion for line in tops if line.criterion == number), None) or next(
+        iter(by_name), None
+    )
+
+
+def _is_within(code: str, top: str, parents: Mapping[str, str | None]) -> bool:
+    found: str | None = code
+    while found and found != top:
+        found = parents.get(found)
+    return found == top

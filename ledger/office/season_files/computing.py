@@ -1,0 +1,87 @@
+"""Plan self-scores that are computed by comparing the units of a cluster (tính theo cụm, khối).
+
+Each scorecard is planned using those planned before it. The lines that it changes on other cards
+are planned directly after it, and name its future position as their cause.
+"""
+
+from collections.abc import Sequence
+from datetime import date
+from functools import partial
+
+from ledger.acts.scoring.recomputing import Compared, compared, decision
+from ledger.aggregates.cluster import Cluster, MemberAdmitted
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.journal import Decided
+from ledger.ledger import Ledger
+from ledger.office.season_files.check import Check
+from ledger.office.season_files.files import SeasonFiles
+from ledger.rulebook.formulas import Quantitative
+
+
+def compared_in(check: Check, criteria: str) -> Compared:
+    """Return the scorecards under a criteria set, with their planned changes."""
+    cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
+    streams = [
+        Scorecard.stream_id(check.season, u) for u in dict.fromkeys(b.what for b in cluster.members)
+    ]
+    cards = [check.plan.state(Scorecard, stream) for stream in streams]
+    return compared(criteria, cards, cluster, check.days[1])
+
+
+def recompute(check: Check, criteria: str, unit: str, on: date) -> None:
+    """Plan the changes that the last planned scorecard causes on others."""
+    _recompute(check, criteria, unit, on, len(check.plan.planned) - 1)
+
+
+def recompute_joined(check: Check) -> None:
+    """Plan the changes caused by units that join a cluster again where they have a scorecard."""
+    for nth, (stream, event, _, _) in enumerate(tuple(check.plan.planned)):
+        if isinstance(event, MemberAdmitted):
+            card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, event.unit))
+            if card.compares and card.criteria.split("/")[2] == stream.split("/")[1]:
+                _recompute(check, card.criteria, event.unit, check.on, nth)
+
+
+def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:
+    """Plan the lines whose figures change because of the nth planned event, which is a unit's."""
+    together = compared_in(check, criteria)
+    for one in sorted(together.units & together.cards.keys()):
+        card = together.cards[one]
+        for due in card.recomputed(together.others_of(one)):
+            made = decision(card, due, nth, None if one == unit else unit)
+            check.plan.put(Scorecard, card.stream, partial(_made, made), on=on)
+            card = check.plan.state(Scorecard, card.stream)
+
+
+def _made(decided: Decided, _: Scorecard) -> Decided:
+    return decided
+
+
+def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
+    """Return the scorecards that a load reads: its units', and all if units are compared."""
+    season = files.season["id"]
+    found = [Scorecard.stream_id(season, unit) for unit in units]
+    rules = (row["rule"] for row in files.criteria.rows)
+    held = ledger.journal.histories(ledger.journal.streams(CriteriaSet.stream_prefix(season)))
+    if any(isinstance(r, Quantitative) and r.formula == "AGAINST_LEADER" for r in rules) or any(
+        CriteriaSet.folded(stream, history).compares for stream, history in held.items()
+    ):
+        found += ledger.journal.streams(Scorecard.stream_prefix(season))
+    return list(dict.fromkeys(found))
+
+
+def cards_compared(check: Check) -> dict[str, int]:
+    """Return the versions of the scorecards with which a load's self-scores were compared."""
+    sent = [p.stream for p in check.plan.planned if Scorecard.owns(p.stream)]
+    if not sent:
+        return {}
+    cards = [check.plan.state(Scorecard, stream) for stream in sent]
+    sets = {card.criteria for card in cards if card.compares}
+    found = {}
+    for criteria in sorted(sets):
+        cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
+        for unit in {b.what for b in cluster.members}:
+            stream = Scorecard.stream_id(check.season, unit)
+            found[stream] = len(check.plan.histories.get(stream, ()))
+    return found

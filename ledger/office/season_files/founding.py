@@ -1,0 +1,162 @@
+"""Found the ledger (lập sổ cái): record its first events, with the owner's rights.
+
+These are a council, its standing body, the link between them, and the person who may grant all
+further roles. If no such person can work any more, the owner appoints another.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from datetime import date
+from typing import Any
+
+from ledger.acts.organising.persons import ROLES
+from ledger.acts.policy import LEDGER_INIT
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.council import Council, Level
+from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
+from ledger.journal.journal import Act, Decided, Mandate, Receipt
+from ledger.journal.mapper import canonical
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Event
+from ledger.kernel.refusals import Faults, NotAllowed, Refused
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+from ledger.office.season_files.plan import Plan
+from ledger.tables.damage import damage_typed
+
+ALREADY = (
+    "sổ cái đã có dữ liệu nên không lập lại được; vai trò tiếp theo do quản trị cấp bằng lệnh "
+    "thidua role grant"
+)
+
+
+def init(
+    ledger: Ledger,
+    *,
+    person: str,
+    body: str,
+    council: str = "HDTDKT",
+    council_name: str = "Hội đồng Thi đua - Khen thưởng",
+    body_name: str = "Thường trực Hội đồng Thi đua - Khen thưởng",
+    level: Level = "DISTRICT",
+    from_day: date | None = None,
+) -> Receipt:
+    """Found the ledger: the council, its standing body, and that body's first ADMIN.
+
+    `from_day` is the first day for all of them, today if omitted. NotAllowed: this is not the
+    owner's connection. Refused: something is recorded already. In both cases nothing was recorded.
+    """
+    if not _is_owner(ledger):
+        raise NotAllowed(
+            "lập sổ cái chỉ làm được qua kết nối của chủ cơ sở dữ liệu (DATABASE_URL), "
+            "không qua kết nối của dịch vụ"
+        )
+    if says := damage_typed(f"{council_name}\n{body_name}"):
+        raise Refused(f"tên {says}")
+    on = from_day or ledger.today()
+    by = Actor(person=person, body=body, role=Role.ADMIN)
+    given = {"council": council, "council_name": council_name, "body_name": body_name}
+    content = canonical(
+        {
+            "act": LEDGER_INIT.act,
+            "by": by.model_dump(mode="json"),
+            "from_day": from_day.isoformat() if from_day else None,
+            "level": level,
+            **given,
+        }
+    )
+    under = Mandate(by=by, on=on, command=LEDGER_INIT.act)
+    try:
+        first = ledger.journal.first_answer(under, content)
+    except Refused as other:  # the same person founded it, and said something else then
+        raise Refused(ALREADY) from other
+    if first:
+        return first
+    if ledger.journal.head()[0]:
+        raise Refused(ALREADY)
+    plan = founding_plan(by, council, council_name, body_name, level, on)
+    return ledger.journal.record(first_acts(plan), under=under, content=content)
+
+
+def founding_plan(
+    by: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
+) -> Plan:
+    """Plan a council, the author's body as its standing body, and the author's role there."""
+    plan, stream, body = Plan({}), Council.stream_id(council), by.body
+    plan.put(
+        Council,
+        stream,
+        lambda state: state.establish(council_name, level=level, from_day=on),
+        on=on,
+    )
+    plan.put(Council, stream, lambda state: state.name_standing_body(body, from_day=on), on=on)
+    plan.put(
+        Body,
+        Body.stream_id(body),
+        lambda state: state.register(body_name, kind=BodyKind.STANDING_BODY, from_day=on),
+        on=on,
+    )
+    plan.put(Body, Body.stream_id(body), lambda state: state.bind(council, from_day=on), on=on)
+    plan.put(
+        RoleBinding,
+        RoleBinding.stream_id(by.person),
+        lambda state: state.grant(body, by.role, from_day=on),
+        on=on,
+    )
+    return plan
+
+
+def first_acts(plan: Plan) -> list[Act[Any]]:
+    """Return the acts of a founding plan, one for each stream; only an empty ledger takes them."""
+    streams = [planned.stream for planned in plan.planned]
+    together = sorted(plan.planned, key=lambda planned: streams.index(planned.stream))
+    first, *others = replace(plan, planned=together).acts()
+    return [replace(first, decision=_only_at_first(first)), *others]
+
+
+def appoint_administrator(
+    ledger: Ledger, *, person: str, body: str, reason: str, document: DocumentRef | None = None
+) -> Receipt:
+    """Make a person an ADMIN from today on, and record that the owner of the database did so.
+
+    As in `init`, the events are in that person's name. NotAllowed: this is not the owner's
+    connection. Refused: no reason is given, the body is unknown, or the person has the role.
+    """
+    if not _is_owner(ledger):
+        raise NotAllowed(
+            "chỉ định người quản trị chỉ làm được qua kết nối của chủ cơ sở dữ liệu "
+            "(DATABASE_URL), không qua kết nối của dịch vụ"
+        )
+    today, stream, faults = ledger.today(), Body.stream_id(body), Faults()
+    registered = Body.folded(stream, ledger.journal.history(stream))
+    faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
+    faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")
+    faults.refuse()
+    appointed = AdministratorAppointed(body=body, reason=reason, document=document)
+    return ledger.journal.decide(
+        RoleBinding,
+        ROLES.format(person=person),
+        lambda roles: (appointed, roles.grant(body, Role.ADMIN, from_day=today, document=document)),
+        under=Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today),
+    )
+
+
+def _only_at_first(act: Act[Any]) -> Callable[[Any], Sequence[Decided]]:
+    """Return the act's decision, which refuses under the append lock if the ledger is not empty."""
+    first, *others = act.decision(Council(stream=act.stream))  # type: ignore[misc]
+
+    def sealed(position: int) -> Event:
+        if position != 1 or not isinstance(first, Event):
+            raise Refused(ALREADY)
+        return first
+
+    return lambda _: (sealed, *others)
+
+
+def _is_owner(ledger: Ledger) -> bool:
+    with ledger.reading() as connection:
+        row = connection.execute(
+            "select pg_has_role(current_user, relowner, 'usage') from pg_class"
+            " where oid = 'ledger.events'::regclass"
+        ).fetchone()
+    return bool(row and row[0])

@@ -1,0 +1,109 @@
+"""Plan (dự kiến ghi) the acts for a season's files, without recording anything yet.
+
+Each decision is made on the streams as the earlier ones would leave them, so that rules refuse here
+exactly what they would refuse when recording. The result are acts for one transaction; each is
+refused there if its stream has changed since.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import UTC, date, datetime
+from itertools import groupby
+from typing import Any, NamedTuple, TypeVar
+
+from ledger.aggregates import KINDS
+from ledger.journal.journal import Act, Decided
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, Chronicle, Event, State
+from ledger.kernel.refusals import Conflict
+
+S = TypeVar("S", bound=State)
+
+_NOBODY = Actor(person="du-kien", body="du-kien", role=Role.STANDING_BODY)
+_NEVER = datetime(2000, 1, 1, tzinfo=UTC)
+"""A planned event has no author and no time of recording yet."""
+
+
+class Planned(NamedTuple):
+    """A planned event: its stream, its effective date, and on whose behalf it is recorded.
+
+    The nth planned event will have the nth position of the load.
+    """
+
+    stream: str
+    event: Decided
+    on: date
+    behalf: str | None
+
+
+@dataclass(slots=True)
+class Plan:
+    """The current states of streams, and their states after the plan."""
+
+    histories: Mapping[str, Sequence[AnyRecorded]]
+    planned: list[Planned] = field(default_factory=list)
+    _states: dict[str, State] = field(default_factory=dict)
+
+    def state(self, kind: type[S], stream: str) -> S:
+        """Return a stream's state with all planned events."""
+        state = self._states.get(stream)
+        if state is None:
+            state = kind.folded(stream, self.histories.get(stream, ()))
+            self._states[stream] = state
+        if not isinstance(state, kind):
+            raise TypeError(f"{stream} is no {kind.__name__}")
+        return state
+
+    def put(
+        self,
+        kind: type[S],
+        stream: str,
+        decision: Callable[[S], Decided],
+        *,
+        on: date,
+        behalf: str | None = None,
+    ) -> None:
+        """Plan the events of a decision. Refused: a rule forbids it; nothing was planned."""
+        state = self.state(kind, stream)
+        event = decision(state)
+        imagined = event if isinstance(event, Event) else event(1)
+        recorded = AnyRecorded(
+            stream=stream, version=state.version + 1, position=0, topic=imagined.topic,
+            recorded_at=_NEVER, on=on, by=_NOBODY, facts=imagined,
+        )  # fmt: skip
+        self._states[stream] = state.after(recorded)
+        self.planned.append(Planned(stream, event, on, behalf))
+
+    def declare_error(self, kind: type[S], recorded: AnyRecorded, *, reason: str, on: date) -> None:
+        """Plan to declare a recorded event entered in error, so that another can replace it."""
+        stream, position = recorded.stream, recorded.position
+        history = self.histories[stream]
+        event = Chronicle.folded(stream, history).declare_error(position, reason=reason)
+        self._states[stream] = kind.folded(stream, history, without=[position])
+        self.planned.append(Planned(stream, event, on, None))
+
+    def acts(self) -> list[Act[Any]]:
+        """Return the acts in order; consecutive events with the same date and body are one act."""
+        together = groupby(self.planned, key=lambda p: (p.stream, p.on, p.behalf))
+        return [
+            Act(
+                KINDS[stream.partition("/")[0]],
+                stream,
+                self._as_planned(stream, [p.event for p in planned]),
+                on=on,
+                on_behalf_of=behalf,
+            )
+            for (stream, on, behalf), planned in together
+        ]
+
+    def _as_planned(
+        self, stream: str, events: Sequence[Decided]
+    ) -> Callable[[State], Sequence[Decided]]:
+        version = len(self.histories.get(stream, ()))
+
+        def decision(state: State) -> Sequence[Decided]:
+            if state.version != version:
+                raise Conflict(f"{stream} vừa có thay đổi trong lúc kiểm tra tệp; hãy nạp lại")
+            return events
+
+        return decision

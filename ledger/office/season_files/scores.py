@@ -1,0 +1,372 @@
+"""Check and plan the units' self-scores (điểm tự chấm).
+
+A self-score is sent by its unit (B.II.1), on whose behalf it is recorded. If the ledger has a
+scorecard with the same lines, it is skipped; different lines are errors. For a criterion with a
+rule, the file gives the achieved result. Points next to it must equal those computed after planning
+the whole load, because other scorecards may change them.
+"""
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Line,
+    LineNote,
+    Scorecard,
+    SelfScored,
+    SelfScoreSubmitted,
+)
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet
+from ledger.office.season_files.check import (
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    in_brackets,
+    some,
+    with_clause,
+)
+from ledger.office.season_files.computing import compared_in, recompute, recompute_joined
+from ledger.office.season_files.criteria import Tabled
+from ledger.office.season_files.files import WHOLE_CLUSTER
+from ledger.office.season_files.groups import Group, group_of
+from ledger.office.season_files.line_points import as_meant
+from ledger.office.season_files.members import cluster_stands, in_file
+from ledger.office.season_files.rules import is_measure
+from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
+from ledger.rulebook.leaf import Leaf
+from ledger.tables.cells import MEASURED
+from ledger.tables.table import FileRow
+
+_BULLET = re.compile(r"^\s*[-+•*]\s+")
+
+
+def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
+    """Plan the self-scores that the ledger lacks, each unit's whole scorecard at once."""
+    recompute_joined(check)
+    table, units = check.files.self_scores, check.files.units
+    codes = units.rows_by("unit").keys()
+    of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
+    for unit, rows in of_unit.items():
+        at = At(table, rows[0], "unit")
+        on = _sent_on(check, rows)
+        if not in_file(check, at, units, codes):
+            continue
+        home = _home(check, unit, on)
+        tabled = tables.get(home) if home else None
+        leaves = _leaves(check, unit, tabled) if tabled else {}
+        rows = of_unit[unit] = as_meant(check, rows, leaves)  # noqa: PLW2901 — read in full now
+        if home is None:
+            where = f"{unit} được chấm theo bảng tiêu chí nào"
+            check.waits(table.file, f"{where}, vì dòng của đơn vị này còn lỗi")
+        elif tabled:
+            _card(check, unit, rows, on, tabled)
+        else:
+            _no_table(check, at, home, tables)
+    for unit, rows in of_unit.items():
+        _computed_points(check, unit, rows)
+
+
+def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
+    """Add an error that there is no table, or record that this could not be checked."""
+    cluster, group = home
+    criteria, others = check.files.criteria, {g for of, g in tables if of == cluster}
+    unsure = not criteria.reads("cluster", "group") or not cluster_stands(check, cluster)
+    if unsure or (group == WHOLE_CLUSTER and others):
+        says = f"điểm của {at.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào"
+        check.waits(at.table.file, says)
+    else:
+        says = f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv"
+        check.fault(at, says, some(others) or None)
+
+
+def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
+    """Return the date on which a unit sent its self-score; add errors for invalid dates."""
+    dated = [row for row in rows if row["on"] is not None]
+    for row in dated[1:]:
+        if row["on"] != dated[0]["on"]:
+            says = (
+                f"khác với dòng {dated[0].line}: «{dated[0]['on']}»; một phiếu gửi trong một ngày"
+            )
+            check.fault(At(check.files.self_scores, row, "on"), says)
+    if dated and dated[0]["on"] < check.days[0]:
+        check.fault(At(check.files.self_scores, dated[0], "on"), "trước ngày đầu năm thi đua")
+    on: date = dated[0]["on"] if dated else check.files.season["self_scored_on"] or check.on
+    return on
+
+
+def _home(check: Check, unit: str, on: date) -> Group | None:
+    """Return the cluster that scores a unit: on the day of the self-score, or else the last one."""
+    rows = check.files.units.rows_by("unit")[unit]
+    if not all(r.reads("cluster", "group") for r in rows):
+        return None
+    if len(groups := {group_of(r) for r in rows}) == 1:
+        return groups.pop()
+    if len(groups) > len({r["cluster"] for r in rows}):
+        return None  # two groups of one cluster: reported already
+    if "self_scored_on" in check.files.season.broken or not all(
+        r.reads("from", "to") for r in rows
+    ):
+        return None
+    then = [r for r in rows if r["from"] <= on and (r["to"] is None or on <= r["to"])]
+    return group_of(then[-1] if then else max(rows, key=lambda r: r["from"]))
+
+
+def _leaves(check: Check, unit: str, tabled: Tabled) -> Mapping[str, Leaf | None]:
+    """Return the criteria that a unit scores, as issued or else as the files have them."""
+    if tabled.version is None:
+        return tabled.leaves
+    return check.plan.state(CriteriaSet, tabled.stream).leaves(unit, tabled.version)
+
+
+def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled) -> None:
+    """Check a unit's lines against its table, one by one, then plan the whole scorecard."""
+    table = check.files.self_scores
+    before = len(check.faults)
+    criteria = check.plan.state(CriteriaSet, tabled.stream)
+    leaves = _leaves(check, unit, tabled)
+    seen: dict[str, FileRow] = {}
+    for row in rows:
+        if (code := row["code"]) is None:
+            continue
+        if (first := seen.setdefault(code, row)) is not row:
+            says = f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}"
+            check.fault(At(table, row, "code"), says)
+        else:
+            _line(check, row, leaves, tabled)
+    whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
+    if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
+        _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
+    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
+    if card.own and card.stage is not CardStage.RETURNED:
+        differ = len(check.faults)
+        _same_card(check, card, rows, on)
+        if len(check.faults) == differ or not _corrects(check, card):
+            return
+        del check.faults[differ:]
+    sound = whole and len(check.faults) == before and all(row.sound for row in rows)
+    if sound and tabled.version is not None and not _is_sent(check, card, rows):
+        _submit(check, unit, rows, on, criteria)
+
+
+def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled: Tabled) -> None:
+    """Check that a line's criterion is in the unit's table, and its points in range (B.I)."""
+    table, code, points = check.files.self_scores, row["code"], row["points"]
+    if code not in leaves and not tabled.whole:
+        says = "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được"
+        check.waits(table.file, says)
+    elif code not in leaves:
+        says = "không phải là tiêu chí chấm điểm của đơn vị này"
+        check.fault(At(table, row, "code"), says, some(set(leaves)))
+    elif (leaf := leaves[code]) is not None and leaf.rule is not None:
+        _achieved(check, row, leaf)
+    elif leaf is not None:
+        if points is None and row.reads("points"):
+            check.fault(At(table, row, "points"), "để trống")
+        if row["measured"] is not None and not is_measure(row["measured"]):
+            says = "không phải là số; chỉ tiêu chí tra bảng hoặc đạt, không đạt mới ghi mức"
+            check.fault(At(table, row, "measured"), says, MEASURED)
+        if points is not None:
+            try:
+                leaf.check(code, points)
+            except Refused as refused:
+                check.fault(At(table, row, "points"), with_clause(refused, check.regulation))
+
+
+def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
+    """Check a result for a criterion with a rule, and its points if no other card matters."""
+    if not row.reads("unit", "measured"):
+        return
+    points = None if leaf.compares else row["points"]
+    try:
+        leaf.settled(row["code"], points, Measured(row["unit"], row["measured"]))
+    except Refused as refused:
+        column = "points" if refused.field == "points" else "measured"
+        check.fault(
+            At(check.files.self_scores, row, column), with_clause(refused, check.regulation)
+        )
+
+
+def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None:
+    """Add errors for criteria that a unit did not score, if all its lines can be read (B.II.1)."""
+    if whole:
+        under = in_brackets(clause_about("score.self"), check.regulation)
+        check.fault(at, f"đơn vị chưa chấm tiêu chí {', '.join(codes)}{under}")
+    else:
+        says = "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được"
+        check.waits(at.table.file, says)
+
+
+# Sending
+
+
+def _submit(
+    check: Check, unit: str, rows: Sequence[FileRow], on: date, criteria: CriteriaSet
+) -> None:
+    table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
+    if not check.regulation.scoring.self:
+        check.fault(At(table, rows[0], "unit"), "quy định không có bước đơn vị tự chấm điểm")
+        return
+    leaves = criteria.leaves(unit)
+    lines = [_scored(row, leaves[row["code"]]) for row in rows]
+    compares = any(leaf.compares for leaf in leaves.values())
+    others = compared_in(check, criteria.stream).others_of(unit) if compares else {}
+    notes = [LineNote(criterion=row["code"], note=row["note"]) for row in rows if row["note"]]
+    sent = check.put(
+        At(table, rows[0], "unit"),
+        Scorecard,
+        stream,
+        lambda card: card.submit(
+            lines,
+            leaves,
+            criteria=criteria.stream,
+            criteria_version=criteria.latest,
+            rescaling=criteria.rescaling(unit),
+            scale=criteria.scale(),
+            others=others,
+            notes=notes,
+        ),
+        on=on,
+        behalf=unit,
+    )
+    if sent and compares:
+        recompute(check, criteria.stream, unit, on)
+
+
+def _scored(row: FileRow, leaf: Leaf) -> SelfScored:
+    """Return a line as the unit gives it, without points that other cards may change."""
+    by_key = isinstance(leaf.rule, Lookup | PassFail)
+    fields = {
+        "criterion": row["code"],
+        "points": None if leaf.compares else row["points"],
+        "key" if by_key else "measured": row["measured"],
+        "evidence": _papers(row["evidence"]),
+    }
+    return SelfScored.model_validate({k: v for k, v in fields.items() if v is not None})
+
+
+def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
+    """Add errors for points of compared lines that differ from the computed ones (B.I).
+
+    The points that the unit sent before other scorecards changed them are accepted too.
+    """
+    card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, unit))
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    lines = _lines(sent) if sent else {}
+    for row in rows:
+        code, points = row["code"], row["points"]
+        leaf = card.leaves.get(code)
+        same = _alike(row["measured"], card.entered.get(code))
+        if points is None or leaf is None or not leaf.compares or not same:
+            continue
+        first = lines[code].points if code in lines else None
+        if points not in {first, card.own[code]}:
+            says = f"theo cách tính của bộ tiêu chí là {viet(card.own[code])} điểm; ghi đúng số "
+            says += f"này hoặc để trống{in_brackets(SCALE, check.regulation)}"
+            check.fault(At(check.files.self_scores, row, "points"), says)
+
+
+def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
+    """Return the documents in a cell: one a line, or separated by vertical bars."""
+    printed = (_BULLET.sub("", part).strip() for part in re.split(r"[|\n]", evidence or ""))
+    return tuple(DocumentRef(printed=paper) for paper in printed if paper)
+
+
+# The current state of the ledger
+
+
+def _is_sent(check: Check, card: Scorecard, rows: Sequence[FileRow]) -> bool:
+    """Tell whether a returned scorecard already has these lines: then nothing new is sent."""
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if sent is None or not card.own:
+        return False
+    lines = _lines(sent)
+    return card.own.keys() == {row["code"] for row in rows} and not any(
+        _other(row, lines.get(row["code"]), sent) for row in rows
+    )
+
+
+def _corrects(check: Check, card: Scorecard) -> bool:
+    """Declare a self-score entered in error, so that the file's replaces it; tell whether it did.
+
+    Once the review has begun the unit explains instead (R-11). Points that depend on other units
+    are corrected by the unit itself.
+    """
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if not check.correcting or sent is None or card.compares:
+        return False
+    if card.stage is not CardStage.SUBMITTED:
+        return False
+    check.plan.declare_error(Scorecard, sent, reason=check.correcting, on=check.on)
+    return True
+
+
+def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
+    """Add errors where the files' scorecard differs from the one that the unit sent."""
+    table = check.files.self_scores
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if sent is None:
+        return
+    lines = _lines(sent)
+    way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
+    for row in rows:
+        for column, held in _other(row, lines.get(row["code"]), sent).items():
+            check.differs(At(table, row, column), held, sent, way)
+    dated = next((row for row in rows if row["on"] is not None), None)
+    if sent.on != on and dated is not None:
+        check.differs(At(table, dated, "on"), sent.on, sent, by_declaring(sent))
+    elif sent.on != on and check.files.season["self_scored_on"] is not None:
+        way = f"{by_declaring(sent)}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv"
+        check.season_differs("self_scored_on", sent.on, sent, way)
+
+
+def _compares(line: Line) -> bool:
+    return Leaf(line.type, line.max, line.scored_by, rule=line.rule).compares
+
+
+def _lines(sent: AnyRecorded) -> dict[str, Line]:
+    return {line.criterion: line for line in sent.facts.lines}
+
+
+def _other(row: FileRow, line: Line | None, sent: AnyRecorded) -> dict[str, object]:
+    """Return the columns in which a row differs from a recorded line, with the recorded values.
+
+    Missing columns and erased notes are not compared. Neither are omitted points that a rule
+    computes or that other cards change.
+    """
+    if line is None:
+        return {"points": None} if row["code"] is not None else {}
+    notes = {note.criterion: note.note for note in sent.facts.notes}
+    held: dict[str, object] = {
+        "points": line.points,
+        "measured": line.key or line.measured,
+        "evidence": " | ".join(paper.printed for paper in line.evidence) or None,
+    }
+    if line.rule is not None and (row["points"] is None or _compares(line)):
+        del held["points"]
+    if not sent.erased:
+        held["note"] = notes.get(line.criterion)
+    given = {column: row[column] for column in held}
+    given["evidence"] = " | ".join(p.printed for p in _papers(row["evidence"])) or None
+    return {
+        column: value
+        for column, value in held.items()
+        if column in row.cells and not _alike(given[column], value)
+    }
+
+
+def _alike(given: object, held: object) -> bool:
+    """Tell whether two values are equal; zeros at the end of a measured value do not matter."""
+    if isinstance(given, str) and isinstance(held, str) and given != held:
+        try:
+            return Decimal(given) == Decimal(held)
+        except ArithmeticError:
+            return False
+    return given == held

@@ -1,0 +1,1 @@
+"""Running a ledger: its first start, its health, backups, and hosting many."""

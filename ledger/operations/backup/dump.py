@@ -1,0 +1,98 @@
+"""Read a dump of a ledger made by PostgreSQL's own `pg_dump` as if it were a backup.
+
+Only the rows of the tables in the backed up schemas are used, which have the same format as in a
+backup. Roles, rights and read models are created again.
+"""
+
+import hashlib
+import re
+from collections.abc import Iterator
+from typing import BinaryIO
+
+from ledger.operations.backup.archive import BackupPart, BackupUnusable, Migrated, Summary
+from ledger.operations.backup.tables import SCHEMAS
+
+_COPY = re.compile(rb'COPY (\w+)\.(\w+) \(([\w", ]+)\) FROM stdin;\n')
+_COPY_OTHER = re.compile(rb"COPY .* FROM stdin;\n")
+_END_OF_ROWS = b"\\.\n"
+_BEGINNING = b"--\n-- PostgreSQL database dump\n"
+_END = b"-- PostgreSQL database dump complete\n"
+_PACKED = b"PGDMP"
+_MIGRATIONS, _HEAD = "public.migrations", "ledger.head"
+
+
+def is_dump(file: BinaryIO) -> bool:
+    """Say whether a file is a plain dump. BackupUnusable: it is a dump in another format."""
+    file.seek(0)
+    beginning = file.read(len(_BEGINNING))
+    if beginning.startswith(_PACKED):
+        raise BackupUnusable(
+            "đây là bản pg_dump dạng nén: hãy đổi ra văn bản bằng «pg_restore --file=so.sql TỆP» "
+            "rồi phục hồi tệp so.sql. Chưa ghi gì"
+        )
+    return beginning == _BEGINNING
+
+
+def read_dump_summary(file: BinaryIO) -> Summary:
+    """Return the summary of a dump. BackupUnusable: it is truncated, or not from a ledger."""
+    found, kept = [], dict[str, list[dict[str, str]]]()
+    for part, rows in _tables(file):
+        digest, size, count = hashlib.sha256(), 0, 0
+        for row in rows:
+            digest.update(row)
+            size += len(row)
+            count += 1
+            if part.name in {_MIGRATIONS, _HEAD}:
+                values = row.decode().rstrip("\n").split("\t")
+                kept.setdefault(part.name, []).append(dict(zip(part.columns, values, strict=True)))
+        summary = {"rows": count, "bytes": size, "sha256": digest.hexdigest()}
+        found.append(part.model_copy(update=summary))
+    if not {_MIGRATIONS, _HEAD} <= kept.keys():
+        raise BackupUnusable("bản pg_dump này không có sổ cái thi đua. Chưa ghi gì")
+    (head,) = kept[_HEAD]
+    migrations = [Migrated.model_validate(row) for row in kept[_MIGRATIONS]]
+    return Summary(
+        made_at=head["recorded_at"],
+        position=int(head["position"]),
+        root=None,
+        origin=None,
+        last=False,
+        program="?",
+        postgresql="?",
+        migrations=tuple(sorted(migrations, key=lambda migration: migration.number)),
+        keys=(),
+        parts=tuple(part for part in found if part.name != _MIGRATIONS),
+    )
+
+
+def dump_parts(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
+    """Yield the tables of the ledger in a dump with their rows."""
+    return ((part, rows) for part, rows in _tables(file) if part.name != _MIGRATIONS)
+
+
+def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
+    """Yield the tables of the ledger and of its migrations. BackupUnusable: the dump has no end."""
+    file.seek(0)
+    for line in file:
+        if line == _END:
+            return
+        if copied := _COPY.fullmatch(line):
+            schema, table, columns = (part.decode() for part in copied.groups())
+            rows = _rows(file)
+            name = f"{schema}.{table}"
+            if schema in SCHEMAS or name == _MIGRATIONS:
+                names = tuple(column.strip(' "') for column in columns.split(","))
+                yield BackupPart(name=name, columns=names, bytes=0, sha256=""), rows
+            for _ in rows:  # another program's table, or rows that the caller did not read
+                pass
+        elif _COPY_OTHER.fullmatch(line):
+            for _ in _rows(file):
+                pass
+    raise BackupUnusable("bản pg_dump bị cắt ngang, không có phần cuối. Chưa ghi gì")
+
+
+def _rows(file: BinaryIO) -> Iterator[bytes]:
+    for line in file:
+        if line == _END_OF_ROWS:
+            return
+        yield line

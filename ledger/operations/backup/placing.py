@@ -1,0 +1,82 @@
+"""Copy the files of a backup into a data directory, but never replace a newer log by an older one.
+
+A log that exists there may have signed checkpoints after the backup was made. So it is kept, and
+the guard compares it with the restored database.
+"""
+
+import json
+import os
+import shutil
+from contextlib import suppress
+from pathlib import Path
+
+from ledger.kernel.durable import make_directory
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import policy_file
+from ledger.operations.backup.taking import LedgerPlace
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.reading import MerkleError
+
+
+def refuse_older_log(draft: Path, place: LedgerPlace) -> None:
+    """Refuse if the existing log belongs to another ledger or is older than the backup's."""
+    here, given = place.log_home / "log", draft / "log"
+    if not here.exists():
+        return
+    if _names(here) and _names(given) and not _names(here) & _names(given):
+        raise CannotRun(_ASIDE.format(here, "là của một sổ khác"))
+    if _size(here) < _size(given):
+        raise CannotRun(_ASIDE.format(here, "cũ hơn bản sao lưu"))
+
+
+_ASIDE = "thư mục {} đã có và {}. Chưa phục hồi gì; hãy chuyển nó ra chỗ khác rồi chạy lại"
+
+
+def place_files(draft: Path, place: LedgerPlace) -> bool:
+    """Move files to their final place; return whether a log existed. It is kept with its promises.
+
+    Everything is on disk before it is moved, and again when this returns. Otherwise a power cut
+    could leave an incomplete log that the next run would keep, or a ledger that would begin the
+    same log again.
+    """
+    os.sync()  # on Linux this waits; syncing a log's many files one by one would take minutes
+    make_directory(place.keys)
+    for file in sorted((draft / "keys").glob("*.vkey")):
+        if not (place.keys / file.name).exists():
+            shutil.copyfile(file, place.keys / file.name)
+    home = place.log_home
+    make_directory(home)
+    there = (home / "log").exists()
+    for name in ("promises", "log"):
+        if (draft / name).exists() and not (home / name).exists():
+            whole = draft / name
+            if home != place.data:  # perhaps another file system, where a move is not one step
+                shutil.rmtree(near := home / ".restoring", ignore_errors=True)
+                near.mkdir()
+                whole = Path(shutil.move(whole, near))
+                os.sync()
+            whole.rename(home / name)
+    shutil.rmtree(home / ".restoring", ignore_errors=True)
+    os.sync()
+    return there
+
+
+def _names(log: Path) -> set[str]:
+    """Return the names of the logs in a directory's policy."""
+    with suppress(FileNotFoundError, MerkleError):
+        return {key.name for key in Policy.parse(policy_file(log).read_bytes()).logs}
+    return set()
+
+
+def _size(log: Path) -> int:
+    """Return the size of the largest tree that was signed or published there."""
+    sizes = [0]
+    for state in log.rglob("signed.json"):
+        with suppress(ValueError, LookupError, TypeError):
+            sizes.append(int(json.loads(state.read_bytes())["size"]))
+    for published in log.rglob("public/checkpoint"):
+        with suppress(MerkleError):
+            sizes.append(Checkpoint.parse(Note.parse(published.read_bytes()).text).size)
+    return max(sizes)

@@ -1,0 +1,299 @@
+"""Restore a ledger from a backup, completely or not at all.
+
+First the whole backup is checked. Then its files are copied to their place, and the database is
+filled in one transaction. After a crash before the commit, the database is empty and the same
+command can be run again; after the commit, everything is restored.
+"""
+
+import shutil
+import time
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
+from pathlib import Path
+from typing import Any, BinaryIO, NamedTuple
+
+from psycopg import Connection, DataError, IntegrityError
+from psycopg.sql import SQL, Identifier
+
+from ledger.aggregates import reading_pass
+from ledger.journal.erasure import Erased, erase_again
+from ledger.journal.migrations import Migration, migrate, shipped
+from ledger.journal.server.connecting import connect
+from ledger.kernel.durable import make_directory
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import policy_file
+from ledger.log.restored import Restored, mark
+from ledger.operations.backup.archive import BackupPart, Summary, parts, read_summary
+from ledger.operations.backup.dump import dump_parts, is_dump, read_dump_summary
+from ledger.operations.backup.files import unpack
+from ledger.operations.backup.placing import place_files, refuse_older_log
+from ledger.operations.backup.tables import SCHEMA, SCHEMAS, SPELLING, DumpedTable, root, tables
+from ledger.operations.backup.taking import FILES, LedgerPlace
+from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.tree import EMPTY_ROOT
+
+_PATIENCE_SECONDS = 3
+_HOLDING = ("events", "commands", "files", "names")
+_SEQUENCES = """
+    select a.attname, pg_get_serial_sequence(%s, a.attname) from pg_attribute a
+     where a.attrelid = %s::regclass and a.attnum > 0 and not a.attisdropped
+       and pg_get_serial_sequence(%s, a.attname) is not null
+"""
+_IN_STREAM = "select from ledger.events where originator_id = %s limit 1"
+_FOREIGN_KEYS = """
+    select n.nspname, t.relname, c.conname, pg_get_constraintdef(c.oid)
+      from pg_constraint c join pg_class t on t.oid = c.conrelid
+           join pg_namespace n on n.oid = t.relnamespace
+     where c.contype = 'f' and c.conparentid = 0 and n.nspname = any(%s)
+"""
+# A service running on the empty ledger would continue in the restored one, without the guard.
+_OTHERS = """
+    select count(*) from pg_stat_activity
+     where datname = current_database() and pid <> pg_backend_pid()
+       and coalesce(backend_type, 'client backend') = 'client backend'
+"""
+_VIEWS = """
+    select distinct v.oid::regclass::text
+      from pg_depend d join pg_rewrite r on r.oid = d.objid join pg_class v on v.oid = r.ev_class
+           join pg_class t on t.oid = d.refobjid
+     where d.classid = 'pg_rewrite'::regclass and d.refclassid = 'pg_class'::regclass
+       and t.relnamespace::regnamespace::text in ('ledger', 'reading')
+       and v.relnamespace::regnamespace::text not in ('ledger', 'reading')
+     order by 1
+"""
+
+Report = Callable[[str], None]
+
+
+class Backup(NamedTuple):
+    """A checked backup, or a checked dump made by PostgreSQL."""
+
+    summary: Summary
+    parts: Callable[[], Iterator[tuple[BackupPart, Iterator[bytes]]]]
+    is_dump: bool
+
+
+def checked(file: BinaryIO) -> Backup:
+    """Return the backup in a file after reading it to its end. BackupUnusable."""
+    if is_dump(file):
+        return Backup(read_dump_summary(file), partial(dump_parts, file), is_dump=True)
+    summary = read_summary(file)
+    return Backup(summary, partial(parts, file, summary), is_dump=False)
+
+
+class RestoreResult(NamedTuple):
+    """The result of a restore."""
+
+    erased: Erased
+    kept_log: bool
+    """A log existed and was kept; it may contain events recorded after the backup."""
+    log_elsewhere: bool
+    """There are signed entries but no log here; another machine may know later events."""
+    absent: tuple[str, ...] = ()
+    """Tables that the file lacks, as a dump of some schemas or tables does; they stay empty."""
+    passes_in_doubt: bool = False
+    """Reading passes were issued; one that was revoked after the backup is valid again."""
+
+
+def migrations_of(summary: Summary) -> list[Migration]:
+    """Return the migrations that create a backup's tables. CannotRun: one is unknown here."""
+    known = {migration.number: migration for migration in shipped()}
+    wanted = [known.get(migration.number) for migration in summary.migrations]
+    found = [migration for migration in wanted if migration is not None]
+    if [m.digest for m in found] != [m.sha256 for m in summary.migrations]:
+        raise CannotRun(
+            f"bản sao lưu do phiên bản {summary.program} lập, có cấu trúc mà chương trình này chưa "
+            "biết: hãy dùng phiên bản mới hơn. Chưa ghi gì"
+        )
+    return found
+
+
+def refuse_occupied(owner: str) -> None:
+    """Refuse a database that contains any part of a ledger; other contents do not matter."""
+    with connect(owner) as connection:
+        if _holds(connection):
+            raise CannotRun(
+                "cơ sở dữ liệu này đã có một sổ: chỉ phục hồi vào cơ sở dữ liệu trống, không bao "
+                "giờ đè lên sổ đã có. Chưa ghi gì; hãy tạo cơ sở dữ liệu khác rồi chạy lại"
+            )
+
+
+def draft_of(data: Path) -> Path:
+    """Return the directory where a restore unpacks files; it exists until the restore ends."""
+    return data / "restoring"
+
+
+def refuse_half_restored(owner: str, data: Path) -> None:
+    """Refuse an interrupted restore, which looks like a new ledger. CannotRun."""
+    if draft_of(data).exists():
+        with connect(owner) as connection:
+            if not _holds(connection):
+                raise CannotRun(HALF_RESTORED.format(draft_of(data)))
+
+
+HALF_RESTORED = (
+    "phục hồi chưa xong: «thidua restore» đã dừng giữa chừng, và ở đây chưa có sự kiện nào của sổ. "
+    "Hãy chạy lại «thidua restore TỆP» với cùng bản sao lưu. Chỉ khi muốn bỏ việc phục hồi và bắt "
+    "đầu một sổ mới mới xóa thư mục {}"
+)
+
+
+def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Report) -> RestoreResult:
+    """Restore the ledger of a checked backup into an empty database and a data directory.
+
+    `complete`: nothing was recorded after the backup, so the old log continues.
+    """
+    refuse_occupied(place.owner)
+    wanted = migrations_of(backup.summary)
+    _clear_empty(place.owner)
+    draft = draft_of(place.data)
+    shutil.rmtree(draft, ignore_errors=True)  # left by a crash
+    make_directory(draft)  # from here on every other command refuses, until the restore is complete
+    migrate(place.owner, wanted, role=None)
+    with connect(place.owner) as connection:
+        connection.execute(SPELLING.format("off"))
+        loading = _Loading(connection)
+        for part, data in backup.parts():
+            report(part.name)
+            if part.name == FILES:
+                unpack(data, draft)
+                refuse_older_log(draft, place)
+            else:
+                schema, _, name = part.name.partition(".")
+                loading.load(DumpedTable(name, part.columns, schema), data)
+        copy = _expect_whole(connection, backup.summary)
+        loading.end()
+        erased = erase_again(connection)
+        has_passes = connection.execute(_IN_STREAM, (reading_pass.STREAM,)).rowcount > 0
+        if not complete and policy_file(draft / "log").exists():  # otherwise no log was signed here
+            mark(draft / "log", copy)
+        kept_log = place_files(draft, place)
+        if not complete and backup.is_dump and copy.root != EMPTY_ROOT:
+            mark(place.log_home / "log", copy)  # a log stored with a dump may be as old as that
+        # A crash before the commit leaves the log without its ledger. Then nothing can be
+        # recorded, and the next run finds the log and keeps it.
+    shutil.rmtree(draft, ignore_errors=True)
+    log_elsewhere = copy.root != EMPTY_ROOT and not policy_file(place.log_home / "log").exists()
+    passes_in_doubt = has_passes and not complete
+    return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent), passes_in_doubt)
+
+
+class _Loading:
+    """Fills the tables of a restored ledger while their triggers and foreign keys are off.
+
+    So the tables may come in any order; a dump has them in that of the alphabet.
+    """
+
+    def __init__(self, connection: Connection[Any]) -> None:
+        self._connection = connection
+        self._tables = {table.part: table for table in tables(connection)}
+        self._temporary = {table.part for table in tables(connection, temporary=True)}
+        self.absent = list(self._tables)
+        self._switch("disable")
+        self._keys = connection.execute(_FOREIGN_KEYS, ([*SCHEMAS],)).fetchall()
+        for schema, table, key, _ in self._keys:
+            dropped = SQL("alter table {} drop constraint {}")
+            connection.execute(dropped.format(Identifier(schema, table), Identifier(key)))
+
+    def load(self, table: DumpedTable, data: Iterable[bytes]) -> None:
+        """Load rows into a table, replacing those that the migrations inserted."""
+        if table.part in self._temporary:  # a dump has sessions and unsent letters too
+            return
+        if table.part not in self.absent:
+            raise CannotRun(f"bản sao lưu có bảng {table.part} mà cấu trúc của nó không có")
+        self.absent.remove(table.part)
+        name = table.identifier
+        self._connection.execute(SQL("delete from {}").format(name))
+        try:
+            with self._connection.cursor() as cursor, cursor.copy(table.copy("from stdin")) as copy:
+                for piece in data:
+                    copy.write(piece)
+        except (DataError, IntegrityError) as error:  # a dump has no checksum to show this before
+            raise _damaged(table.name, error.diag.message_primary) from None
+        whole = f'{table.schema}."{table.name}"'
+        for column, sequence in self._connection.execute(_SEQUENCES, (whole, whole, whole)):
+            self._connection.execute(
+                SQL("select setval(%s, max({})) from {}").format(Identifier(column), name),
+                (sequence,),
+            )
+
+    def end(self) -> None:
+        """Switch foreign keys and triggers on again. CannotRun: a row refers to a missing one."""
+        for schema, table, key, definition in self._keys:
+            added = SQL("alter table {} add constraint {} {}")
+            try:
+                self._connection.execute(
+                    added.format(Identifier(schema, table), Identifier(key), SQL(definition))
+                )
+            except IntegrityError as error:
+                raise _damaged(table, error.diag.message_detail) from None
+        self._switch("enable")
+
+    def _switch(self, way: str) -> None:
+        for table in self._tables.values():
+            self._connection.execute(
+                SQL("alter table {} {} trigger user").format(table.identifier, SQL(way))
+            )
+
+
+def _damaged(table: str, how: str | None) -> CannotRun:
+    return CannotRun(
+        f"bản sao lưu hỏng ở bảng {table}: {how}. Chưa phục hồi gì; hãy chép lại tệp từ nơi lưu, "
+        "hoặc dùng bản khác"
+    )
+
+
+def _holds(connection: Connection[Any]) -> bool:
+    found = {table.name for table in tables(connection) if table.schema == SCHEMA}
+    return any(
+        connection.execute(SQL("select from {} limit 1").format(Identifier(SCHEMA, name))).rowcount
+        for name in _HOLDING
+        if name in found
+    )
+
+
+def _clear_empty(owner: str) -> None:
+    """Drop the tables of an empty ledger, as the backup's may belong to another release."""
+    with connect(owner) as connection:
+        if not tables(connection):
+            return
+        _await_others_gone(connection)
+        connection.execute("lock table ledger.head in access exclusive mode")
+        if _holds(connection):
+            raise CannotRun("có người vừa ghi vào sổ này: chưa phục hồi gì")
+        if views := [name for (name,) in connection.execute(_VIEWS)]:
+            raise CannotRun(
+                f"khung nhìn {', '.join(views)} lấy dữ liệu từ sổ trống trong cơ sở dữ liệu này: "
+                "hãy lưu định nghĩa, xóa khung nhìn đó rồi chạy lại, và lập lại sau khi phục hồi"
+            )
+        for schema in (*SCHEMAS, "reading"):
+            connection.execute(SQL("drop schema if exists {} cascade").format(Identifier(schema)))
+        connection.execute("drop table public.migrations")
+
+
+def _await_others_gone(connection: Connection[Any]) -> None:
+    """Wait briefly for sessions that are ending. CannotRun: the database is in use."""
+    end = time.monotonic() + _PATIENCE_SECONDS
+    while connection.execute(_OTHERS).fetchone() != (0,):
+        if time.monotonic() > end:
+            raise CannotRun(
+                "chương trình khác đang dùng cơ sở dữ liệu này: hãy dừng dịch vụ, đóng các kết nối "
+                "khác rồi chạy lại. Chưa phục hồi gì"
+            )
+        time.sleep(0.05)
+        connection.execute("select pg_stat_clear_snapshot()")
+
+
+def _expect_whole(connection: Connection[Any], summary: Summary) -> Restored:
+    """Check that all events and entries of the backup are there; return the last position."""
+    counted = connection.execute(
+        "select position, (select count(*) from ledger.events) from ledger.head"
+    )
+    found = root(connection)
+    if counted.fetchone() != (summary.position, summary.position) or (
+        summary.root not in {None, base64_of(found)}
+    ):
+        raise CannotRun(
+            f"bản sao lưu không có đủ {summary.position} sự kiện như nó nói: chưa phục hồi gì"
+        )
+    return Restored(summary.origin or "", summary.position, found, summary.made_at)

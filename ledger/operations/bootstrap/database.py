@@ -1,0 +1,235 @@
+"""Find and migrate the ledger's database at the start, and build missing read models."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import psycopg
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
+
+from ledger.exports.reporting.layout import extend
+from ledger.journal.event_rows import last_position
+from ledger.journal.migrations import APP_ROLE, migrate, unfinished
+from ledger.journal.server.connecting import connect, look, only_reads
+from ledger.journal.server.logins import PasswordUnknown, Service, renew_password, service_login
+from ledger.journal.server.postgres import ServerUnavailable, database, no_connection
+from ledger.journal.server.roles import elsewhere, role_of, serving
+from ledger.log.alarm import CannotRun
+from ledger.operations.backup.restoring import refuse_half_restored
+from ledger.operations.bootstrap.log import warn
+from ledger.operations.database_checks import (
+    refuse_leftover,
+    refuse_many,
+    refuse_missing,
+    refuse_second,
+)
+from ledger.projections import tables
+from ledger.projections.rebuilding import Rebuild, Report
+from ledger.projections.shipped import PROJECTIONS, projections
+from ledger.settings import Settings, ledgers_in, office_data_directory
+
+
+@contextmanager
+def owned(settings: Settings, *, there: bool = False, restores: bool = False) -> Iterator[str]:
+    """Yield the owner's address of the database; without a configured one, the embedded database's.
+
+    `there` as in `addresses`. `restores`: a database may be created next to an existing log.
+    CannotRun: an earlier restore was interrupted here; only another restore may continue.
+    """
+    refuse_many(settings)
+    refuse_missing_owner(settings)
+    _name_office_ledger(settings)
+    refuse_second(settings, there=there, logged=not restores)
+    with database(settings.database_url, settings.data, programs=settings.pg_bin) as owner:
+        if not restores:
+            refuse_half_restored(owner, settings.data)
+            refuse_leftover(settings, owner)
+        if there:
+            refuse_missing(owner)
+        yield owner
+
+
+def _name_office_ledger(settings: Settings) -> None:
+    """Warn if a command names no ledger, and so takes the demo's although the office has one."""
+    if settings.database_url is None and "data" not in settings.model_fields_set:
+        for office in ledgers_in(office_data_directory().parent, office_data_directory().name):
+            warn(
+                f"lệnh này dùng sổ trong {settings.data}, KHÔNG phải sổ của cơ quan trong "
+                f"{office}; lệnh cho sổ đó bắt đầu bằng «thidua --office»"
+            )
+
+
+def refuse_missing_owner(settings: Settings) -> None:
+    """Refuse to create a database or keys if the service's address names an existing ledger.
+
+    CannotRun: names the setting that is missing.
+    """
+    if settings.app_url is not None and settings.database_url is None:
+        raise CannotRun(
+            "thiếu DATABASE_URL: THIDUA_APP_URL đã trỏ tới một sổ, nên không lập cơ sở dữ liệu "
+            "nhúng và khóa mới bên cạnh sổ đó. Hãy đặt DATABASE_URL là địa chỉ của chủ cơ sở dữ "
+            "liệu ấy, hoặc bỏ THIDUA_APP_URL để dùng sổ nhúng. Máy chỉ chạy nhật ký thì dùng "
+            "«thidua log run»"
+        )
+
+
+def prepare(owner: str, settings: Settings) -> str:
+    """Migrate a database and its read models; return the service's address.
+
+    A standby is used unchanged. ServerUnavailable: it belongs to another release.
+    """
+    service = _service(owner, settings)
+    with connect(owner) as connection:
+        if only_reads(connection):
+            if unfinished(connection) or tables.stale(connection, PROJECTIONS):
+                raise ServerUnavailable(ONLY_READS)
+            return service.address
+    migrate(owner, role=service.role, password=_password_of(service))
+    ensure_read_models(owner)
+    _extend_reports(owner, settings)
+    if settings.app_url:
+        with _as_given():
+            look(settings.app_url)
+    return service.address
+
+
+ONLY_READS = (
+    "máy chủ PostgreSQL chỉ cho đọc (đang là máy dự phòng), mà cơ sở dữ liệu ở đó chưa được nâng "
+    "cấp cho bản chương trình này: hãy chạy «thidua migrate» và «thidua rebuild» trên máy chủ chính"
+)
+
+
+def upgrade(owner: str, settings: Settings, *, new_password: bool = False) -> list[str]:
+    """Migrate a database without logging in as the service; return the names of the files that ran.
+
+    `new_password`: give the service's role a new one. CannotRun: this program does not store its
+    password.
+    """
+    if new_password:
+        _renew_password(owner, settings)
+    with connect(owner) as connection:
+        served = serving(connection)
+    if served and not settings.app_url:
+        ran = migrate(owner, role=served[0])
+    else:
+        service = _service(owner, settings)
+        ran = migrate(owner, role=service.role, password=_password_of(service))
+    for obstacle in _extend_reports(owner, settings):
+        warn(f"lược đồ reports chưa được nâng cấp hết, dịch vụ sẽ thử lại: {obstacle}")
+    return ran
+
+
+def _extend_reports(owner: str, settings: Settings) -> list[str]:
+    """Make or upgrade schema `reports` if it lies here; return what was in the way."""
+    return extend(owner, home=True) if settings.reports and not settings.reports_url else []
+
+
+def prepare_restored(owner: str, settings: Settings) -> str | None:
+    """Prepare a restored database; return what an administrator must still do.
+
+    The service's role may exist from before while its password is lost. Nobody uses this database
+    yet, so the role gets a new password, unless it also serves other databases.
+    """
+    try:
+        try:
+            prepare(owner, settings)
+        except PasswordUnknown:
+            with connect(owner) as connection:
+                role = role_of(connection.info.dbname)
+                if elsewhere(connection, role):
+                    raise
+            renew_password(owner, settings.data)
+            prepare(owner, settings)
+    except ServerUnavailable as reason:
+        return str(reason)
+    return None
+
+
+def _service(owner: str, settings: Settings) -> Service:
+    """Return the service's role and its address."""
+    if settings.app_url:
+        return Service(_user_of(settings.app_url), settings.app_url)
+    if settings.database_url is None:
+        return Service(APP_ROLE, make_conninfo(owner, user=APP_ROLE))
+    return service_login(owner, settings.data)
+
+
+def _password_of(service: Service) -> str | None:
+    password = conninfo_to_dict(service.address).get("password")
+    return None if password is None else str(password)
+
+
+def _renew_password(owner: str, settings: Settings) -> None:
+    if settings.app_url or settings.database_url is None:
+        raise CannotRun(
+            "chương trình chỉ giữ mật khẩu của vai trò do nó tự lập: khi có THIDUA_APP_URL, hãy "
+            "đổi mật khẩu bằng ALTER ROLE rồi sửa biến đó; PostgreSQL nhúng không dùng mật khẩu"
+        )
+    if others := renew_password(owner, settings.data):
+        warn(
+            f"vai trò này còn phục vụ cơ sở dữ liệu {', '.join(others)}: hãy chép tệp "
+            f"service.pgpass từ {settings.data} sang thư mục dữ liệu của nơi đó"
+        )
+
+
+def _user_of(address: str) -> str:
+    """Return the role in an address."""
+    with _as_given():
+        if user := conninfo_to_dict(address).get("user"):
+            return str(user)
+        with connect(address) as connection:
+            return connection.info.user
+
+
+@contextmanager
+def _as_given() -> Iterator[None]:
+    """Return an error about the configured address of the service."""
+    try:
+        yield
+    except (psycopg.OperationalError, psycopg.ProgrammingError) as error:
+        raise no_connection("THIDUA_APP_URL", error) from error
+
+
+def ensure_read_models(owner: str) -> None:
+    """Build the read models that are missing or outdated, from the recorded events.
+
+    They are outdated if another version of the program filled them. The rebuild is announced.
+    """
+    with connect(owner) as connection:
+        missing = tables.ensure(connection, PROJECTIONS)
+        events = last_position(connection)
+    if missing and events:
+        warn(REBUILT.format(names=", ".join(missing), events=events))
+        rebuild(owner, missing)
+
+
+REBUILT = (
+    "bảng đọc {names} chưa có hoặc do một phiên bản khác của chương trình lập: đang dựng lại từ "
+    "{events} sự kiện (như thidua rebuild) …"
+)
+
+
+def rebuild(owner: str, names: list[str], report: Report = lambda _: None) -> int:
+    """Rebuild read models over the owner's address; all of them if none is named."""
+    return Rebuild(owner, projections(names)).run(report)
+
+
+class TooPowerful(Exception):
+    """The service's address could rewrite the journal; the text says so, in Vietnamese."""
+
+
+def refuse_owner(service: str) -> None:
+    """Refuse to serve with an address that may change or delete recorded events."""
+    with connect(service) as connection:
+        row = connection.execute(
+            "select current_user, (select rolsuper from pg_roles where rolname = current_user)"
+            " or pg_has_role(current_user, relowner, 'usage')"
+            " or has_table_privilege(oid, 'update') or has_table_privilege(oid, 'delete')"
+            " or has_table_privilege(oid, 'truncate')"
+            " from pg_class where oid = 'ledger.events'::regclass"
+        ).fetchone()
+    if row is None or row[1]:
+        who = row[0] if row else "?"
+        raise TooPowerful(
+            f"vai trò {who} của dịch vụ có quyền sửa hoặc xóa sổ; hãy dùng vai trò chỉ được đọc và "
+            "thêm (THIDUA_APP_URL), hoặc bỏ trống để dùng vai trò được tạo khi nâng cấp"
+        )

@@ -1,0 +1,121 @@
+"""Find the ledger's keys at the start; create them only for a ledger without entries."""
+
+from contextlib import suppress
+from pathlib import Path
+
+import psycopg
+
+from ledger.journal.entries import SignedEntries
+from ledger.journal.known_keys import due, refuses_new
+from ledger.journal.server.connecting import connect
+from ledger.journal.server.postgres import ServerUnavailable
+from ledger.operations.bootstrap.database import owned
+from ledger.operations.database_checks import refuse_many
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.signing.keys import (
+    APP,
+    LOG,
+    WITNESS,
+    KeyMissing,
+    Keyring,
+    KeyUnusable,
+)
+from ledger.settings import Settings
+
+
+def keyring(settings: Settings) -> Keyring:
+    """Return the places of the keys."""
+    refuse_many(settings)
+    given = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
+    return Keyring(
+        settings.keys or settings.data / "keys",
+        {which: text for which, text in given.items() if text is not None},
+        settings.origin,
+    )
+
+
+def make_keys(owner: str, keys: Keyring) -> list[Path]:
+    """Create the missing keys of a ledger without entries; return their files."""
+    return keys.make() if keys.missing() and not _signed(owner) else []
+
+
+def settle_key(owner: str, keys: Keyring) -> None:
+    """Start using a key that was announced because the former key's file was lost."""
+    if APP in keys.missing() and keys.waiting():
+        with connect(owner) as connection, suppress(OSError):  # only root may change it
+            keys.settle(due(connection).k or "")
+
+
+def refuse_stranger(settings: Settings, keys: Keyring) -> None:
+    """Refuse to create an application key that the ledger would not accept.
+
+    Without a database there is no ledger yet, and any key is fine. KeyUnusable says what to do.
+    """
+    if settings.database_url is None and not (settings.data / "postgres").exists():
+        return
+    aside = {key.key_id.hex() for key in keys.published_apps(f"{APP}-*.vkey")}
+    try:
+        with owned(settings) as owner, connect(owner) as connection:
+            signs = refuses_new(connection, aside)
+    except (ServerUnavailable, psycopg.OperationalError) as away:
+        if keys.published_apps():
+            raise KeyUnusable(UNASKED.format(keys.folder, away)) from None
+        return
+    if signs:
+        raise KeyUnusable(STRANGER.format(signs, keys.file(APP)))
+
+
+UNASKED = (
+    "chưa tạo khóa ứng dụng: trong {} từng có khóa đó, và chưa hỏi được cơ sở dữ liệu xem sổ đã có "
+    "sự kiện hay chưa ({}). Hãy cho PostgreSQL chạy rồi chạy lại"
+)
+
+
+STRANGER = (
+    "không tạo khóa ứng dụng mới: sổ đã có sự kiện ký bằng khóa {}, và không nhận khóa nào khác. "
+    "Hãy chép khóa đó từ bản sao lưu vào {}. Không còn bản sao nào: dịch vụ còn chạy thì đừng dừng "
+    "nó, chạy «thidua keys prepare» rồi gửi khóa được in ra qua dịch vụ đó (POST "
+    "/v1/app-key-replacements); dịch vụ đã dừng thì chạy «thidua keys recover»"
+)
+
+
+def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
+    """Refuse to record if a needed key is missing, or if the ledger does not accept the key.
+
+    KeyUnusable says what to do. If the database is configured by an address, log and witness may
+    run on other machines; then only the application's key is needed.
+    """
+    whole = settings.database_url is None or settings.demo
+    lost = [which for which in keys.missing() if whole or which == APP]
+    if lost and _signed(owner):
+        raise KeyUnusable(LOST.format(", ".join(str(keys.file(which)) for which in lost)))
+    keys.app()
+    with connect(owner) as connection:
+        SignedEntries(keys.app, keyring=keys).know(connection)
+
+
+def _signed(owner: str) -> bool:
+    with connect(owner) as connection:
+        row = connection.execute("select exists (select from ledger.entries)").fetchone()
+    return bool(row and row[0])
+
+
+LOST = (
+    "thiếu khóa ký {}, mà sổ đã có mục ký bằng khóa đó. Mọi điều đã ghi còn nguyên và vẫn kiểm "
+    "chứng được; việc ghi tiếp dừng lại. Hãy chép khóa từ bản sao lưu vào đúng chỗ rồi chạy lại; "
+    "chương trình không tự tạo khóa khác thay khóa đã mất "
+    "(xem docs/operator/incidents.md, mục «Khóa»)"
+)
+
+
+def signing_app(owner: str, keys: Keyring) -> VerifierKey | None:
+    """Return the public key that signs a ledger's entries, if it is here; None: unknown."""
+    with connect(owner) as connection:
+        row = connection.execute("select to_regclass('ledger.keys_announced') is null").fetchone()
+        if row and row[0]:  # the database belongs to an older release
+            return None
+        now = due(connection)
+    if now.only:  # a key that was replaced by hand may sign next
+        with suppress(KeyMissing):
+            return keys.app().verifier
+    return next((app for app in keys.known_apps() if app.key_id.hex() == now.k), None)

@@ -1,0 +1,292 @@
+"""Set up the transparency log at the start: which of its parts run here, and its files."""
+
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from functools import partial
+from pathlib import Path
+
+from ledger.journal.log_history import successors
+from ledger.kernel import durable
+from ledger.log import guard
+from ledger.log.alarm import CannotRun
+from ledger.log.appointment import Appointment
+from ledger.log.beginning import PolicyUnusable, begin, missing, policy_file, witness_file
+from ledger.log.comparing import expect_history
+from ledger.log.entry_checks import Trust, opened
+from ledger.log.feeder import Feeder
+from ledger.log.guard import Keepers, LedgerBehind
+from ledger.log.home import expect_home, settle_home, stay_home
+from ledger.log.integrator import Integrator
+from ledger.log.restored import restored
+from ledger.log.running import RunningLog
+from ledger.log.signer import RemoteSigner, Signer, SignerStateLost, last_signed
+from ledger.log.succession import (
+    directories,
+    name_of,
+    prepared_directory,
+    prepared_name,
+    promise_file_of,
+    take_place,
+)
+from ledger.log.timestamps import Authority
+from ledger.log.view import LogView
+from ledger.log.witness import Witness
+from ledger.operations.database_checks import refuse_many
+from ledger.proofs.merkle.policy import Policy
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.keys import LOG, WITNESS, Keyring, SigningKey, origin_of
+from ledger.proofs.signing.promises import PromiseReader, Promises
+from ledger.proofs.signing.signatures import verify
+from ledger.settings import Settings
+
+MOMENT_SECONDS = 1.0
+"""How long a command that records waits for a remote witness or signer."""
+
+
+def log_view(settings: Settings) -> LogView:
+    """Return a reader of the transparency log in the data directory."""
+    return LogView(log_directory(settings), verify)
+
+
+def log_directory(settings: Settings) -> Path:
+    """Return the directory of the current log: the last successor, or else the first log."""
+    return directories(first_log(settings))[-1]
+
+
+def first_log(settings: Settings) -> Path:
+    """Return the directory of the ledger's first log, which contains all later ones."""
+    refuse_many(settings)
+    return settings.log_home / "log"
+
+
+def log_key(settings: Settings, keys: Keyring) -> SigningKey:
+    """Return the key that signs the current log, with that log's name. KeyUnusable."""
+    key = keys.log()
+    return key.named(name_of(log_directory(settings)) or key.name)
+
+
+def settle_log(settings: Settings, conninfo: str) -> None:
+    """Complete the start of a new log that was recorded and then interrupted by a crash.
+
+    CannotRun: the log was left behind in the data directory.
+    """
+    if (
+        policy_file(settings.data / "log").exists()
+        and not policy_file(first_log(settings)).exists()
+    ):
+        raise CannotRun(
+            f"nhật ký của sổ còn ở {settings.data}: hãy dừng dịch vụ, chuyển log, promises và "
+            f"log-home từ đó sang {settings.log_home} (THIDUA_SHARED) rồi chạy lại. Chưa ghi gì"
+        )
+    _follow_successor(settings, conninfo)
+    if (prepared := prepared_name(first_log(settings))) is None:
+        return
+    with opened(conninfo) as connection:
+        if any(prepared == begun.origin for begun in successors(connection)):
+            take_place(first_log(settings), prepared)
+
+
+def _follow_successor(settings: Settings, conninfo: str) -> None:
+    """On a machine that has only promises, begin new ones if a new log has begun elsewhere.
+
+    The old ones name events that the ledger has openly lost, and would refuse every act.
+    """
+    if _has_log(settings) or not promise_file(settings).exists():
+        return
+    with opened(conninfo) as connection:
+        begun = successors(connection)
+    if begun and name_of(log_directory(settings)) != begun[-1].origin:
+        draft = prepared_directory(first_log(settings))
+        durable.replace(draft / "origin", f"{begun[-1].origin}\n".encode())
+        durable.move(draft, draft.with_name(str(len(directories(first_log(settings))))))
+
+
+def _has_log(settings: Settings) -> bool:
+    """Say whether the log's files are here, or a key or a signer with which it would begin."""
+    if settings.signer is not None or policy_file(log_directory(settings)).exists():
+        return True
+    in_files = Keyring(settings.keys or settings.data / "keys", {}, None)
+    return settings.log_key is not None or LOG not in in_files.missing()
+
+
+def _may_have_hosts(settings: Settings) -> bool:
+    """Say whether other directories can reach the database; the embedded one moves with its own."""
+    return settings.database_url is not None or settings.app_url is not None
+
+
+def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | None:
+    """Return the ledger's log, and create it if it is new; None if another machine has its key.
+
+    KeyUnusable: the log ran here and its key is lost. SecondLog, or another CannotRun.
+    """
+    directory = log_directory(settings)
+    if settings.signer is None and LOG in keys.missing() and not policy_file(directory).exists():
+        if copy := restored(first_log(settings)):
+            raise LedgerBehind(copy.says())
+        return None
+    signer = remote_signer(settings) or own_signer(settings, keys)
+    if hosts := _may_have_hosts(settings):
+        with opened(service) as connection:
+            settle_home(connection, settings.log_home)
+    if isinstance(signer, Signer) and WITNESS not in keys.missing():
+        begin(directory, keys.known_apps(), log_key(settings, keys), signer, keys.witness())
+    apps, origin = keys.known_apps(), _origin(settings, keys)
+    try:
+        enter_witness(settings, keys)
+    except (CannotRun, MerkleError, OSError) as reason:  # the log goes on with the policy it has
+        warn(f"chưa ghi được nhân chứng của {settings.witness} vào chính sách: {reason}")
+    authority = settings.tsa and Authority(settings.tsa, posix_seconds, settings.tsa_roots)
+    return RunningLog(
+        directory,
+        name_of(directory) or origin,
+        Integrator(
+            directory,
+            service,
+            Trust(origin, {app.key_id.hex(): app.public for app in apps}),
+            published=log_view(settings).tile,
+            promised=PromiseReader(promise_file(settings)).promised,
+            connected=partial(stay_home, directory=settings.log_home) if hosts else lambda _: None,
+        ),
+        signer,
+        witness=_witness_here(directory, origin, keys),
+        clock=posix_seconds,
+        **({"stamp": authority.stamp} if authority else {}),
+    )
+
+
+def enter_witness(settings: Settings, keys: Keyring) -> None:
+    """Name the appointed witness, if any, in the policy. CannotRun, MerkleError, OSError."""
+    if settings.witness is not None:
+        appointment = Appointment.parse(settings.witness.read_bytes(), str(settings.witness))
+        view = log_view(settings)
+        appointment.enter(view, name_of(view.directory) or _origin(settings, keys))
+
+
+def refuse_behind(settings: Settings, service: str, keys: Keyring) -> None:
+    """Refuse to record if the ledger lacks events of its log, as the log does at its start.
+
+    This asks the local parts, and remote ones for a short time only. Without any log there is
+    nothing to compare. LedgerBehind, or CannotRun, with the reason.
+    """
+    if copy := restored(first_log(settings)):
+        raise LedgerBehind(copy.says())
+    refuse_second_log(settings, service)
+    known = keepers(settings, keys)
+    if settings.signer is None and not policy_file(known.view.directory).exists():
+        with suppress(SignerStateLost):
+            if known.signed().size:
+                raise PolicyUnusable(missing(known.view.directory))
+        return
+    guard.refuse_behind(service, known)
+
+
+def refuse_second_log(settings: Settings, service: str) -> None:
+    """Refuse a directory that has a log, or would begin one, if the ledger's is in another."""
+    if _may_have_hosts(settings) and _has_log(settings):
+        with opened(service) as connection:
+            expect_home(connection, settings.log_home)
+
+
+def keepers(settings: Settings, keys: Keyring) -> Keepers:
+    """Return who stores checkpoints of the current log; each is asked for a short time only."""
+    view, ledger_name = log_view(settings), keys.app().origin
+    origin = name_of(view.directory) or ledger_name
+    remote = remote_signer(settings, patience=MOMENT_SECONDS)
+    here = partial(last_signed, _signer_directory(settings), origin)
+
+    def witnesses(policy: Policy) -> Feeder:
+        witness = _witness_here(view.directory, ledger_name, keys)
+        return Feeder(policy, witness, posix_seconds, patience=MOMENT_SECONDS)
+
+    return Keepers(view, origin, remote.last if remote else here, witnesses)
+
+
+def _origin(settings: Settings, keys: Keyring) -> str:
+    """Return the ledger's name, which entries are signed for and which its first log has.
+
+    It comes from the log's key or, if that is elsewhere, from the application's. CannotRun: there
+    is neither.
+    """
+    origins = {origin_of(app) for app in keys.known_apps()}
+    if settings.signer is None:
+        origins.add(keys.log().name)
+    if len(origins) != 1:
+        names = ", ".join(sorted(origins)) or "không khóa nào"
+        raise CannotRun(
+            f"khóa công khai của ứng dụng (app*.vkey trong thư mục khóa) và khóa của nhật ký phải "
+            f"cùng một gốc, đang là: {names}"
+        )
+    return origins.pop()
+
+
+def own_signer(settings: Settings, keys: Keyring) -> Signer:
+    """Return the local signer, with its state in the data directory. KeyUnusable."""
+    return Signer(_signer_directory(settings), log_key(settings, keys))
+
+
+def _signer_directory(settings: Settings) -> Path:
+    return log_directory(settings) / "signer"
+
+
+def remote_signer(settings: Settings, **patience: float) -> RemoteSigner | None:
+    """Return the remote signer, if one is configured. CannotRun: its secret is missing."""
+    if settings.signer is None:
+        return None
+    if settings.signer_secret is None:
+        raise CannotRun("THIDUA_SIGNER cần đi cùng THIDUA_SIGNER_SECRET, bí mật chung với người ký")
+    return RemoteSigner(settings.signer, settings.signer_secret, **patience)
+
+
+def _witness_here(directory: Path, ledger_name: str, keys: Keyring) -> Witness | None:
+    """Return the local witness, if the policy names this machine's key without an address.
+
+    It knows only the log in that directory, even if the policy also lists earlier ones.
+    """
+    if WITNESS in keys.missing():
+        return None
+    own, policy = keys.witness(), LogView(directory, verify).policy()
+    if policy is None or all(
+        key.text() != own.vkey or name in policy.urls for name, key in policy.witnesses.items()
+    ):
+        return None
+    origin = name_of(directory) or ledger_name
+    logs = [key for key in policy.logs if key.name == origin]
+    return Witness(witness_file(directory), own, logs, posix_seconds)
+
+
+def posix_seconds() -> int:
+    """Return the time by this machine's clock, in seconds since 1970."""
+    return int(time.time())
+
+
+def promise_file(settings: Settings) -> Path:
+    """Return the path of the journal of promises; each successor log has its own."""
+    return promise_file_of(log_directory(settings))
+
+
+def promises(settings: Settings) -> Promises:
+    """Return the journal of promises, which compares each new connection with the log."""
+    at_home = _may_have_hosts(settings) and _has_log(settings)
+    compare = partial(expect_history, view=log_view(settings), at_home=at_home)
+    return Promises(promise_file(settings), warn, compare=compare)
+
+
+_SUBJECT = ContextVar("subject", default="")
+
+
+@contextmanager
+def speaking_of(name: str) -> Iterator[None]:
+    """Let `warn` name one of many ledgers, within the block and in this thread or task."""
+    before = _SUBJECT.set(f"sổ {name}: ")
+    try:
+        yield
+    finally:
+        _SUBJECT.reset(before)
+
+
+def warn(says: str) -> None:
+    """Write a line to standard error, for the person who starts the program."""
+    print(f"{_SUBJECT.get()}{says}", file=sys.stderr)  # noqa: T201 — the purpose of this function

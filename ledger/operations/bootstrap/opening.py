@@ -1,0 +1,147 @@
+"""Open a ledger: prepare its database, check its log and key, and set its clock."""
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from datetime import date, datetime
+from functools import partial
+
+from ledger.journal.entries import SignedEntries
+from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
+from ledger.kernel.values import VIETNAM
+from ledger.ledger import Ledger
+from ledger.log.alarm import CannotRun
+from ledger.log.view import LogView
+from ledger.operations.bootstrap.database import owned, prepare
+from ledger.operations.bootstrap.keys import keyring, make_keys, settle_key
+from ledger.operations.bootstrap.log import log_view, promises, refuse_behind, settle_log, warn
+from ledger.operations.database_checks import refuse_another
+from ledger.projections.shipped import PROJECTIONS
+from ledger.projections.writing import ReadModelsInStep
+from ledger.proofs.signing.keys import (
+    AppKey,
+    Keyring,
+    origin_of,
+)
+from ledger.proofs.signing.promises import Promises
+from ledger.settings import Settings, other_ledgers
+
+POOL_SIZE = 12
+"""Connections of one service: as many as it has threads that write."""
+
+
+def today() -> date:
+    """Return today's date in Vietnam, the default date of an act; rules never use it."""
+    return datetime.now(VIETNAM).date()
+
+
+@dataclass(frozen=True, slots=True)
+class Addresses:
+    """The database's address for the owner, and the one for the service."""
+
+    owner: str
+    service: str
+
+
+@contextmanager
+def addresses(settings: Settings, *, there: bool = False) -> Iterator[Addresses]:
+    """Yield the addresses of a migrated database: the configured one, or the embedded one.
+
+    `there`: the ledger must exist already; none is created. CannotRun: it does not exist, or
+    DATABASE_URL is missing or names another ledger's database.
+
+    With the embedded database, and in a demo, a ledger without entries gets its keys here. Lost
+    keys are never created again, but recorded events can be read and verified without them.
+    """
+    _name_other_ledgers(settings)
+    with owned(settings, there=there) as owner:
+        refuse_another(settings, owner)
+        where = Addresses(owner, prepare(owner, settings))
+        settle_log(settings, owner)
+        settle_key(owner, keyring(settings))
+        if settings.database_url is None or settings.demo:
+            make_keys(owner, keyring(settings))
+        yield where
+
+
+def _name_other_ledgers(settings: Settings) -> None:
+    """List root's other ledgers if a new one is created in the default directory."""
+    begins = settings.database_url is None and not (settings.data / "postgres").exists()
+    if begins and settings.ledgers is None and "data" not in settings.model_fields_set:
+        for other in other_ledgers(settings.data):
+            warn(f"bắt đầu sổ mới trong {settings.data}; sổ đã có: THIDUA_DATA={other}")
+
+
+def open_ledger(
+    service: str,
+    keys: Keyring | None,
+    *,
+    pool: int = POOL_SIZE,
+    log: LogView | None = None,
+    promises: Promises | None = None,
+    recovers: bool = False,
+    former: bool = False,
+    named_by: Keyring | None = None,
+) -> Ledger:
+    """Return a ledger at the service's address, with a reader of its log; the caller closes it.
+
+    The application's key and the journal of promises are needed only when something is recorded.
+    Without `keys` the ledger is read-only. `recovers`: a key that the ledger does not know may
+    announce itself, over the owner's address. `former`: the key may be one that was replaced after
+    the point to which the ledger was restored. `named_by`: the public keys that name a ledger
+    without `keys`.
+    """
+    recorder = LedgerRecorder(
+        LedgerDatastore(service, size=pool),
+        ReadModelsInStep(PROJECTIONS),
+        SignedEntries(
+            keys.app if keys else _for_reading,
+            promises,
+            keyring=keys,
+            recovers=recovers,
+            former=former,
+        ),
+    )
+    naming = keys or named_by
+    return Ledger(recorder, today, log, named=partial(_name, naming) if naming else None)
+
+
+def _name(keys: Keyring) -> str:
+    """Return the name for which the application's keys sign. CannotRun: they do not tell."""
+    names = {origin_of(app) for app in keys.known_apps()}
+    if len(names) != 1:
+        raise CannotRun(
+            f"không rõ tên của sổ: các khóa công khai app*.vkey trong {keys.folder} phải cùng một "
+            f"gốc, đang là: {', '.join(sorted(names)) or 'không khóa nào'}"
+        )
+    return names.pop()
+
+
+@contextmanager
+def configured(
+    settings: Settings, *, write: bool = False, as_owner: bool = False, recovers: bool = False
+) -> Iterator[Ledger]:
+    """Yield the ledger that the settings name, over the service's address or the owner's.
+
+    Only the owner creates a ledger that does not exist. `recovers`: a key that the ledger does not
+    know may be announced. LedgerBehind: a ledger to write to lacks signed or witnessed events.
+    """
+    with addresses(settings, there=not as_owner) as where:
+        keys = keyring(settings) if write else None
+        if keys is not None:
+            refuse_behind(settings, where.service, keys)
+        ledger = open_ledger(
+            where.owner if as_owner else where.service,
+            keys,
+            pool=3,
+            log=log_view(settings),
+            promises=promises(settings) if write else None,
+            recovers=recovers,
+            named_by=keyring(settings),
+        )
+        with closing(ledger):
+            yield ledger
+
+
+def _for_reading() -> AppKey:
+    raise RuntimeError("a ledger that was opened to be read records nothing")

@@ -1,0 +1,15 @@
+"""Where the settings put schema `reports`, and its keeper there."""
+
+from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.ledger import Ledger
+from ledger.operations.bootstrap.opening import Addresses
+from ledger.settings import Settings
+
+
+def report_keeper(settings: Settings, where: Addresses, ledger: Ledger) -> ReportKeeper:
+    """Return the keeper of a ledger's reports. CannotRun: the keys do not tell the log's name."""
+    if settings.reports_url:
+        return ReportKeeper(
+            ledger, settings.reports_url, shares_at_first=not settings.reports_consent
+        )
+    return ReportKeeper(ledger, where.service, owner=where.owner)

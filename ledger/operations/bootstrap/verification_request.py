@@ -1,0 +1,52 @@
+"""What a verification of the configured ledger reads, and whom it trusts."""
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import ParamSpec, TypeVar
+
+from ledger.audit.evidence.checkpoint_checks import trust_of
+from ledger.audit.verification import Request
+from ledger.operations.bootstrap.keys import keyring
+from ledger.operations.bootstrap.log import log_view, promise_file
+from ledger.proofs.merkle.note import Note
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.signatures import verify
+from ledger.settings import Settings
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+def verification_request(
+    settings: Settings,
+    owner: str,
+    policy: Path | None = None,
+    pin: Path | None = None,
+    since: Path | None = None,
+    *,
+    signatures: bool = True,
+) -> Request:
+    """Return what to verify. The given policy says whom to trust, or else the log's own does."""
+    view, apps = log_view(settings), keyring(settings).known_apps()
+    text = policy.read_bytes() if policy else view.policy_text()
+    trust = None if text is None else _read(policy, trust_of, text, verify)
+    if policy and trust:
+        apps = trust.apps
+    return Request(
+        conninfo=owner,
+        apps=apps,
+        view=view,
+        promises=promise_file(settings),
+        policy=trust.policy if trust else None,
+        pins=[pin] if pin else [],
+        since=_read(since, Note.parse, since.read_bytes()) if since else None,
+        signatures=signatures,
+    )
+
+
+def _read(file: Path | None, read: Callable[P, T], *asked: P.args, **named: P.kwargs) -> T:
+    """Parse a file; an error names the file."""
+    try:
+        return read(*asked, **named)
+    except MerkleError as error:
+        raise MerkleError(f"{file or 'chính sách của nhật ký'}: {error}") from None

@@ -1,0 +1,154 @@
+"""Find the database that belongs to a data directory, so that no second one is created by mistake.
+
+This could happen if DATABASE_URL is missing. ADR 24 lists the signs that are checked, and why.
+"""
+
+from itertools import islice
+from pathlib import Path
+
+import psycopg
+
+from ledger.journal.event_rows import last_position
+from ledger.journal.server.connecting import connect
+from ledger.journal.server.passwords import file_of, kept
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import policy_file
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.promises import PromiseReader, last_promised
+from ledger.settings import FIRST_START, Settings
+
+_COMPARED = 100
+"""How many of the first promises are compared."""
+_FOUNDING = (
+    "Muốn mở sổ mới bằng PostgreSQL nhúng thì chạy «thidua init» khi chưa đặt THIDUA_PUBLIC_URL và "
+    "THIDUA_ISSUER"
+)
+
+
+def refuse_many(settings: Settings) -> None:
+    """Refuse the settings of a whole register where one ledger is needed. CannotRun."""
+    if settings.ledgers is not None:
+        raise CannotRun(
+            "đã đặt THIDUA_LEDGERS, nên phải nêu lệnh dành cho sổ nào: «thidua --ledger TÊN …». "
+            "Xem tên các sổ bằng «thidua ledgers list», lập sổ mới bằng «thidua ledgers add TÊN»"
+        )
+
+
+def refuse_second(settings: Settings, *, there: bool, logged: bool) -> None:
+    """Refuse to create an embedded database if the ledger is in another one. CannotRun.
+
+    `there`: the ledger must exist already. `logged`: a log without its database counts as a sign of
+    another one; only a restore may create a database next to a log.
+    """
+    if settings.database_url is not None or (settings.data / "postgres").exists():
+        return
+    if says := _given(settings) or (logged and _log_here(settings)) or _office(settings):
+        raise CannotRun(f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}")
+    if there:
+        raise CannotRun(
+            f"chưa có sổ nào trong {settings.data}: nếu sổ ở máy chủ PostgreSQL thì đặt "
+            "DATABASE_URL, nếu ở thư mục khác thì đặt THIDUA_DATA; sổ mới thì chạy «thidua init»"
+        )
+
+
+def refuse_leftover(settings: Settings, owner: str) -> None:
+    """Refuse an existing embedded database that is not the data directory's ledger.
+
+    An earlier release created it when DATABASE_URL was missing, or the ledger has moved to another
+    database.
+    """
+    if settings.database_url is not None:
+        return
+    given = _given(settings)
+    if not (says := given or (not _awaits_office(settings) and _office(settings))):
+        return
+    events = recorded(owner)
+    if not events or (given and events < last_promised(settings.log_home / "promises")):
+        raise CannotRun(
+            f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}. Cơ sở dữ liệu nhúng trong "
+            f"{settings.data / 'postgres'} không phải sổ đó"
+        )
+
+
+def refuse_missing(owner: str) -> None:
+    """Refuse to read a configured database without a ledger; nothing is created. CannotRun."""
+    if recorded(owner) is None:
+        raise CannotRun(
+            "chưa có sổ nào trong cơ sở dữ liệu theo DATABASE_URL: xem lại địa chỉ đó; sổ mới thì "
+            "chạy «thidua init»"
+        )
+
+
+def refuse_another(settings: Settings, owner: str) -> None:
+    """Refuse a configured database if the data directory belongs to another ledger. CannotRun.
+
+    In that case all promised events have other entries there, beginning with the first.
+    """
+    promises = settings.log_home / "promises"
+    if settings.database_url is None or not promises.exists() or not recorded(owner):
+        return
+    first = _first(promises)
+    with connect(owner) as connection:
+        there = connection.execute(
+            "select position, leaf from ledger.entries where position = any(%s)", (list(first),)
+        ).fetchall()
+    if there and all(bytes(leaf or b"") != first[position] for position, leaf in there):
+        raise CannotRun(
+            "cơ sở dữ liệu theo DATABASE_URL là của một sổ khác với sổ của thư mục dữ liệu "
+            f"{settings.data}: hãy sửa DATABASE_URL hoặc THIDUA_DATA; chưa ghi gì"
+        )
+
+
+def recorded(owner: str) -> int | None:
+    """Return the number of events in a database; None if it has no ledger."""
+    with connect(owner) as connection:
+        try:
+            return last_position(connection)
+        except (psycopg.errors.UndefinedTable, psycopg.errors.InvalidSchemaName):
+            return None
+
+
+def is_office(settings: Settings, origins: set[str]) -> bool:
+    """Say whether settings or key names show that this is an office's ledger, not a demo."""
+    named = any(not origin.startswith("thidua.local/") for origin in origins)
+    told = not settings.demo and bool(_office(settings) or settings.origin or named)
+    return told or _awaits_office(settings)
+
+
+def _awaits_office(settings: Settings) -> bool:
+    """Say whether `thidua start` made this ledger, which is empty until its first page is used."""
+    return (settings.data / FIRST_START).exists()
+
+
+def _given(settings: Settings) -> str | None:
+    if kept(settings.data) is None:
+        return None
+    return f"{file_of(settings.data)} là mật khẩu của dịch vụ vào cơ sở dữ liệu đó"
+
+
+def _log_here(settings: Settings) -> str | None:
+    log = settings.log_home / "log"
+    if not policy_file(log).exists():
+        return None
+    return (
+        f"{log} là nhật ký của một sổ, mà cơ sở dữ liệu của sổ đó không ở đây. Nếu sổ dùng "
+        "PostgreSQL nhúng và dữ liệu đã mất thì phục hồi bằng «thidua restore»"
+    )
+
+
+def _office(settings: Settings) -> str | None:
+    if settings.demo:
+        return None
+    given = {"THIDUA_PUBLIC_URL": settings.public_url, "THIDUA_ISSUER": settings.issuer}
+    if named := " và ".join(name for name, value in given.items() if value):
+        return f"đã đặt {named}, nên đây là sổ của cơ quan. {_FOUNDING}"
+    return None
+
+
+def _first(promises: Path) -> dict[int, bytes]:
+    """Return the first promises of a ledger by position; empty if its beginning is unknown."""
+    try:
+        found = dict(islice(PromiseReader(promises).fresh(), _COMPARED))
+    except MerkleError:  # reported when the file is written or verified
+        return {}
+    return found if 1 in found else {}

@@ -1,0 +1,109 @@
+"""Query: what does an office still lack before its units can score themselves (việc chuẩn bị)?
+
+Nothing is ticked by hand: each line is worked out from the ledger.
+"""
+
+from collections.abc import Iterable, Mapping
+from datetime import date
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
+from ledger.office.desk.letterheads import letterhead
+from ledger.operations.backup.last_backup import last_backup
+from ledger.questions.organising.accounts import linked_accounts
+from ledger.questions.organising.directory import (
+    SeasonListed,
+    directory,
+    names_now,
+    people,
+    units_in_season,
+)
+
+Preparation = Literal["rules", "season", "units", "criteria", "people", "letterhead", "backup"]
+_NAMED = 3
+"""Up to so many units or clusters are named in a line; more are counted."""
+
+
+class Checklist(NamedTuple):
+    """What is missing of each preparation, in Vietnamese; nothing, if it is done."""
+
+    missing: Mapping[Preparation, str]
+    council: Council
+    season: SeasonListed | None
+    """The council's running season."""
+    regulation: str | None
+    """The regulation that the office issued last."""
+    without_criteria: tuple[str, ...]
+    """The codes of the clusters in which some unit has no criteria."""
+
+
+def first_council(ledger: Ledger) -> Council:
+    """Return the council with which the ledger began."""
+    stream = ledger.journal.at(1).stream
+    return Council.folded(stream, ledger.journal.history(stream))
+
+
+def checklist(ledger: Ledger) -> Checklist:
+    """Return the preparations of the council with which the ledger began."""
+    council, today, names = first_council(ledger), ledger.today(), names_now(ledger)
+    seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
+    running = (s for s in seasons if not s.closed and s.starts_on <= today)
+    season = next(running, seasons[0] if seasons else None)
+    issued = [one.code(1) for one in ledger.regulations.issued()]
+    clusters = units_in_season(ledger, season.season) if season else {}
+    bare = _without_criteria(ledger, season.season, clusters) if season else ()
+    staffed = _staffed(ledger, today)
+    alone = sorted({unit for units in clusters.values() for unit in units} - staffed)
+
+    def listed(codes: Iterable[str], noun: str) -> str:
+        called = [names.get(code, code) for code in codes]
+        return "; ".join(called) if len(called) <= _NAMED else f"{len(called)} {noun}"
+
+    missing: dict[Preparation, str] = {
+        "rules": "Chưa ghi quy chế thi đua của cơ quan.",
+        "season": "Chưa mở năm thi đua.",
+        "units": "Chưa có đơn vị nào trong cụm, khối.",
+        "criteria": "Chưa có bộ tiêu chí nào.",
+        "people": "Chưa mời người của đơn vị nào.",
+        "letterhead": "Chưa ghi địa danh, chữ viết tắt và người ký cho văn bản của Hội đồng.",
+        "backup": "Chưa có bản sao lưu nào.",
+    }
+    if issued or (season and season.regulation):
+        missing["rules"] = ""
+    if season:
+        missing["season"] = "" if season.regulation else f"{season.name} chưa áp dụng quy định nào."
+    if clusters:
+        missing["units"] = ""
+        missing["criteria"] = f"Còn thiếu của: {listed(bare, 'cụm, khối')}." if bare else ""
+        missing["people"] = f"Chưa mời ai của: {listed(alone, 'đơn vị')}." if alone else ""
+    if letterhead(ledger, council.code(1)).version:
+        missing["letterhead"] = ""
+    if last_backup(ledger):
+        missing["backup"] = ""
+    return Checklist(missing, council, season, issued[-1] if issued else None, bare)
+
+
+def _without_criteria(
+    ledger: Ledger, season: str, clusters: Mapping[str, Iterable[str]]
+) -> tuple[str, ...]:
+    sets = [*ledger.states(CriteriaSet, season).values()]
+    return tuple(
+        cluster
+        for cluster, units in clusters.items()
+        if not all(any(s.code(2) == cluster and s.covers(unit) for s in sets) for unit in units)
+    )
+
+
+def _staffed(ledger: Ledger, today: date) -> set[str]:
+    """Return the units that have a member with an account or an invitation to one."""
+    invited = {account.person for account in linked_accounts(ledger)}
+    return {
+        role.body
+        for person in people(ledger)
+        if person.person in invited
+        for role in person.roles
+        if role.role is Role.MEMBER and (role.to_day is None or today <= role.to_day)
+    }

@@ -1,0 +1,91 @@
+"""Found an office's ledger from its first page: bodies, the first person, and their account.
+
+All of it is one transaction, so no ledger is ever founded that nobody can sign in to.
+"""
+
+from collections.abc import Mapping
+from datetime import date
+from functools import partial
+
+from ledger.acts.organising.names import REGISTER
+from ledger.acts.organising.new_codes import NewCodes, person_code
+from ledger.aggregates.account import Accounts
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.council import Council
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.journal.journal import Mandate
+from ledger.journal.names import named
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import Faults
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk import local_accounts
+from ledger.office.enrolment.officials import checked_name
+from ledger.office.season_files.founding import first_acts, founding_plan
+from ledger.office.season_files.plan import Plan
+from ledger.operations.first_start.usual_bodies import OfficeKind
+from ledger.questions.organising.accounts import STARTED, STREAM
+from ledger.tables.cells import typed_day
+
+COUNCIL, STANDING = "HDTDKT", "THUONG-TRUC"
+"""The codes of the council and of its standing body."""
+_NEEDED = ("COUNCIL", BodyKind.STANDING_BODY.value, BodyKind.DISTRICT.value, "person")
+_OPTIONAL = (BodyKind.PARTY_COMMITTEE.value, BodyKind.CITY.value, BodyKind.OFFICE.value)
+_YEARS_BACK = 5
+
+
+def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> str:
+    """Record what was typed on the first page, and return the code of the first person.
+
+    `typed` has the names of the council and of bodies by their kinds, `from_day`, `kept_from`,
+    `person`, `standing`, and the account's `name`, `password`, `again` and `email`.
+    Refused: with everything that is wrong; or the ledger is not empty. Nothing was recorded then.
+    """
+    today, person, faults = ledger.today(), person_code(), Faults()
+    given = (*_NEEDED, *(field for field in _OPTIONAL if typed.get(field, "").strip()))
+    names = {field: checked_name(faults, typed.get(field, ""), field) for field in given}
+    first, kept_from = (_day(faults, typed, field, today) for field in ("from_day", "kept_from"))
+    chosen = {field: typed.get(field, "") for field in ("name", "password", "again", "email")}
+    mark, account = local_accounts.with_password(faults, person, **chosen)
+
+    by = Actor(person=person, body=STANDING, role=Role.ADMIN)
+    full_name, council = names.pop("person"), names.pop("COUNCIL")
+    standing = names.pop(BodyKind.STANDING_BODY.value)
+    plan = founding_plan(by, COUNCIL, council, standing, kind.level, first)
+    keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=today)
+    plan.put(Council, Council.stream_id(COUNCIL), keeping, on=first)
+    if typed.get("standing"):
+        role = partial(RoleBinding.grant, body=STANDING, role=Role.STANDING_BODY, from_day=first)
+        plan.put(RoleBinding, RoleBinding.stream_id(person), role, on=first)
+    _plan_bodies(plan, names, NewCodes(ledger, (COUNCIL, STANDING)), first)
+    naming = partial(NameRegister.name, person=person, known=False, erased=False)
+    plan.put(NameRegister, REGISTER.format(council=COUNCIL), naming, on=today)
+    plan.put(Accounts, STREAM.format(person=person), lambda a: a.link(mark), on=today)
+    ledger.journal.record(
+        first_acts(plan),
+        under=Mandate(by=by, on=first, command=STARTED),
+        content=STARTED.encode(),
+        writes=[named(COUNCIL, person, full_name), *account],
+    )
+    return person
+
+
+def _plan_bodies(plan: Plan, names: Mapping[str, str], codes: NewCodes, first: date) -> None:
+    """Plan bodies by their kinds; all but the one above the office serve its council."""
+    for kind, name in names.items():
+        stream = Body.stream_id(codes.of(name))
+        register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=first)
+        plan.put(Body, stream, register, on=first)
+        if kind != BodyKind.CITY:
+            plan.put(Body, stream, partial(Body.bind, council=COUNCIL, from_day=first), on=first)
+
+
+def _day(faults: Faults, typed: Mapping[str, str], field: str, today: date) -> date:
+    """Return the day in a field; if it is none of the last years, add the fault."""
+    earliest = date(today.year - _YEARS_BACK, 1, 1)
+    if (day := typed_day(typed.get(field, ""))) and earliest <= day <= today:
+        return day
+    says = f"cần một ngày từ {viet_day(earliest)} đến hôm nay, {viet_day(today)}"
+    faults.check(sound=False, says=says, field=field)
+    return today

@@ -1,0 +1,90 @@
+"""The kinds of offices (loại cơ quan), and what is proposed for each: bodies and the first day."""
+
+import re
+from collections.abc import Mapping
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.council import Level
+from ledger.kernel.actors import Role
+
+_COMMITTEE = re.compile(r"^(?:UBND|Ủy ban nhân dân|Uỷ ban nhân dân)\s+", re.IGNORECASE)
+_SCHOOL_BEGINS = 8
+"""The month in which a school's year of emulation is proposed to begin."""
+
+
+class OfficeKind(NamedTuple):
+    """A kind of office; in the names of its bodies, `{}` stands for the office."""
+
+    viet: str
+    level: Level
+    bodies: Mapping[BodyKind, str]
+    areas: tuple[str, ...] = ()
+    """What the name of such an area begins with, the usual word first; none if it is no area."""
+
+
+_OF_COMMUNE = {
+    BodyKind.DISTRICT: "UBND {}",
+    BodyKind.PARTY_COMMITTEE: "Đảng ủy {}",
+    BodyKind.CITY: "UBND cấp tỉnh",
+}
+OFFICE_KINDS: Mapping[str, OfficeKind] = {
+    "WARD": OfficeKind("Phường", "COMMUNE", _OF_COMMUNE, ("phường",)),
+    "COMMUNE": OfficeKind("Xã, đặc khu", "COMMUNE", _OF_COMMUNE, ("xã", "đặc khu")),
+    "DEPARTMENT": OfficeKind("Sở, ngành", "CITY", {**_OF_COMMUNE, BodyKind.DISTRICT: "{}"}),
+    "PROVINCE": OfficeKind(
+        "Tỉnh, thành phố",
+        "CITY",
+        {**_OF_COMMUNE, BodyKind.PARTY_COMMITTEE: "Đảng ủy UBND {}", BodyKind.CITY: "Chính phủ"},
+        ("tỉnh", "thành phố"),
+    ),
+    "SCHOOL": OfficeKind(
+        "Trường",
+        "COMMUNE",
+        {
+            BodyKind.DISTRICT: "{}",
+            BodyKind.PARTY_COMMITTEE: "Cấp ủy {}",
+            BodyKind.CITY: "Cơ quan quản lý cấp trên",
+        },
+    ),
+    "OTHER": OfficeKind(
+        "Cơ quan, tổ chức khác",
+        "COMMUNE",
+        {
+            BodyKind.DISTRICT: "{}",
+            BodyKind.PARTY_COMMITTEE: "Cấp ủy {}",
+            BodyKind.CITY: "Cơ quan cấp trên",
+        },
+    ),
+}
+
+
+def proposed_names(office: str, kind: OfficeKind) -> dict[str, str]:
+    """Return the names of an office's council, and of its usual bodies by their kinds.
+
+    >>> names = proposed_names("UBND Phường Mẫu", OFFICE_KINDS["WARD"])
+    >>> names["COUNCIL"], names["DISTRICT"]
+    ('Hội đồng Thi đua - Khen thưởng phường Mẫu', 'UBND phường Mẫu')
+    >>> proposed_names("Mẫu", OFFICE_KINDS["COMMUNE"])["PARTY_COMMITTEE"]
+    'Đảng ủy xã Mẫu'
+    """
+    if kind.areas:
+        office = _COMMITTEE.sub("", office)
+        area = next((word for word in kind.areas if office.lower().startswith(f"{word} ")), None)
+        office = area + office[len(area) :] if area else f"{kind.areas[0]} {office}"
+    return {
+        "COUNCIL": f"Hội đồng Thi đua - Khen thưởng {office}",
+        BodyKind.STANDING_BODY.value: f"{Role.STANDING_BODY.viet} {office}",
+        **{body.value: name.format(office) for body, name in kind.bodies.items()},
+    }
+
+
+def proposed_first_day(kind: OfficeKind, today: date) -> date:
+    """Return the first day of the year of emulation that is running.
+
+    >>> proposed_first_day(OFFICE_KINDS["SCHOOL"], date(2027, 7, 31))
+    datetime.date(2026, 8, 1)
+    """
+    month = _SCHOOL_BEGINS if kind is OFFICE_KINDS["SCHOOL"] else 1
+    return date(today.year - (today.month < month), month, 1)

@@ -1,0 +1,109 @@
+"""A ledger's settings: what it takes from the service's, and what it never shares with another.
+
+A setting that no list here names belongs to one ledger: it is refused in the service's environment
+and accepted in a ledger's own file. So a new secret is not shared by oversight.
+"""
+
+from email.utils import parseaddr
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from psycopg.conninfo import make_conninfo
+from pydantic import ValidationError
+
+from ledger.kernel.json_input import field_name, in_vietnamese
+from ledger.log.alarm import CannotRun
+from ledger.office.desk.local_accounts import LOCAL
+from ledger.operations.hosting.listing import LISTING, Listing
+from ledger.settings import Settings
+
+OF_SERVICE = {"host", "port", "workers", "pg_bin", "notify_socket", "watchdog", "reports_owner_url"}
+"""The same for all ledgers."""
+DERIVED = {"ledgers", "data", "database_url", "public_url"}
+"""The service's values say where the ledgers are; each ledger's are worked out from its listing."""
+_MAIL = {"smtp", "smtp_user", "smtp_password", "mail_file"}
+INHERITED = {*_MAIL, "mail_from", "tsa", "tsa_roots", "reports", "linked_only", "monitor_secret"}
+"""The operator's values hold unless a ledger has its own."""
+
+APPOINTMENT = "witness.toml"
+"""The file in the register that names the witness of all its ledgers."""
+
+VARIABLES = {name: str(field.validation_alias) for name, field in Settings.model_fields.items()}
+_DEFAULTS = {name: field.default for name, field in Settings.model_fields.items()}
+_OWN = {v: name for name, v in VARIABLES.items() if name not in {*OF_SERVICE, *DERIVED, "demo"}}
+
+
+def refuse_shared(service: Settings) -> None:
+    """Refuse settings of the service that would give all ledgers one key, role or identity."""
+    shared = [
+        variable
+        for name, variable in VARIABLES.items()
+        if name not in OF_SERVICE | DERIVED | INHERITED
+        and getattr(service, name) != _DEFAULTS[name]
+    ]
+    if shared:
+        raise CannotRun(
+            f"{', '.join(shared)} là của riêng một sổ, không đặt chung với THIDUA_LEDGERS được: "
+            f"hãy bỏ khỏi môi trường của dịch vụ; sổ nào cần thì ghi vào mục [settings] trong tệp "
+            f"{LISTING} của sổ đó"
+        )
+
+
+def settings_for(service: Settings, server: str, listing: Listing, data: Path) -> Settings:
+    """Return the settings of the ledger in `data`, whatever the environment says.
+
+    `server` is the owner's address of any database on the ledgers' server. CannotRun: the ledger's
+    own settings are wrong.
+    """
+    if strange := [variable for variable in listing.own if variable not in _OWN]:
+        raise CannotRun(
+            f"sổ {listing.name}: không đặt riêng được {', '.join(strange)}; đặt riêng được: "
+            f"{', '.join(_OWN)}"
+        )
+    own = {_OWN[variable]: value for variable, value in listing.own.items() if value}
+    # The operator's mail account is never shown to a server that a ledger has chosen.
+    taken = OF_SERVICE | (INHERITED - _MAIL if own.keys() & {"smtp", "mail_file"} else INHERITED)
+    values: dict[str, Any] = _DEFAULTS | {name: getattr(service, name) for name in taken}
+    values |= {
+        "data": data,
+        "database_url": make_conninfo(server, dbname=listing.database),
+        "public_url": _address(service, listing.host),
+        "issuer": LOCAL,
+        "linked_only": True,  # else an issuer's account opens every ledger that has its code
+        "reports_consent": True,
+        "witness": _appointment(service),
+        "audience": f"thidua-ledger/{listing.name}",
+        "mail_from": service.mail_from
+        and f"Sổ thi đua {listing.name} <{parseaddr(service.mail_from)[1]}>",
+        "mail_file": values["mail_file"] and data / values["mail_file"].name,
+    }
+    try:
+        return Settings(**values | own)
+    except ValidationError as error:
+        faults = (f"{field_name(e['loc'])}: {in_vietnamese(e)}" for e in error.errors())
+        raise CannotRun(f"sổ {listing.name}: {'; '.join(faults)}") from None
+
+
+def shared_secrets(service: Settings, ledger: Settings) -> list[str]:
+    """Return the variables of the operator's secrets that a ledger uses too."""
+    secrets = (name for name in sorted(INHERITED) if not Settings.model_fields[name].repr)
+    return [VARIABLES[n] for n in secrets if getattr(ledger, n) == getattr(service, n) is not None]
+
+
+def host_of(service: Settings) -> str:
+    """Return the service's own host name, below which ledgers get theirs unless they name one."""
+    return (service.public_url and urlsplit(service.public_url).hostname) or "localhost"
+
+
+def _appointment(service: Settings) -> Path | None:
+    file = service.ledgers and service.ledgers / APPOINTMENT
+    return file if file and file.exists() else None
+
+
+def _address(service: Settings, host: str) -> str:
+    """Return a ledger's public address, with the scheme and port of the service's."""
+    if service.public_url:
+        parts = urlsplit(service.public_url)
+        return f"{parts.scheme}://{host}{f':{parts.port}' if parts.port else ''}"
+    return f"http://{host}:{service.port}" if host.endswith(".localhost") else f"https://{host}"

@@ -1,0 +1,86 @@
+"""Prepare the place of a ledger that is restored, and take a ledger out of the register."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import psycopg
+
+from ledger.kernel import durable
+from ledger.log.alarm import CannotRun
+from ledger.operations.bootstrap import keyring
+from ledger.operations.database_checks import recorded
+from ledger.operations.hosting.adding import changing, drop_database, has_database, make_database
+from ledger.operations.hosting.listing import LISTING, REMOVED
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import state_of
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.keys import KeyUnusable, origin_of
+from ledger.settings import Settings
+
+
+def bring_keys(register: Register, source: Path, settings: Settings) -> None:
+    """Copy the keys of a ledger that moves in. CannotRun: a ledger of the register has its name.
+
+    Two copies of one ledger would sign two histories with one key.
+    """
+    folder = keyring(settings).folder
+    folder.mkdir(mode=0o700, exist_ok=True)
+    for pattern, mode in (("*.key", 0o600), ("*.vkey", 0o644)):
+        durable.write_once(
+            {folder / f.name: f.read_bytes() for f in source.glob(pattern)}, mode=mode
+        )
+    if not (origins := _origins(settings)):
+        raise CannotRun(f"trong {source} không có app.key: cần thư mục keys của sổ chuyển đến")
+    for name in register.names():
+        same = set[str]()
+        with suppress(CannotRun, KeyUnusable, MerkleError):  # that one cannot sign either
+            same = origins & _origins(register.settings_of(name))
+        if same:
+            raise CannotRun(
+                f"đây là khóa của sổ «{name}» đang có ở đây (nhật ký {same.pop()}); một sổ chỉ "
+                f"được ghi ở một nơi. Nếu «{name}» là bản cũ: «thidua ledgers remove {name}»"
+            )
+
+
+def _origins(settings: Settings) -> set[str]:
+    return {origin_of(app) for app in keyring(settings).known_apps()}
+
+
+@contextmanager
+def database_again(register: Register, name: str) -> Iterator[Settings]:
+    """Yield a listed ledger's settings, with a new database if its own is lost.
+
+    If the block fails before a ledger is in the new database, that is dropped again.
+    """
+    with changing(register):
+        settings, database = register.settings_of(name), register.listing(name).database
+        if has_database(register.server, database):
+            yield settings
+            return
+        try:
+            make_database(register.server, database, settings.data)
+            yield settings
+        except BaseException:
+            with suppress(psycopg.Error):
+                if not recorded(str(settings.database_url)):
+                    drop_database(register.server, database)
+            raise
+
+
+def remove_ledger(register: Register, name: str, *, anyway: bool = False) -> Path:
+    """Take a ledger out of the register by renaming its listing; return that file.
+
+    Its database and directory stay: a service may still be writing there. CannotRun: it may be in
+    use, and `anyway` is not given.
+    """
+    with changing(register):
+        data = register.directory_of(name)
+        if not anyway and state_of(register, name).stage not in {"EMPTY", "MOVED"}:
+            raise CannotRun(
+                f"sổ «{name}» chưa chuyển đi: hãy chạy «thidua --ledger {name} backup TỆP --move» "
+                "trước; vẫn muốn đưa nó ra khỏi danh sách thì thêm --anyway"
+            )
+        (data / LISTING).touch(0o600)  # a damaged ledger may have lost it
+        durable.move(data / LISTING, data / REMOVED)
+    return data / REMOVED

@@ -1,0 +1,72 @@
+"""What the operator sets up for all ledgers: its witness, and its shared reporting database."""
+
+import secrets
+from dataclasses import replace
+
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
+
+from ledger.exports.reporting import access
+from ledger.kernel import durable
+from ledger.log.alarm import CannotRun
+from ledger.log.appointment import Appointment
+from ledger.operations.bootstrap import addresses, keyring, log_view, open_log
+from ledger.operations.bootstrap.log import enter_witness
+from ledger.operations.hosting.adding import changing
+from ledger.operations.hosting.inheriting import APPOINTMENT, VARIABLES
+from ledger.operations.hosting.listing import write_listing
+from ledger.operations.hosting.register import Register
+from ledger.settings import Settings
+
+
+def appoint(register: Register, appointment: Appointment) -> None:
+    """Make a witness that of all ledgers, later ones too. CannotRun: it does not answer."""
+    appointment.expect_answer()
+    with changing(register):
+        durable.replace(register.directory / APPOINTMENT, appointment.text().encode(), mode=0o600)
+
+
+def have_witnessed(settings: Settings) -> str:
+    """Enter the appointed witness in a ledger's policy and get its cosignature; say how it went.
+
+    CannotRun: the policy does not name it, or its cosignature is missing.
+    """
+    with addresses(settings, there=True) as where:
+        log = open_log(settings, where.service, keyring(settings))
+        if log is None:
+            raise CannotRun("nhật ký của sổ không chạy tại đây")
+        enter_witness(settings, keyring(settings))  # raises what `open_log` only warns of
+        log.catch_up()  # or the process that runs the log does it
+    view = log_view(settings)
+    if hindrances := view.alarm() or "; ".join(trouble.words for trouble in log.troubles):
+        raise CannotRun(hindrances)
+    return "đã ghi nhân chứng vào chính sách"
+
+
+def admit(register: Register, name: str) -> str:
+    """Give a ledger a role in the shared reporting database; say how it went.
+
+    Nothing is copied before the ledger's administrator agrees. CannotRun, MendFirst.
+    """
+    owner = register.service.reports_owner_url
+    if owner is None:
+        raise CannotRun(access.NO_OWNER)
+    with changing(register):
+        settings = register.settings_of(name)
+        log, present = keyring(settings).app().origin, settings.reports_url
+        if present is not None:
+            if _place(present) != _place(owner):
+                raise CannotRun("sổ đã có THIDUA_REPORTS_URL đến một kho khác, trong ledger.toml")
+            access.admit(owner, log, str(conninfo_to_dict(present).get("user", "")))
+            return "đã có chỗ trong kho báo cáo chung"
+        # A new name each time: the password of a role that a killed command made is lost.
+        role = f"thidua_reports_{secrets.token_hex(6)}"
+        address = make_conninfo(owner, user=role, password=access.admit(owner, log, role))
+        listing = register.listing(name)
+        own = {**listing.own, VARIABLES["reports_url"]: address}
+        write_listing(settings.data, replace(listing, own=own))
+    return "đã có chỗ trong kho báo cáo chung; số liệu chỉ sang khi người quản trị của sổ đồng ý"
+
+
+def _place(address: str) -> tuple[object, ...]:
+    parts = conninfo_to_dict(address)
+    return parts.get("host"), parts.get("port", "5432"), parts.get("dbname")

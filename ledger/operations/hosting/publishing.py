@@ -1,0 +1,40 @@
+"""Where the ledgers of a register publish regulations for each other."""
+
+from pathlib import Path
+
+from ledger.aggregates.issued_regulation import IssuedRegulation, regulation_stream
+from ledger.kernel.refusals import Refused
+from ledger.ledger import Ledger
+from ledger.operations.hosting.listing import LISTING
+from ledger.regulation_files.published import Publication
+from ledger.settings import Settings
+
+PUBLISHED = ".regulations"
+"""The directory in the register; no ledger can have this name."""
+
+
+def published_for(settings: Settings) -> Path | None:
+    """Return the directory of what is published for a ledger; None if it is in no register."""
+    return settings.data.parent / PUBLISHED if (settings.data / LISTING).exists() else None
+
+
+def to_publish(ledger: Ledger, settings: Settings, id: str) -> Publication:  # noqa: A002
+    """Return a regulation as others get it: without who recorded it, and without the signed paper.
+
+    Unknown: the ledger has none of this id. Refused: it is not the ledger's own.
+    """
+    text = ledger.regulations.text(id)
+    stream = regulation_stream(id)
+    past = ledger.journal.histories([stream])[stream]
+    issued = IssuedRegulation.folded(stream, past[:1]).issued
+    if issued is None or issued.taken_from:
+        raise Refused(f"quy định {id} không do sổ này ban hành, nên sổ này không công bố được")
+    host = settings.address.partition("://")[2]
+    paper = ledger.regulations.by_id(id).paper
+    return Publication(
+        id=id,
+        source=f"{paper.issuer} (sổ {host})" if paper else f"sổ {host}",
+        document=issued.document.model_copy(update={"file": None}),
+        digest=issued.digest,
+        text=text,
+    )

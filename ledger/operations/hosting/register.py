@@ -1,0 +1,129 @@
+"""The register of ledgers (danh sách sổ): a directory with one data directory for each ledger.
+
+It is read from the disk when asked, so all processes and hosts see a change without a restart.
+"""
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from ledger.journal.server.postgres import database
+from ledger.log.alarm import CannotRun
+from ledger.operations.hosting.inheriting import refuse_shared, settings_for
+from ledger.operations.hosting.listing import LISTING, NAME, REMOVED, Listing, read_listing
+from ledger.settings import Settings
+
+EMBEDDED = ".server"
+"""The directory in the register for the embedded PostgreSQL, if there is no DATABASE_URL."""
+
+
+class Register:
+    """The ledgers of one service. Threads may share it; it holds no connection."""
+
+    def __init__(self, service: Settings, server: str) -> None:
+        """Take the service's settings, and the owner's address of the ledgers' server.
+
+        CannotRun: THIDUA_LEDGERS is missing, or the settings hold what belongs to one ledger.
+        """
+        self.directory = directory_of(service)
+        self.service = service
+        self.server = server
+        self._read: dict[str, tuple[tuple[int, int], Listing]] = {}
+        self._hosts: dict[str, str] = {}
+
+    def names(self) -> list[str]:
+        """Return the names of all ledgers in order, including those whose listing is damaged."""
+        return names_in(self.directory)
+
+    def directory_of(self, name: str) -> Path:
+        """Return a ledger's data directory. CannotRun: there is no such ledger."""
+        if not NAME.fullmatch(name) or not _is_listed(self.directory / name):
+            raise CannotRun(
+                f"không có sổ «{name}» trong {self.directory}; xem «thidua ledgers list»"
+            )
+        return self.directory / name
+
+    def listing(self, name: str) -> Listing:
+        """Return a ledger's listing. CannotRun: there is no such ledger, or its file is damaged."""
+        data = self.directory_of(name)
+        try:
+            status = (data / LISTING).stat()
+        except OSError:
+            return read_listing(data)  # says why
+        version, cached = (status.st_ino, status.st_mtime_ns), self._read.get(name)
+        if cached is None or cached[0] != version:
+            cached = self._read[name] = version, read_listing(data)
+        return cached[1]
+
+    def listings(self) -> list[Listing]:
+        """Return the listings that can be read, in the order of their names."""
+        readable = []
+        for name in self.names():
+            with suppress(CannotRun):
+                readable.append(self.listing(name))
+        return readable
+
+    def name_at(self, host: str) -> str | None:
+        """Return the name of the ledger for a `Host` header; None: no ledger, or more than one.
+
+        A known host costs a look at one file, an unknown one a look at each ledger's.
+        """
+        if name := self.known_at(host):
+            return name
+        claims: dict[str, list[str]] = {}
+        for listing in self.listings():
+            claims.setdefault(listing.host, []).append(listing.name)
+        self._hosts = {claimed: names[0] for claimed, names in claims.items() if len(names) == 1}
+        return self._hosts.get(_bare(host))
+
+    def known_at(self, host: str) -> str | None:
+        """Return the same for a host that was found before, without a search; else None."""
+        with suppress(KeyError, CannotRun):
+            if (listing := self.listing(self._hosts[_bare(host)])).host == _bare(host):
+                return listing.name
+        return None
+
+    def settings_of(self, name: str) -> Settings:
+        """Return a ledger's settings, on which everything works as for a single one. CannotRun."""
+        return settings_for(self.service, self.server, self.listing(name), self.directory / name)
+
+
+@contextmanager
+def open_register(service: Settings) -> Iterator[Register]:
+    """Yield the register that the settings name; without DATABASE_URL, start its own server.
+
+    CannotRun, as for `Register`. ServerUnavailable: the server does not answer.
+    """
+    embedded = directory_of(service) / EMBEDDED
+    with database(service.database_url, embedded, programs=service.pg_bin) as server:
+        yield Register(service, server)
+
+
+def directory_of(service: Settings) -> Path:
+    """Return the register's directory. CannotRun, as for `Register`."""
+    if service.ledgers is None:
+        raise CannotRun("thiếu THIDUA_LEDGERS, thư mục chứa các sổ (xem docs/operator/province.md)")
+    refuse_shared(service)
+    return service.ledgers
+
+
+def names_in(directory: Path) -> list[str]:
+    """Return the names of the ledgers in a register's directory; none if it does not exist."""
+    try:
+        return sorted(
+            d.name for d in directory.iterdir() if NAME.fullmatch(d.name) and _is_listed(d)
+        )
+    except FileNotFoundError:
+        return []
+
+
+def _bare(host: str) -> str:
+    return host.partition(":")[0].lower().removesuffix(".")
+
+
+def _is_listed(data: Path) -> bool:
+    """Say whether a directory is a ledger's; one that cannot be entered counts as a damaged one."""
+    if os.path.lexists(data / LISTING):
+        return True
+    return data.is_dir() and not os.path.lexists(data / REMOVED)

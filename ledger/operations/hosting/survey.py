@@ -1,0 +1,78 @@
+"""The states of all ledgers, asked side by side, so that one which hangs keeps none waiting."""
+
+import threading
+from time import monotonic
+
+from ledger.operations.health import CONNECT_SECONDS, why_away
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import LedgerState, state_of
+
+FRESH_SECONDS = 20
+"""How long a round's answers are used."""
+PATIENCE_SECONDS = CONNECT_SECONDS + 1
+"""After this a ledger counts as silent; a database that does not answer says so earlier."""
+SILENT = "không trả lời: đĩa hoặc cơ sở dữ liệu của sổ bị treo"
+_AT_ONCE, _STEP_SECONDS = 4, 0.25
+
+
+class Survey:
+    """Asks when somebody looks. Threads may share it; a ledger is asked by one at a time."""
+
+    def __init__(self, register: Register, *, patience: float = PATIENCE_SECONDS) -> None:
+        """Take the register, and how many seconds a ledger and a reader wait at most."""
+        self._register, self._patience = register, patience
+        self._changed = threading.Condition()
+        self._states: dict[str, LedgerState] = {}
+        self._asked: dict[str, float] = {}
+        """Since when each ledger is being asked."""
+        self._ended: float | None = -float("inf")
+        """When the last round had asked its last ledger; None while one is under way."""
+
+    def states(self) -> dict[str, LedgerState | None]:
+        """Return each ledger's state by name; None for one that has not answered yet."""
+        names = self._register.names()
+        with self._changed:
+            if self._ended is not None and (
+                monotonic() - self._ended > FRESH_SECONDS
+                or not {*names} <= {*self._states, *self._asked}
+            ):
+                self._ended, self._states = None, {}
+                threading.Thread(target=self._round, args=(names,), daemon=True).start()
+            last = monotonic() + self._patience * 1.5
+            while (now := monotonic()) < last and not all(self._known(name) for name in names):
+                self._changed.wait(min(last - now, _STEP_SECONDS))
+            return {name: self._known(name) for name in names}
+
+    def _known(self, name: str) -> LedgerState | None:
+        if name in self._asked and monotonic() - self._asked[name] > self._patience:
+            return LedgerState(name, faults=[SILENT])
+        return self._states.get(name)
+
+    def _round(self, names: list[str]) -> None:
+        """Ask a few ledgers at a time; those that take long give up their place."""
+        try:
+            away = why_away(self._register.server)
+            for name in names:
+                with self._changed:
+                    self._changed.wait_for(self._has_room, _STEP_SECONDS)
+                    if name in self._asked:
+                        continue
+                    self._asked[name] = monotonic()
+                threading.Thread(target=self._ask, args=(name, away), daemon=True).start()
+        finally:
+            with self._changed:
+                self._ended = monotonic()
+
+    def _has_room(self) -> bool:
+        lately = monotonic() - _STEP_SECONDS
+        return sum(since > lately for since in self._asked.values()) < _AT_ONCE
+
+    def _ask(self, name: str, away: str | None) -> None:
+        state = LedgerState(name, faults=["không đọc được tình trạng của sổ"])
+        try:
+            state = state_of(self._register, name, away=away)
+        finally:
+            with self._changed:
+                self._states[name] = state
+                del self._asked[name]
+                self._changed.notify_all()

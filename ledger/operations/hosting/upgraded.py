@@ -1,0 +1,17 @@
+"""The addresses of a listed ledger for the service, which migrates none by itself."""
+
+from ledger.journal.migrations import unfinished
+from ledger.journal.server.connecting import connect
+from ledger.operations.bootstrap import Addresses, CannotRun, addresses, owned
+from ledger.settings import Settings
+
+NOT_MIGRATED = "cơ sở dữ liệu không ở cấu trúc của bản này: xem «thidua ledgers migrate»"
+
+
+def upgraded_addresses(settings: Settings) -> Addresses:
+    """Return a ledger's addresses. CannotRun: its database belongs to another release."""
+    with owned(settings, there=True) as owner, connect(owner) as connection:
+        if unfinished(connection):
+            raise CannotRun(NOT_MIGRATED)
+    with addresses(settings, there=True) as where:
+        return where

@@ -1,0 +1,312 @@
+"""After a restore: find out whether the ledger is behind its log, and begin a successor log if so.
+
+After a planned move nothing is missing, and the ledger continues in its log. A copy that is behind
+records one act, `SuccessorBegun`, and continues in a log with another name. The new log's directory
+is prepared before the act is recorded and moved to its place afterwards. If a crash comes between,
+the next start moves it.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+from statistics import median_low
+
+from psycopg import Connection
+from psycopg.rows import TupleRow
+
+from ledger.acts.policy import LOG_SUCCEED, Scope, require
+from ledger.aggregates.log import STREAM, Behind, Log
+from ledger.journal.event_rows import last_position
+from ledger.journal.journal import Mandate, Receipt
+from ledger.journal.known_keys import KeyUnknown
+from ledger.journal.log_history import log_state
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import Event
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+from ledger.log.alarm import Alarm, CannotRun
+from ledger.log.beginning import first_policy, policy_file
+from ledger.log.entry_checks import opened
+from ledger.log.feeder import UNTOLD
+from ledger.log.guard import Keepers
+from ledger.log.integrator import Elsewhere, held
+from ledger.log.restored import restored
+from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost
+from ledger.log.succession import (
+    Keeps,
+    behind_of,
+    may_follow,
+    name_of,
+    prepare,
+    prepared_directory,
+    successor_name,
+    take_place,
+)
+from ledger.log.tree_state import Growing, growing_file
+from ledger.log.view import LogView
+from ledger.operations.bootstrap import (
+    Addresses,
+    first_log,
+    keepers,
+    log_directory,
+    log_view,
+    open_ledger,
+    promise_file,
+)
+from ledger.operations.bootstrap.log import refuse_second_log
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.note import Note, open_note
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import MerkleError, bytes_of
+from ledger.proofs.signing.keys import LOG, WITNESS, Keyring, KeyUnusable, SigningKey
+from ledger.proofs.signing.promises import PromiseReader, Promises
+from ledger.proofs.signing.signatures import verify
+from ledger.settings import Settings
+
+NOT_BEHIND = (
+    "sổ có đủ mọi sự kiện mà người ký, nhân chứng và người đọc đã thấy; nhật ký đang dùng đi tiếp "
+    "được, không mở nhật ký mới. Có điểm kiểm lớn hơn còn giữ ở nơi khác thì đưa vào bằng --seen"
+)
+
+LOST_KEY = (
+    "Sổ phục hồi từ trước khi thay khóa: hãy chép lại khóa cũ (app-….key) vào thư mục khóa; khóa "
+    "đó đã mất thì chạy lại kèm --lost-key"
+)
+
+
+def behind(
+    settings: Settings, where: Addresses, keys: Keyring, seen: Sequence[Path] = ()
+) -> Behind | None:
+    """Return what the ledger lacks compared with its log; None: nothing, and it continues there.
+
+    `seen` are checkpoints of the log that readers have stored. OtherLedger: this is not an older
+    copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
+    """
+    known, copy = keepers(settings, keys), restored(first_log(settings))
+    copied_at = copy.made_at if copy else None
+    with opened(where.service) as connection:
+        if not policy_file(known.view.directory).exists():
+            known = known._replace(origin=log_state(connection).origin or known.origin)
+        kept = [*_kept(known), *_seen(known, keys, seen), *_promised(settings, connection)]
+        file = growing_file(known.view.directory)
+        if not file.exists():
+            return behind_of(connection, known.origin, kept, 0, known.view.tile, copied_at)
+        try:
+            with closing(Growing(file)) as tree:
+                read = tree.over(known.view.tile)
+                with suppress(MerkleError):  # tiles are gone
+                    root = root_from_tiles(tree.size, read)
+                    kept.append(Keeps("nhật ký tại đây", tree.size, root))
+                return behind_of(connection, known.origin, kept, tree.size, read, copied_at)
+        except Alarm as alarm:
+            raise CannotRun(alarm.words) from None
+
+
+def succeed(  # noqa: PLR0913 — each is a part of the act or its context
+    settings: Settings,
+    where: Addresses,
+    keys: Keyring,
+    *,
+    by: Actor,
+    reason: str | None,
+    document: DocumentRef | None,
+    seen: Sequence[Path] = (),
+    log: str | None = None,
+    lost_key: bool = False,
+) -> Receipt:
+    """Record that a successor log begins because the ledger is behind its log, and begin it.
+
+    Nothing else can be recorded before. `log` is the new log's public key if a remote signer has
+    it. `lost_key`: this copy accepts none of the available keys, so the current one announces
+    itself, as with `thidua keys recover`. Refused: the ledger is not behind, or a reason is
+    missing. NotAllowed. CannotRun: the log is running, or the key or the policy is missing.
+    """
+    first = first_log(settings)
+    refuse_second_log(settings, where.service)
+    with _held(log_directory(settings)):
+        found = behind(settings, where, keys, seen)
+        if found is None:
+            raise Refused(NOT_BEHIND)
+        origin = successor_name(found.before, found.position, bytes_of(found.root, "gốc"))
+        key = _key(settings, keys, origin, log)
+        _prepare(settings, keys, key)
+        with closing(_opened(settings, where, keys, lost_key=lost_key)) as ledger:
+            on, journal = ledger.today(), ledger.journal
+            require(ledger, LOG_SUCCEED.says, None, LOG_SUCCEED.may, by, on, Scope())
+            try:
+                using, app, due = journal.app_key(), keys.app().vkey, journal.key_due()
+                has_signed = journal.has_signed(app)
+            except KeyUnknown as unknown:
+                raise KeyUnusable(f"{unknown}. {LOST_KEY}") from None
+
+            def decision(state: Log) -> list[Event]:
+                vkey = key if isinstance(key, str) else key.vkey
+                begun = state.succeed(
+                    found, origin=origin, log=vkey, document=document, reason=reason
+                )
+                if lost_key:
+                    return [
+                        state.recover_key(
+                            app, lost=due, document=document, reason=reason, has_signed=has_signed
+                        ),
+                        begun,
+                    ]
+                if using != app:  # the copy is older than the change of the key
+                    return [
+                        begun,
+                        state.replace_key(
+                            app,
+                            signing=using,
+                            document=document,
+                            reason=reason,
+                            has_signed=has_signed,
+                        ),
+                    ]
+                return [begun]
+
+            receipt = journal.decide(Log, STREAM, decision, under=Mandate(by=by, on=on))
+        take_place(first, origin)
+    return receipt
+
+
+def _opened(settings: Settings, where: Addresses, keys: Keyring, *, lost_key: bool) -> Ledger:
+    """Return the ledger for recording, with promises written to the new log's journal."""
+    return open_ledger(
+        where.owner if lost_key else where.service,
+        keys,
+        pool=1,
+        promises=Promises(prepared_directory(first_log(settings)) / "promises"),
+        recovers=lost_key,
+        former=True,
+    )
+
+
+def adopt(
+    settings: Settings, where: Addresses, keys: Keyring, log: str | None = None
+) -> str | None:
+    """Begin here the newest log that the ledger recorded, and return its name; None if it exists.
+
+    This is for a machine that runs the log if the act was recorded on another machine.
+    """
+    with opened(where.service) as connection:
+        origin = log_state(connection).origin
+    if origin is None or name_of(log_directory(settings)) == origin:
+        return None
+    with _held(log_directory(settings)):
+        _prepare(settings, keys, _key(settings, keys, origin, log))
+        take_place(first_log(settings), origin)
+    return origin
+
+
+def follow(settings: Settings, keys: Keyring, origin: str) -> str:
+    """Let the signer on this machine sign a successor of its log; return the new public key.
+
+    CannotRun: the name is not that of a successor of this log.
+    """
+    first, now = first_log(settings), log_directory(settings)
+    key, before = keys.log(), name_of(now)
+    if not may_follow(before or key.name, origin):
+        raise CannotRun(f"{origin} không phải tên của nhật ký nối tiếp {before or key.name}")
+    new = key.named(origin)
+    prepare(first, new, b"", signs=True, witnesses=False)
+    take_place(first, origin)
+    return new.vkey
+
+
+@contextmanager
+def _held(directory: Path) -> Iterator[None]:
+    """Lock the log, so that nobody runs it meanwhile."""
+    try:
+        with held(directory):
+            yield
+    except Elsewhere as running:
+        raise CannotRun(f"{running}: hãy dừng dịch vụ và «thidua log run» rồi chạy lại") from None
+
+
+def _key(settings: Settings, keys: Keyring, origin: str, log: str | None) -> SigningKey | str:
+    """Return the key of a new log, or its public key if a remote signer has it."""
+    if settings.signer is None:
+        return keys.log().named(origin)
+    if log is None:
+        raise CannotRun(
+            "người ký chạy ở máy khác: trước hết chạy ở máy đó «thidua signer --successor "
+            f"{origin}», rồi chạy lại lệnh này kèm --log và khóa công khai được in ra ở đó"
+        )
+    if VerifierKey.parse(log, "--log").name != origin:
+        raise CannotRun(f"khóa --log phải mang tên nhật ký mới: {origin}")
+    return log
+
+
+def _prepare(settings: Settings, keys: Keyring, key: SigningKey | str) -> None:
+    """Create the new log's files in a temporary directory, with the former log's policy."""
+    witness = None if WITNESS in keys.missing() else keys.witness()
+    policy = log_view(settings).policy_text()
+    if policy is None:
+        if witness is None or LOG in keys.missing():
+            raise CannotRun(
+                f"không có chính sách nhân chứng {policy_file(log_directory(settings))}: hãy khôi "
+                "phục hoặc viết lại tệp đó, rồi chạy lại"
+            )
+        policy = first_policy(keys.known_apps(), keys.log(), witness).encode()
+    signs = settings.signer is None
+    prepare(first_log(settings), key, policy, signs=signs, witnesses=witness is not None)
+
+
+def _kept(known: Keepers) -> Iterator[Keeps]:
+    """Yield the checkpoints stored by signer, witnesses and published files, if they answer."""
+    view = known.view
+    if not policy_file(view.directory).exists():
+        with suppress(SignerAway, SignerStateLost, SignerRefuses, OSError):
+            yield Keeps("người ký", *known.signed())
+        return
+    try:
+        for who, one in known.known().items():
+            if one.size:
+                root = None if one.root == UNTOLD else one.root
+                yield Keeps(who, one.size, root, _witnessed(view, one.size))
+    except Alarm as alarm:
+        raise CannotRun(alarm.words) from None
+    for size in view.sizes():
+        checkpoint = Checkpoint.parse(Note.parse(view.checkpoint_text(size) or b"").text)
+        yield Keeps(f"điểm kiểm {size} đã công bố", size, checkpoint.root, _witnessed(view, size))
+
+
+def _witnessed(view: LogView, size: int) -> int | None:
+    """Return when the checkpoint of a size was cosigned, by the witnesses' clocks."""
+    with suppress(MerkleError):
+        published = view.checkpoint(size)
+        if published and published.opened.witnessed:
+            return median_low(published.opened.witnessed.values())
+    return None
+
+
+def _seen(known: Keepers, keys: Keyring, files: Sequence[Path]) -> Iterator[Keeps]:
+    """Yield the checkpoints stored by readers. CannotRun: the log has not signed one of them."""
+    for file in files:
+        try:
+            note = Note.parse(file.read_bytes())
+            open_note(note, _log_keys(known, keys), verify)
+            checkpoint = Checkpoint.parse(note.text)
+        except MerkleError as error:
+            raise CannotRun(f"{file}: không phải điểm kiểm của nhật ký này: {error}") from None
+        if checkpoint.origin != known.origin:
+            raise CannotRun(f"{file}: là điểm kiểm của nhật ký khác, {checkpoint.origin}")
+        yield Keeps(f"điểm kiểm {file.name}", checkpoint.size, checkpoint.root)
+
+
+def _log_keys(known: Keepers, keys: Keyring) -> list[VerifierKey]:
+    """Return the public keys with which the current log is known here."""
+    policy = known.view.policy()
+    found = [key for key in policy.logs if key.name == known.origin] if policy else []
+    if LOG not in keys.missing():
+        found.append(keys.log().named(known.origin).verifier)
+    return found
+
+
+def _promised(settings: Settings, connection: Connection[TupleRow]) -> Iterator[Keeps]:
+    """Yield the last promised event, if the ledger does not have that many events."""
+    promised = PromiseReader(promise_file(settings)).promised(last_position(connection))
+    if positions := [position for position, _ in promised]:
+        yield Keeps("sổ hứa", max(positions), None)

@@ -1,0 +1,1 @@
+"""What proofs are made of: Merkle trees and signed entries."""

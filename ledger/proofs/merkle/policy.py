@@ -1,0 +1,255 @@
+"""Trust policies: which logs, which witnesses, and how many of them (C2SP tlog-policy).
+
+https://c2sp.org/tlog-policy. The lines are `log`, `witness`, `group` and `quorum`. Names and
+comments are arbitrary bytes and are preserved even if they are not UTF-8.
+
+A key with an unsupported signature type, such as ML-DSA-44, is skipped; its witness counts as one
+that never cosigns.
+"""
+
+import re
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from typing import Self
+
+from ledger.proofs.merkle.checkpoint import Checkpoint
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import ED25519, VerifierKey, other_key
+from ledger.proofs.merkle.note import Note, SignatureLine, Verify, open_note
+from ledger.proofs.merkle.reading import (
+    TEXT_BYTES,
+    MalformedText,
+    NoteError,
+    at_line,
+    decimal_of,
+    shown,
+)
+
+NONE = "none"
+"""The quorum that needs no witness."""
+
+_ODD = re.compile(r"[^\t\x20-\x7e\x80-\U0010ffff]")
+_SPACE = re.compile(r"[ \t]+")
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """A threshold: so many of these witnesses or groups must cosign."""
+
+    needed: int
+    members: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """A checkpoint that a policy accepts, and its cosigners."""
+
+    checkpoint: Checkpoint
+    log: SignatureLine
+    witnessed: Mapping[str, int]
+    """When each witness, by its name in the policy, cosigned it, in POSIX seconds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Policy:
+    """The logs and witnesses that somebody trusts."""
+
+    logs: tuple[VerifierKey, ...]
+    witnesses: Mapping[str, VerifierKey]
+    groups: Mapping[str, Group]
+    quorum: str
+    urls: Mapping[str, str] = field(default_factory=dict)
+    """Addresses, by a witness's name in the policy or by the text of a log's verifier key."""
+    comments: tuple[tuple[int, str], ...] = ()
+    """Comment lines by line number, from the # on; other programs ignore them."""
+    skipped: Mapping[int, str] = field(default_factory=dict)
+    """The unsupported keys, by line number."""
+
+    @classmethod
+    def parse(cls, data: bytes | str) -> Self:
+        """Return the policy in a file. MalformedText: anything that tlog-policy does not allow."""
+        read = vars(_Reading.of(data))
+        return cls(**{name: read[name] for name in cls.__slots__})
+
+    def warnings(self) -> tuple[str, ...]:
+        """Return which keys are skipped, and whether the quorum can no longer be reached."""
+        lines = [
+            f"chính sách nhân chứng, {at_line(number)}: bỏ qua khóa {key}, vì chương trình này "
+            "chưa kiểm được loại chữ ký đó; bên giữ khóa được tính là vắng mặt"
+            for number, key in self.skipped.items()
+        ]
+        if not self.satisfied_by(self.witnesses):
+            lines.append(
+                "chính sách nhân chứng: các nhân chứng còn lại không đủ cho "
+                f"{printable(self.quorum)}, nên không điểm kiểm nào được công nhận; hãy thêm nhân "
+                "chứng có khóa Ed25519 hoặc sửa dòng quorum"
+            )
+        return tuple(lines)
+
+    def satisfied_by(self, cosigned: Collection[str]) -> bool:
+        """Say whether these witnesses (by their names in the policy) form a quorum."""
+        return self.quorum == NONE or self._stands(self.quorum, frozenset(cosigned))
+
+    def _stands(self, name: str, cosigned: frozenset[str]) -> bool:
+        """Say whether a witness or group is satisfied by the witnesses that have cosigned."""
+        group = self.groups.get(name)
+        if group is None:
+            return name in cosigned
+        return sum(self._stands(member, cosigned) for member in group.members) >= group.needed
+
+    def open(self, note: Note, verify: Verify) -> Opened:
+        """Return the checkpoint in a note that a listed log signed and a quorum cosigned.
+
+        NoteError: no listed log with that origin signed it, a known key's signature is invalid, or
+        the quorum is not reached.
+        """
+        checkpoint = Checkpoint.parse(note.text)
+        logs = [key for key in self.logs if key.name == checkpoint.origin]
+        if not logs:
+            raise NoteError(f"chính sách không có nhật ký {shown(checkpoint.origin)}")
+        verified = open_note(note, [*logs, *self.witnesses.values()], verify)
+        log = next((line for line in verified if any(map(line.by, logs))), None)
+        if log is None:
+            raise NoteError(f"nhật ký {checkpoint.origin} không ký điểm kiểm này")
+        witnessed = {
+            name: line.cosigned_at()
+            for name, key in self.witnesses.items()
+            for line in verified
+            if line.by(key)
+        }
+        if not self.satisfied_by(witnessed):
+            signed = ", ".join(map(printable, witnessed)) or "không ai"
+            raise NoteError(f"chưa đủ nhân chứng theo {printable(self.quorum)}: {signed} đồng ký")
+        return Opened(checkpoint, log, witnessed)
+
+
+class _Reading:
+    """The part of a policy that has been parsed so far, with the attributes of `Policy`."""
+
+    def __init__(self) -> None:
+        self.logs: tuple[VerifierKey, ...] = ()
+        self.witnesses: dict[str, VerifierKey] = {}
+        self.groups: dict[str, Group] = {}
+        self.quorum = ""
+        self.urls: dict[str, str] = {}
+        self.comments: tuple[tuple[int, str], ...] = ()
+        self.skipped: dict[int, str] = {}
+        self._absent: set[str] = set()
+
+    @classmethod
+    def of(cls, data: bytes | str) -> Self:
+        """Parse all lines."""
+        if len(data) > TEXT_BYTES:
+            raise MalformedText("chính sách", f"dài quá {TEXT_BYTES} byte")
+        text = data if isinstance(data, str) else data.decode("utf-8", "surrogateescape")
+        *lines, rest = text.split("\n")
+        if rest:
+            raise MalformedText(at_line(len(lines) + 1), "bị cắt: không có dấu xuống dòng ở cuối")
+        reading = cls()
+        for number, line in enumerate(lines, start=1):
+            if found := _ODD.search(line):
+                raise MalformedText(at_line(number), f"ký tự không hợp lệ U+{ord(found[0]):04X}")
+            reading.take(line.strip(" \t"), number)
+        if not reading.quorum:
+            raise MalformedText("chính sách", "thiếu dòng quorum")
+        return reading
+
+    def take(self, line: str, number: int) -> None:
+        """Parse one line."""
+        place = at_line(number)
+        match _SPACE.split(line):
+            case [""]:
+                pass
+            case [first, *_] if first.startswith("#"):
+                self.comments += ((number, line),)
+            case ["log", vkey, *url] if len(url) <= 1:
+                if not self._skips(vkey, number):
+                    self._log(vkey, url, place)
+            case ["witness", name, vkey, *url] if len(url) <= 1:
+                self._free(name, place)
+                if self._skips(vkey, number):
+                    self._absent.add(name)
+                else:
+                    self._witness(name, vkey, url, place)
+            case ["group", name, needed, *members] if members:
+                self._group(name, needed, members, place)
+            case ["quorum", name]:
+                self._quorum(name, place)
+            case _:
+                raise MalformedText(place, f"không phải dòng chính sách: {printable(line)}")
+
+    def _skips(self, vkey: str, number: int) -> bool:
+        """Tell whether a key is unsupported, and record that it is skipped."""
+        key = other_key(vkey, at_line(number))
+        if key is not None:
+            self.skipped[number] = key
+        return key is not None
+
+    def _log(self, vkey: str, url: list[str], place: str) -> None:
+        key = _key(vkey, ED25519, place)
+        if any(key.public == known.public for known in self.logs):
+            raise MalformedText(place, f"khóa của nhật ký {key.name} đã có ở trên")
+        self.logs += (key,)
+        if url:
+            self.urls[key.text()] = url[0]
+
+    def _witness(self, name: str, vkey: str, url: list[str], place: str) -> None:
+        key = _key(vkey, COSIGNATURE, place)
+        if any(key.public == known.public for known in self.witnesses.values()):
+            raise MalformedText(place, f"khóa của nhân chứng {key.name} đã có ở trên")
+        self.witnesses[name] = key
+        if url:
+            self.urls[name] = url[0]
+
+    def _group(self, name: str, needed: str, members: list[str], place: str) -> None:
+        self._free(name, place)
+        used = {member for group in self.groups.values() for member in group.members}
+        for member in members:
+            self._known(member, place)
+            if member in used:
+                raise MalformedText(place, f"{printable(member)} đã thuộc một nhóm")
+            used.add(member)
+        match needed:
+            case "all":
+                k = len(members)
+            case "any":
+                k = 1
+            case _:
+                k = decimal_of(needed, place, len(members))
+        if k == 0:
+            raise MalformedText(place, "một nhóm cần ít nhất một thành viên đồng ký")
+        self.groups[name] = Group(k, tuple(members))
+
+    def _quorum(self, name: str, place: str) -> None:
+        if self.quorum:
+            raise MalformedText(place, "đã có dòng quorum ở trên")
+        if name != NONE:
+            self._known(name, place)
+        self.quorum = name
+
+    def _names(self) -> set[str]:
+        """Return the names of all witnesses and groups defined so far."""
+        return {*self.witnesses, *self.groups, *self._absent}
+
+    def _free(self, name: str, place: str) -> None:
+        """Refuse a name that is already defined or reserved."""
+        if name == NONE or name in self._names():
+            raise MalformedText(place, f"tên đã được dùng: {printable(name)}")
+
+    def _known(self, name: str, place: str) -> None:
+        """Refuse a name that no earlier line defines."""
+        if name not in self._names():
+            raise MalformedText(place, f"chưa có nhân chứng hay nhóm {printable(name)} ở trên")
+
+
+def _key(vkey: str, algorithm: int, place: str) -> VerifierKey:
+    """Return a key of the type that its line requires."""
+    key = VerifierKey.parse(vkey, place)
+    if key.algorithm != algorithm:
+        raise MalformedText(place, f"khóa {key.name} có loại 0x{key.algorithm:02x}")
+    return key
+
+
+def printable(name: str) -> str:
+    """Return a name as text that can be shown, with invalid UTF-8 replaced."""
+    return name.encode("utf-8", "surrogateescape").decode("utf-8", "replace")[:100]

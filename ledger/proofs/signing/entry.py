@@ -1,0 +1,258 @@
+"""The signed entry of an event, which is a leaf of the transparency log.
+
+It contains no names or contents. It commits to the stored bytes of the event (`c`, salted), the
+stream (`oid`, keyed per stream), the version in the stream (`ov`), the leaf of the stream's
+previous entry (`p`) and the time of recording (`at`). It is signed when the event is recorded, and
+its bytes are stored and published unchanged, never serialised again.
+
+    {"at":"2026-11-26T19:26:58.238464Z","c":"…","k":"0f1e2d3c","oid":"…","ov":2,"p":"…","sig":"…","v":1}
+
+This is RFC 8785 (JCS): keys sorted, no spaces, ASCII strings without escapes, small whole numbers.
+So one regular expression is the whole grammar, and it accepts exactly one form of each entry.
+"""
+
+import hmac
+import re
+from binascii import Error as NotBase64
+from binascii import a2b_base64, b2a_base64
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from functools import cached_property, lru_cache
+from hashlib import sha256
+from typing import Self
+
+from ledger.proofs.merkle.reading import HASH_BYTES, MalformedText, bytes_of, decimal_of
+from ledger.proofs.merkle.tree import leaf_hash
+
+ENTRY_BYTES = 65_535
+"""The longest entry that fits in a bundle of entries (C2SP tlog-tiles): its length has 16 bits."""
+
+SIGNATURE_BYTES = 64
+"""The length of an Ed25519 signature."""
+
+FOLLOWS = "/tiep."
+"""In the name of a successor log, separates the former log's name from where it continues."""
+
+_CONTEXT = "thidua/event/v1\n"
+_VERSION_MAX = 2**53 - 1  # the largest whole number that all JSON parsers read exactly
+_Bytes = bytes  # within the class, `bytes` is the entry's method
+
+_END = len(',"v":1}')
+_BASE64_HASH = 4 * ((HASH_BYTES + 2) // 3)
+_BASE64_SIGNATURE = 4 * ((SIGNATURE_BYTES + 2) // 3)
+_SIGNED_END = len(',"sig":""') + _BASE64_SIGNATURE + _END
+_SIG = slice(-_SIGNED_END + len(',"sig":"'), -_END - len('"'))
+_LINK = slice(-_SIGNED_END - len('"') - _BASE64_HASH, -_SIGNED_END - len('"'))
+_KEY_BEGIN = len('{"at":"YYYY-MM-DDThh:mm:ss.ffffffZ","c":"","k":"') + _BASE64_HASH
+_KEY = slice(_KEY_BEGIN, _KEY_BEGIN + 8)
+KEY_AT, KEY_DIGITS = _KEY_BEGIN, 8
+"""The place and the length of the signing key's id in an entry."""
+
+_PARTS = (
+    ("at", rb'\{"at":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z)"'),
+    ("c", rb',"c":"([A-Za-z0-9+/]{43}=)"'),
+    ("k", rb',"k":"([0-9a-f]{8})"'),
+    ("oid", rb',"oid":"([0-9a-f]{64})"'),
+    ("ov", rb',"ov":([1-9][0-9]{0,15})'),
+    ("p", rb'(?:,"p":"([A-Za-z0-9+/]{43}=)")?'),
+    ("sig", rb',"sig":"([A-Za-z0-9+/]{86}==)"'),
+    ("v", rb',"v":1\}'),
+)
+_WHOLE = re.compile(b"".join(pattern for _, pattern in _PARTS))
+
+
+_BLOCK = 64
+_INNER, _OUTER = (bytes(byte ^ pad for byte in range(256)) for pad in (0x36, 0x5C))
+
+
+@lru_cache(maxsize=16)  # all events of an act have the same time
+def instant(at: datetime) -> str:
+    """Return an instant in UTC with microseconds and `Z` (RFC 3339).
+
+    >>> instant(datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC))
+    '2026-01-02T03:04:05.000000Z'
+    """
+    utc = at.astimezone(UTC)  # written in two parts, because writing the offset is slow
+    return f"{utc.date().isoformat()}T{utc.time().isoformat('microseconds')}Z"
+
+
+def committed(salt: bytes, body: bytes) -> bytes:
+    """Return the commitment to stored bytes: HMAC-SHA256 (RFC 2104) with their salt, 32 bytes.
+
+    It is written out because setting up `hmac` takes longer than the hashing, for every verified
+    event.
+    """
+    if len(salt) > _BLOCK:
+        return hmac.digest(salt, body, sha256)
+    key = salt.ljust(_BLOCK, b"\0")
+    inner = sha256(key.translate(_INNER) + body).digest()
+    return sha256(key.translate(_OUTER) + inner).digest()
+
+
+def ledger_of(log: str) -> str:
+    """Return the name of the ledger for which the entries of a log are signed.
+
+    >>> ledger_of("thidua.example.vn/ha-dong/tiep.120.0f1e2d3c0f1e2d3c")
+    'thidua.example.vn/ha-dong'
+    """
+    return log.partition(FOLLOWS)[0]
+
+
+def message_over(unsigned: bytes, origin: str) -> bytes:
+    """Return the signed message for an unsigned entry and the log's origin."""
+    return _heading(origin) + unsigned
+
+
+@lru_cache(maxsize=16)
+def _heading(origin: str) -> bytes:
+    return f"{_CONTEXT}{origin}\n".encode()
+
+
+def with_signature(unsigned: bytes, signature: bytes) -> bytes:
+    """Return an entry with its signature, as it is stored."""
+    sig = b2a_base64(signature, newline=False)
+    return b'%b,"sig":"%b"%b' % (unsigned[:-_END], sig, unsigned[-_END:])
+
+
+def oid_of(stream_key: bytes, stream: str) -> bytes:
+    """Return the 32 bytes that identify a stream in entries; only its key links them to it."""
+    return hmac.digest(stream_key, stream.encode(), sha256)
+
+
+def unsigned_entry(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
+    """Return an entry without its signature; `oid` in hexadecimal."""
+    return _beginning(at, c, k, oid, ov, p) + b',"v":1}'
+
+
+def _beginning(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
+    """Return the part of an entry that comes before its signature."""
+    linked = b"" if p is None else b',"p":"' + b2a_base64(p, newline=False) + b'"'
+    return b"".join((
+        b'{"at":"', instant(at).encode(), b'","c":"', b2a_base64(c, newline=False), b'","k":"', k,
+        b'","oid":"', oid, b'","ov":%d' % ov, linked,
+    ))  # fmt: skip
+
+
+Signature = tuple[bytes, bytes, bytes]
+"""The id of the key that claims to have signed an entry, the signed message, the signature."""
+
+
+def signature_if_made(
+    data: bytes, at: datetime, c: bytes, oid: bytes, ov: int, p: bytes | None
+) -> Signature | None:
+    """Return the signature of an entry if everything else in it equals these parts.
+
+    None if anything differs: parsing the entry to name the difference takes three times as long.
+    `oid` is in hexadecimal.
+    """
+    k, signature = data[_KEY], data[_SIG]
+    beginning = _beginning(at, c, k, oid, ov, p)
+    if b"".join((beginning, b',"sig":"', signature, b'","v":1}')) != data:
+        return None
+    try:
+        sig = a2b_base64(signature)
+    except NotBase64:
+        return None
+    if len(sig) != SIGNATURE_BYTES or b2a_base64(sig, newline=False) != signature:
+        return None
+    if not 1 <= ov <= _VERSION_MAX or (p is None) != (ov == 1):
+        return None  # built like an entry, but from values that no entry has
+    return k, beginning + b',"v":1}', sig
+
+
+def leaf_linked(data: bytes) -> bytes:
+    """Return the bytes at the place where an entry names the stream's previous leaf.
+
+    If the entry does not have the expected form, they are other bytes, or none.
+    """
+    try:
+        return a2b_base64(data[_LINK])
+    except NotBase64:
+        return b""
+
+
+@dataclass(frozen=True)
+class Entry:
+    """An entry; `p` is None only for the first entry of a stream."""
+
+    at: datetime
+    c: _Bytes
+    k: str
+    oid: _Bytes
+    ov: int
+    p: _Bytes | None
+    sig: _Bytes = b""
+
+    @classmethod
+    def parse(cls, data: _Bytes, place: str = "mục nhật ký") -> Self:
+        """Return the entry in these bytes. MalformedText: they are not in the one canonical form.
+
+        The signature is not verified here, as that needs a key.
+        """
+        if len(data) > ENTRY_BYTES:
+            raise MalformedText(place, f"dài quá {ENTRY_BYTES} byte")
+        found = _WHOLE.fullmatch(data)
+        if found is None:
+            raise _malformed(data, place)
+        at, c, k, oid, ov, p, sig = (part.decode() for part in found.groups(b""))
+        version = decimal_of(ov, f"{place}, ov", _VERSION_MAX)
+        if (version == 1) == bool(p):
+            raise MalformedText(f"{place}, p", "chỉ mục đầu của một chuỗi không nối về mục trước")
+        return cls(
+            _instant_of(at, f"{place}, at"),
+            bytes_of(c, f"{place}, c", HASH_BYTES),
+            k,
+            _Bytes.fromhex(oid),
+            version,
+            bytes_of(p, f"{place}, p", HASH_BYTES) if p else None,
+            bytes_of(sig, f"{place}, sig", SIGNATURE_BYTES),
+        )
+
+    def signed(self, origin: str, sign: Callable[[_Bytes], _Bytes]) -> Self:
+        """Return this entry with the application's signature for that log."""
+        return replace(self, sig=sign(self.message(origin)))
+
+    def message(self, origin: str) -> _Bytes:
+        """Return the signed message: heading, origin, and the entry without its signature."""
+        return message_over(self.unsigned, origin)
+
+    @property
+    def unsigned(self) -> _Bytes:
+        """Return the entry without its signature."""
+        return unsigned_entry(
+            self.at, self.c, self.k.encode(), self.oid.hex().encode(), self.ov, self.p
+        )
+
+    @staticmethod
+    def message_of(origin: str, data: _Bytes) -> _Bytes:
+        """Return the signed message of an entry that was parsed from these bytes. Faster."""
+        return message_over(data[:-_SIGNED_END] + data[-_END:], origin)
+
+    @cached_property
+    def leaf(self) -> _Bytes:
+        """Return its leaf hash (RFC 6962), which the next entry of the stream contains."""
+        return leaf_hash(self.bytes)
+
+    @cached_property
+    def bytes(self) -> _Bytes:
+        """Return the entry as it is stored, hashed and published."""
+        return with_signature(self.unsigned, self.sig)
+
+
+def _instant_of(text: str, place: str) -> datetime:
+    try:
+        return datetime.fromisoformat(text)
+    except ValueError:
+        raise MalformedText(place, f"không phải một thời điểm có thật: {text}") from None
+
+
+def _malformed(data: bytes, place: str) -> MalformedText:
+    """Return the first part, and the byte from 0, that does not match the grammar."""
+    at = 0
+    for name, pattern in _PARTS:
+        found = re.compile(pattern).match(data, at)
+        if found is None:
+            return MalformedText(f"{place}, {name}", f"không ở dạng chuẩn, từ byte {at}")
+        at = found.end()
+    return MalformedText(place, f"có dữ liệu thừa, từ byte {at}")

@@ -1,0 +1,372 @@
+"""The ledger's secret keys: they sign its entries, its log's checkpoints, and local cosignatures.
+
+Each key is one line of text (a C2SP note signer key), in a file that only its owner can read (0600)
+or in an environment variable, never in the database. The name of the log's key is the log's origin.
+A lost key is never replaced automatically: only `make` creates keys, and its caller must know that
+no entry was signed yet.
+"""
+
+import contextlib
+import hmac
+import os
+import re
+import secrets
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Self, TypeVar
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypair
+
+from ledger.kernel import durable
+from ledger.kernel.system_errors import account_name, why
+from ledger.proofs.merkle.cosignature import COSIGNATURE
+from ledger.proofs.merkle.keys import ED25519, SignerKey, VerifierKey, check_name
+from ledger.proofs.merkle.reading import MalformedText, NoteError
+
+APP, LOG, WITNESS = "app", "log", "witness"
+"""The three keys: of the application (signs entries), of the log (signs checkpoints), and of the
+witness on the spot (cosigns them)."""
+NEXT = "app-moi"
+"""The file name of the prepared key that will replace the application's key."""
+
+_ALGORITHM = {APP: ED25519, LOG: ED25519, WITNESS: COSIGNATURE}
+_SUFFIX = {APP: "/app", LOG: "", WITNESS: "/nhan-chung-tai-cho"}
+_VIET = {APP: "khóa của ứng dụng", LOG: "khóa của nhật ký", WITNESS: "khóa của nhân chứng tại chỗ"}
+_SECRET = 0o600  # readable by the owner of the file only
+K = TypeVar("K", bound="SigningKey")
+_ORIGIN = re.compile(r"[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?:/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)*")
+
+
+class KeyUnusable(Exception):
+    """A key is missing, unreadable or the wrong one; says so in Vietnamese."""
+
+
+class KeyMissing(KeyUnusable):
+    """A key exists neither in its file nor in its variable."""
+
+
+def origin_of(app: VerifierKey) -> str:
+    """Return the origin of the log for which an application key signs entries."""
+    return app.name.removesuffix(_SUFFIX[APP])
+
+
+def app_key(origin: str, public: bytes) -> VerifierKey:
+    """Return the application's public key, with its usual name, from its 32 bytes."""
+    return VerifierKey.of(f"{origin}{_SUFFIX[APP]}", ED25519, public)
+
+
+@dataclass(frozen=True, slots=True)
+class SigningKey:
+    """A private key with its name; only `text` reveals its seed."""
+
+    signer: SignerKey
+    verifier: VerifierKey
+    _private: Ed25519PrivateKey = field(repr=False)
+    _for_sodium: bytes = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        """Prepare the key for libsodium, which makes the same signatures as OpenSSL, but faster."""
+        _, secret = crypto_sign_seed_keypair(self._private.private_bytes_raw())
+        object.__setattr__(self, "_for_sodium", secret)
+
+    @classmethod
+    def parse(cls, text: str, place: str = "khóa bí mật") -> Self:
+        """Return the key in a line. MalformedText, also if the id is not that of this key."""
+        signer = SignerKey.parse(text, place)
+        private = Ed25519PrivateKey.from_private_bytes(signer.seed)
+        return cls(signer, signer.verifier(private.public_key().public_bytes_raw()), private)
+
+    @classmethod
+    def new(cls, name: str, algorithm: int = ED25519) -> Self:
+        """Return a new random key with a name."""
+        check_name(name, "tên khóa")
+        private = Ed25519PrivateKey.generate()
+        public = private.public_key().public_bytes_raw()
+        signer = SignerKey.of(name, algorithm, private.private_bytes_raw(), public)
+        return cls(signer, signer.verifier(public), private)
+
+    @property
+    def name(self) -> str:
+        """Return the name that is written with its signatures."""
+        return self.signer.name
+
+    def named(self, name: str) -> "SigningKey":
+        """Return the key that the owner of this one uses under another name.
+
+        It is derived from this key's seed and the name. So there is no further secret to store, and
+        two copies of a ledger that take the same name sign with the same key.
+        """
+        if name == self.name:
+            return self
+        context = f"thidua/log/v1\n{name}".encode()
+        private = Ed25519PrivateKey.from_private_bytes(
+            hmac.digest(self.signer.seed, context, "sha256")
+        )
+        seed, public = private.private_bytes_raw(), private.public_key().public_bytes_raw()
+        signer = SignerKey.of(name, self.signer.algorithm, seed, public)
+        return SigningKey(signer, signer.verifier(public), private)
+
+    @property
+    def k(self) -> str:
+        """Return its C2SP key id, 8 hex digits."""
+        return self.signer.key_id.hex()
+
+    @property
+    def vkey(self) -> str:
+        """Return the public key as one line, as verifiers get it."""
+        return self.verifier.text()
+
+    def sign(self, message: bytes) -> bytes:
+        """Return the Ed25519 signature of a message, 64 bytes."""
+        return crypto_sign(message, self._for_sodium)[:crypto_sign_BYTES]
+
+    def text(self) -> str:
+        """Return the key as one line: a secret."""
+        return self.signer.text()
+
+
+@dataclass(frozen=True, slots=True)
+class AppKey(SigningKey):
+    """The application's key, which signs entries; its name begins with the log's origin."""
+
+    @property
+    def origin(self) -> str:
+        """Return the origin of the log."""
+        return origin_of(self.verifier)
+
+
+@dataclass(frozen=True, slots=True)
+class Keyring:
+    """The places of a ledger's keys: a directory, the environment's values, and the origin.
+
+    `given` has keys as text by `APP`, `LOG`, `WITNESS`; `origin` is the configured one, if any.
+    """
+
+    folder: Path
+    given: Mapping[str, str] = field(default_factory=dict, repr=False)
+    origin: str | None = None
+
+    def app(self) -> AppKey:
+        """Return the application's key. KeyMissing, or KeyUnusable with the reason."""
+        key = self._key(APP, AppKey)
+        self._check(APP, key)
+        return key
+
+    def log(self) -> SigningKey:
+        """Return the log's key, whose name is the origin. Raises like `app`."""
+        key = self._key(LOG, SigningKey)
+        self._check(LOG, key)
+        return key
+
+    def witness(self) -> SigningKey:
+        """Return the local witness's key, which may have any name. Raises like `app`."""
+        return self._key(WITNESS, SigningKey)
+
+    def known_apps(self) -> tuple[VerifierKey, ...]:
+        """Return the application's public keys with which entries may be signed.
+
+        These are the current key, if it is available, and every `app*.vkey` in the directory:
+        earlier keys, or those on a machine that only verifies.
+        """
+        found = {key.text(): key for key in self.published_apps()}
+        with contextlib.suppress(KeyMissing):
+            own = self.app()
+            found[own.vkey] = own.verifier
+        return tuple(found.values())
+
+    def published_apps(self, pattern: str = "app*.vkey") -> tuple[VerifierKey, ...]:
+        """Return the application's public keys in the directory."""
+        texts = {_text(file) for file in sorted(self.folder.glob(pattern))}
+        return tuple(VerifierKey.parse(text, "khóa công khai của ứng dụng") for text in texts)
+
+    def waiting(self) -> tuple[AppKey, ...]:
+        """Return the key prepared to replace the application's key, if there is one."""
+        file = self.folder / f"{NEXT}.key"
+        return (AppKey.parse(_text(file), str(file)),) if _there(file) else ()
+
+    def former(self) -> tuple[AppKey, ...]:
+        """Return the application's former keys, if their files are still here."""
+        files = [f for f in sorted(self.folder.glob(f"{APP}-*.key")) if f.stem != NEXT]
+        return tuple(AppKey.parse(_text(f), str(f)) for f in files)
+
+    def prepare(self) -> AppKey:
+        """Return the key that will replace the application's key; create it if there is none.
+
+        If a prepared key has become the current one through a variable, it is first stored under
+        its id.
+        """
+        waiting = self.waiting()
+        if waiting and APP in self.given and self.app().k == waiting[0].k:
+            kept = self.folder / f"{APP}-{waiting[0].k}.key"
+            (self.folder / f"{NEXT}.key").replace(kept)
+            waiting = ()
+        if not waiting:
+            vkeys = [key.name for key in self.known_apps()]
+            if not vkeys and self.origin is None:
+                self.app()  # raises, and says what is missing
+            name = vkeys[0] if vkeys else f"{self.origin}{_SUFFIX[APP]}"
+            self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+            durable.write_first(
+                self.folder / f"{NEXT}.key",
+                f"{SigningKey.new(name).text()}\n".encode(),
+                mode=_SECRET,
+            )
+        (key,) = self.waiting()
+        return key
+
+    def take_over(self) -> None:
+        """Replace the application's key by the prepared one, and keep the old one under its id.
+
+        Each step can be repeated after a crash. If a variable holds the key, it cannot be replaced
+        here; then the prepared key signs as soon as the ledger accepts it.
+        """
+        (new,) = self.waiting()
+        if APP in self.given:
+            durable.write_first(self.folder / f"{APP}-{new.k}.vkey", f"{new.vkey}\n".encode())
+            return
+        if self.file(APP).exists():
+            old = AppKey.parse(self.file(APP).read_text("utf-8").strip())
+            if old.k != new.k:
+                durable.write_first(
+                    self.folder / f"{APP}-{old.k}.key", f"{old.text()}\n".encode(), mode=_SECRET
+                )
+        self._publish_app(new)
+        durable.move(self.folder / f"{NEXT}.key", self.file(APP))
+
+    def settle(self, k: str) -> None:
+        """Replace the application's key by the prepared one if that signs and the old one is lost.
+
+        `k` is the id of the key that signs. Several processes may do this at once.
+        """
+        lost = APP not in self.given and not _there(self.file(APP))
+        if lost and any(key.k == k for key in self.waiting()):
+            with contextlib.suppress(FileNotFoundError, ValueError):  # another process did it first
+                self.take_over()
+
+    def publish_app(self) -> None:
+        """Write the application's public key to its file, and keep the former one."""
+        self._publish_app(self.app())
+
+    def _publish_app(self, key: SigningKey) -> None:
+        file = self.folder / f"{APP}.vkey"
+        if file.exists():
+            old = VerifierKey.parse(file.read_text("utf-8").strip(), str(file))
+            if old.text() == key.vkey:
+                return
+            kept = self.folder / f"{APP}-{old.key_id.hex()}.vkey"
+            durable.write_first(kept, f"{old.text()}\n".encode())
+        durable.place(file, f"{key.vkey}\n".encode(), over=lambda _: True)
+
+    def missing(self) -> tuple[str, ...]:
+        """Return which of the three keys exist neither as a file nor as a variable."""
+        return tuple(w for w in _ALGORITHM if w not in self.given and not _there(self.file(w)))
+
+    def make(self, *which: str) -> list[Path]:
+        """Create the missing ones of these keys, or of all three; return the new files.
+
+        The public key is written next to each, as `.vkey`. The caller must know that the ledger has
+        no entries yet, because entries signed with one key cannot be verified with another.
+        """
+        origin = self.origin or self._origin_known() or f"thidua.local/{secrets.token_hex(4)}"
+        if not _ORIGIN.fullmatch(origin):
+            raise KeyUnusable(f"THIDUA_ORIGIN phải như thidua.example.vn/don-vi: {origin!r}")
+        self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+        made = []
+        for one in self.missing():
+            if which and one not in which:
+                continue
+            key = SigningKey.new(origin + _SUFFIX[one], _ALGORITHM[one])
+            if durable.write_first(self.file(one), f"{key.text()}\n".encode(), mode=_SECRET):
+                made.append(self.file(one))
+        for one in _ALGORITHM:
+            with contextlib.suppress(KeyMissing):
+                vkey = self._key(one, SigningKey).vkey
+                durable.write_first(self.folder / f"{one}.vkey", f"{vkey}\n".encode())
+        return made
+
+    def file(self, which: str) -> Path:
+        """Return the path of a key's file."""
+        return self.folder / f"{which}.key"
+
+    def _origin_known(self) -> str | None:
+        for which in (APP, LOG):
+            with contextlib.suppress(KeyMissing):
+                return self._key(which, SigningKey).name.removesuffix(_SUFFIX[which])
+        return None
+
+    def _key(self, which: str, kind: type[K]) -> K:
+        file, text = self.file(which), self.given.get(which)
+        try:
+            if text is None:
+                text = _text(file)
+            key = kind.parse(text.strip(), self._place(which))
+        except FileNotFoundError:
+            raise KeyMissing(
+                f"không có {_VIET[which]}: cần tệp {file} hoặc biến {_variable(which)}. Sổ mới thì "
+                "tạo bằng «thidua keys new»; sổ đã có sự kiện thì khôi phục khóa từ bản sao lưu"
+            ) from None
+        except OSError as error:
+            raise KeyUnusable(f"không đọc được {self._place(which)}: {why(error)}") from None
+        except UnicodeDecodeError:
+            raise KeyUnusable(f"{self._place(which)}: không phải chữ mã hóa UTF-8") from None
+        except (MalformedText, NoteError) as error:
+            raise KeyUnusable(str(error)) from None
+        if key.signer.algorithm != _ALGORITHM[which]:
+            raise KeyUnusable(f"{self._place(which)}: không phải loại khóa của {_VIET[which]}")
+        return key
+
+    def _check(self, which: str, key: SigningKey) -> None:
+        """Refuse a key whose name does not belong to this ledger's log."""
+        if not key.name.endswith(_SUFFIX[which]):
+            says = f"tên khóa là {key.name}, phải có dạng GỐC{_SUFFIX[which]}"
+            raise KeyUnusable(f"{self._place(which)}: {says}")
+        if self.origin not in {None, origin := key.name.removesuffix(_SUFFIX[which])}:
+            says = f"là khóa của sổ {origin}, mà THIDUA_ORIGIN là {self.origin}"
+            raise KeyUnusable(f"{self._place(which)}: {says}")
+
+    def _place(self, which: str) -> str:
+        given = which in self.given
+        return f"{_VIET[which]} ({_variable(which) if given else self.file(which)})"
+
+
+def _text(file: Path) -> str:
+    """Return the single line of a key's file. KeyUnusable: this account may not read it."""
+    try:
+        return file.read_text("utf-8").strip()
+    except PermissionError:
+        raise KeyUnusable(_denied(file)) from None
+
+
+def _there(file: Path) -> bool:
+    """Say whether a file exists. KeyUnusable: this account may not look."""
+    try:
+        return file.exists()
+    except PermissionError:
+        raise KeyUnusable(_denied(file)) from None
+
+
+def _denied(file: Path) -> str:
+    """Return which file or directory this account may not open, its owner, and how to fix it.
+
+    This happens when root copies keys back from a backup: then they belong to root.
+    """
+    way = [*reversed(file.parents), file]
+    place = next((one for one in way if not _opens(one)), file)
+    owner, own = account_name(place.stat().st_uid), account_name(os.geteuid())
+    mends = (
+        f"hãy chạy bằng tài khoản root: chown -R {own}: {place} && chmod -R u+rwX {place}"
+        if place in {file, file.parent}
+        else f"hãy để thư mục khóa ở nơi tài khoản {own} vào được (THIDUA_KEYS)"
+    )
+    return f"không đọc được khóa {file}: {place} là của {owner}, lệnh này chạy bằng {own}; {mends}"
+
+
+def _opens(place: Path) -> bool:
+    way = os.X_OK if place.is_dir() else os.R_OK
+    return os.access(place, way, effective_ids=True)
+
+
+def _variable(which: str) -> str:
+    return f"THIDUA_{which.upper()}_KEY"

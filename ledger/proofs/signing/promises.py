@@ -1,0 +1,364 @@
+"""The journal of promises (sổ hứa): a file outside the database that lists confirmed events.
+
+Until an entry is integrated into the log, only this file proves that the event was confirmed to a
+user. It reveals if somebody deletes the newest events from the database and resets its head.
+
+Records of 44 bytes are appended and never changed: the position (8 bytes, big-endian), the leaf
+(32), and a CRC-32 of both, which detects a record that a power cut left incomplete. Several
+processes may append, also on several hosts: every access holds a lock on the file, which makes an
+NFS client read its true end and send what it wrote.
+"""
+
+import contextlib
+import errno
+import fcntl
+import os
+import struct
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from pathlib import Path
+from threading import Condition, Thread
+from typing import Any
+from weakref import WeakSet
+
+from ledger.kernel.system_errors import why
+from ledger.proofs.merkle.reading import MalformedText
+
+GROUP_SECONDS = 0.05
+"""How long promises are collected before they are synced to disk together. With the disk's own time
+this stays well below 100 ms, the limit within which every promise is on disk.
+"""
+
+_RECORD = struct.Struct(">Q32s")
+_MARK = struct.Struct(">I")
+RECORD_BYTES = _RECORD.size + _MARK.size
+_READ_RECORDS = 4_096
+
+TORN_BYTES = 1_000 * RECORD_BYTES
+"""The most that a power cut can leave unreadable at the end: the promises of one sync."""
+
+
+class PromisesBroken(OSError):
+    """The journal cannot be written; says in Vietnamese what is safe and what to do."""
+
+
+class PromisesLost(PromisesBroken):
+    """The database lacks events that were promised; it must not record any more."""
+
+
+class Promises:
+    """The writer of the journal; the file is opened when it is first needed."""
+
+    def __init__(
+        self,
+        file: Path,
+        say: Callable[[str], None] = lambda _: None,
+        *,
+        compare: Callable[[Any], None] = lambda _: None,
+    ) -> None:
+        """Take the file, and a function to call when an incomplete record was removed.
+
+        `compare` gets a connection, and raises PromisesLost if its database has another history.
+        """
+        self._file, self._say, self._compare = file, say, compare
+        self._compared: WeakSet[object] = WeakSet()
+        self._last = 0
+        self._seen = 0
+        """The length of the file up to which `_last` knows it."""
+        self._handle: int | None = None
+        self._changed = Condition()
+        self._unwritten: dict[int, bytes] = {}
+        self._written: dict[int, bytes] = {}  # but not synced yet
+        self._trouble: OSError | None = None
+        self._closing = False
+        self._keeper: Thread | None = None
+
+    def ready(self) -> None:
+        """Open the file, and write promises that could not be written before.
+
+        This also reads what other processes have promised since.
+
+        PromisesBroken: that failed, so nothing more may be recorded.
+        """
+        with self._changed, self._as_broken():
+            if self._handle is None:
+                self._open()
+            self._write()
+            if self._trouble and self._handle is not None:
+                os.fdatasync(self._handle)
+                self._trouble = None
+            self._read_others()
+
+    def compare(self, connection: object, *, again: bool = False) -> None:
+        """Compare a database with what was promised and signed, once for each connection.
+
+        A new connection may lead to another server. `again`: compare in any case. PromisesLost;
+        then every connection is compared again before it writes.
+        """
+        if again or connection not in self._compared:
+            try:
+                self._compare(connection)
+            except PromisesLost:
+                self._compared = WeakSet()
+                raise
+            except OSError as error:
+                raise PromisesBroken(BROKEN.format(self._file, why(error))) from error
+            self._compared.add(connection)
+
+    def expect_after(self, position: int) -> None:
+        """Check that the next event's position was not promised before.
+
+        PromisesLost: another database server has taken over and lacks the last events. Recording
+        others in their place would create a second history, at which the log would stop for good.
+        """
+        if position <= self._last:
+            raise PromisesLost(LOST.format(position - 1, self._last))
+
+    def reaches(self, position: int) -> bool:
+        """Say whether any process has promised this position or a later one."""
+        return position <= self._last or position <= last_promised(self._file)
+
+    def promise(self, made: Iterable[tuple[int, bytes]]) -> None:
+        """Add promises for recorded events; returns at once.
+
+        Never raises, because the events are recorded. If writing fails, `ready` and `wait` try
+        again and report it.
+        """
+        with self._changed:
+            promised = dict(made)
+            self._last = max([self._last, *promised])
+            self._unwritten.update(promised)
+            with contextlib.suppress(OSError):
+                self._write()
+            self._changed.notify_all()
+
+    def wait(self, position: int, seconds: float | None = None) -> bool:
+        """Wait until the promise for a position is on disk; False if that takes too long.
+
+        PromisesBroken: it cannot be written.
+        """
+        with self._changed, self._as_broken():
+            return self._changed.wait_for(lambda: self._kept(position), seconds)
+
+    def close(self) -> None:
+        """Sync everything and close the file; report what cannot be written."""
+        with self._changed:
+            try:
+                self._write()
+            except OSError as error:
+                self._say(BROKEN.format(self._file, why(error)))
+            self._closing = True
+            self._changed.notify_all()
+        if self._keeper:
+            self._keeper.join()
+        with self._changed:
+            if self._handle is not None:
+                os.close(self._handle)
+            self._handle, self._keeper, self._closing = None, None, False
+
+    def _kept(self, position: int) -> bool:
+        if self._trouble:
+            raise self._trouble
+        self._write()
+        return position not in self._written
+
+    @contextlib.contextmanager
+    def _as_broken(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            raise PromisesBroken(BROKEN.format(self._file, why(error))) from error
+
+    def _open(self) -> None:
+        self._file.parent.mkdir(parents=True, exist_ok=True)
+        self._handle = os.open(self._file, os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o600)
+        with _locked(self._handle):
+            if lost := _cut_torn(self._handle):
+                self._say(f"{self._file}: đã cắt {lost} byte của bản ghi dở dang ở cuối")
+        self._keeper = Thread(target=self._keep, name="promises", daemon=True)
+        self._keeper.start()
+
+    def _read_others(self) -> None:
+        """Raise `_last` to the newest promise in the file."""
+        if self._handle is None:
+            return
+        with _locked(self._handle, fcntl.LOCK_SH):
+            size = os.fstat(self._handle).st_size
+            if size != self._seen:
+                many = abs(size - self._seen) // RECORD_BYTES + 1
+                newest = _newest(self._handle, min(many, _READ_RECORDS))
+                self._last = max([self._last, *(position for position, _ in newest)])
+                self._seen = size
+
+    def _write(self) -> None:
+        """Append all promises that are not written yet, or none of them."""
+        if not self._unwritten or self._handle is None:
+            return
+        data = b"".join(_record(position, leaf) for position, leaf in self._unwritten.items())
+        with _locked(self._handle):
+            size = os.fstat(self._handle).st_size
+            written = 0
+            try:
+                written = os.write(self._handle, data)
+            finally:
+                if written < len(data):
+                    os.ftruncate(self._handle, size)
+            if written < len(data):
+                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+        if self._seen == size:
+            self._seen += written
+        self._written.update(self._unwritten)
+        self._unwritten.clear()
+        self._changed.notify_all()
+
+    def _keep(self) -> None:
+        """Sync what was written, in groups, until closed."""
+        while True:
+            with self._changed:
+                self._changed.wait_for(lambda: self._closing or self._written)
+                if not self._written or self._handle is None:
+                    return
+                self._changed.wait_for(lambda: self._closing, GROUP_SECONDS)
+                group, handle, trouble = dict(self._written), self._handle, None
+            try:
+                os.fdatasync(handle)
+            except OSError as error:  # the disk's content is unknown now, so all is written again
+                trouble = error
+            with self._changed:
+                for position in group:
+                    del self._written[position]
+                if trouble:
+                    self._trouble, self._unwritten = trouble, {**group, **self._unwritten}
+                self._changed.notify_all()
+
+
+BROKEN = (
+    "sổ hứa {} không ghi được ({}). Mọi điều đã ghi vẫn an toàn trong cơ sở dữ liệu; việc ghi tiếp "
+    "dừng lại cho đến khi ghi được tệp này: hãy giải phóng chỗ trên đĩa hoặc sửa quyền của tệp"
+)
+
+
+LOST = (
+    "cơ sở dữ liệu đang dùng chỉ có {} sự kiện, mà sự kiện số {} đã được báo là đã ghi: máy chủ dự "
+    "phòng vừa thay thế còn thiếu, hoặc sổ đã bị đưa lùi. Chưa ghi gì thêm vào đó. Hãy đưa dịch vụ "
+    "về cơ sở dữ liệu có đủ sự kiện; không thể thì dừng dịch vụ ở mọi máy, chạy «thidua log "
+    "succeed» ở một máy, rồi chạy lại dịch vụ"
+)
+
+
+class PromiseReader:
+    """The integrator's reader of the journal; it reads each record only once."""
+
+    def __init__(self, file: Path) -> None:
+        """Take the file; a missing one is empty."""
+        self._file = file
+        self.offset = 0
+        self._waiting: dict[int, bytes] = {}
+
+    def promised(self, after: int) -> Iterator[tuple[int, bytes]]:
+        """Return the promises after a position, ordered by position; it must never decrease.
+
+        If a position was promised twice, the first promise counts; the second shows that the first
+        was broken. MalformedText: a record other than the last one is invalid.
+        """
+        for position, leaf in self.fresh():
+            self._waiting.setdefault(position, leaf)
+        for position in [position for position in self._waiting if position <= after]:
+            del self._waiting[position]
+        return iter(sorted(self._waiting.items()))
+
+    def fresh(self) -> Iterator[tuple[int, bytes]]:
+        """Yield the promises that were not read yet."""
+        if not self._file.exists():
+            return
+        with self._file.open("rb") as opened, _locked(opened.fileno(), fcntl.LOCK_SH):
+            size = os.fstat(opened.fileno()).st_size
+            if size < self.offset:
+                raise MalformedText(str(self._file), f"bị cắt: còn {size}/{self.offset} byte")
+            opened.seek(self.offset)
+            while data := opened.read(_READ_RECORDS * RECORD_BYTES):
+                for at in range(0, len(data), RECORD_BYTES):
+                    record = _read(data[at : at + RECORD_BYTES])
+                    if record is None:
+                        if size - self.offset > TORN_BYTES:
+                            place = f"{self._file}, byte {self.offset}"
+                            raise MalformedText(place, "bản ghi trong sổ hứa đã bị sửa")
+                        return  # incomplete: removed when the file is next written
+                    self.offset += RECORD_BYTES
+                    yield record
+
+
+def last_promised(file: Path) -> int:
+    """Return the last promised position, 0 for none, by reading only the end of the file.
+
+    Several processes append, so the last record may not have the highest position.
+    """
+    return max((position for position, _ in newest_promises(file, _READ_RECORDS)), default=0)
+
+
+def newest_promises(file: Path, many: int) -> list[tuple[int, bytes]]:
+    """Return the positions and leaves in the last records of a file; a missing one is empty."""
+    try:
+        with file.open("rb") as opened, _locked(opened.fileno(), fcntl.LOCK_SH):
+            return _newest(opened.fileno(), many)
+    except FileNotFoundError:
+        return []
+
+
+def _newest(handle: int, many: int) -> list[tuple[int, bytes]]:
+    whole = os.fstat(handle).st_size // RECORD_BYTES
+    data = os.pread(handle, many * RECORD_BYTES, max(whole - many, 0) * RECORD_BYTES)
+    read = (_read(data[at : at + RECORD_BYTES]) for at in range(0, len(data), RECORD_BYTES))
+    return [record for record in read if record]
+
+
+def every_promise(file: Path, end: int) -> Iterator[tuple[int, bytes]]:
+    """Yield all promises in the first `end` bytes of the journal, in the order written.
+
+    MalformedText: a record other than the last one is invalid.
+    """
+    reader = PromiseReader(file)
+    for record in reader.fresh():
+        if reader.offset > end:
+            return
+        yield record
+
+
+def _record(position: int, leaf: bytes) -> bytes:
+    body = _RECORD.pack(position, leaf)
+    return body + _MARK.pack(zlib.crc32(body))
+
+
+def _read(data: bytes) -> tuple[int, bytes] | None:
+    """Return a record's position and leaf; None if it is incomplete."""
+    body, mark = data[: _RECORD.size], data[_RECORD.size :]
+    if len(data) != RECORD_BYTES or _MARK.unpack(mark)[0] != zlib.crc32(body):
+        return None
+    position, leaf = _RECORD.unpack(body)
+    return (position, leaf) if position else None
+
+
+def _cut_torn(handle: int) -> int:
+    """Remove what a power cut left incomplete at the end; return how many bytes that were.
+
+    OSError: it is more than a power cut can cause, so somebody has edited the file.
+    """
+    size = os.fstat(handle).st_size
+    whole = size - size % RECORD_BYTES
+    while whole and _read(os.pread(handle, RECORD_BYTES, whole - RECORD_BYTES)) is None:
+        whole -= RECORD_BYTES
+        if size - whole > TORN_BYTES:
+            raise OSError(errno.EILSEQ, "các bản ghi cuối đã bị sửa")
+    if whole != size:
+        os.ftruncate(handle, whole)
+        os.fsync(handle)
+    return size - whole
+
+
+@contextlib.contextmanager
+def _locked(handle: int, how: int = fcntl.LOCK_EX) -> Iterator[None]:
+    fcntl.flock(handle, how)
+    try:
+        yield
+    finally:
+        fcntl.flock(handle, fcntl.LOCK_UN)

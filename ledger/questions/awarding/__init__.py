@@ -1,0 +1,1 @@
+"""Queries on eligibility, grades and awards, and the conduct that bears on them."""

@@ -1,0 +1,145 @@
+"""Query: the units of a season with their points, their awards under way, and what is allowed."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+
+from ledger.aggregates.award import Award, Level
+from ledger.ledger import Ledger
+from ledger.questions.awarding.award_register import AwardProgress, AwardRegister
+from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
+from ledger.questions.awarding.place_views import PlaceOfUnit
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import clusters_of
+from ledger.rulebook.placing import has_places
+from ledger.rulebook.regulation import Regulation
+
+_CHOSEN = frozenset({"NOMINATED", "PROPOSED", "GRANTED"})
+
+
+@dataclass(frozen=True, kw_only=True)
+class AwardCandidate:
+    """A unit in its cluster's order of points, with its awards that are under way.
+
+    `nominated` is the award for which the cluster nominated it, `verdict` the one on that, and
+    `allowed` what it may be proposed for by that verdict; all None without a nomination. `awaited`
+    is the award that pages may suggest, see `awaited_awards`. `by_place` are the awards and titles
+    that its place gives it, that need no nomination, and for which nobody in its cluster is chosen.
+    """
+
+    cluster: str
+    unit: str
+    rank: int | None
+    points: Decimal | None
+    awards: tuple[AwardProgress, ...]
+    nominated: Level | None = None
+    allowed: str | None = None
+    verdict: VerdictView | None = None
+    basis: Eligibility | None = None
+    awaited: str | None = None
+    place: PlaceOfUnit | None = None
+    by_place: tuple[str, ...] = ()
+
+    def suggested(self, rules: Regulation) -> str | None:
+        """Return the award to fill in: by its nomination, but no higher than its place gives."""
+        ladder = [award for award in self.awards if not award.beside]
+        if not self.nominated:
+            settled = any(award.proposed_by or award.authority for award in ladder)
+            return None if settled else _on_ladder(self.by_place, rules)
+        level = self.allowed and self.awaited
+        breaches = (c.code for one in ladder if one.level == level for c in one.contradictions)
+        if self.place and "OUTSIDE_PLACES" in breaches:
+            return _on_ladder(self.place.awards, rules)
+        return level
+
+
+def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
+    return next((code for code in awards if code not in rules.titles), None)
+
+
+def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
+    """Return the award that a unit's place gives it; None where awards do not go by place."""
+    rules = rules_at_hand(ledger, season)
+    found = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
+    return _on_ladder((code for one in found if one.place for code in one.place.awards), rules)
+
+
+def candidates(
+    ledger: Ledger, season: str, cluster: str | None, register: AwardRegister
+) -> list[AwardCandidate]:
+    """Return the units of a cluster, or of all clusters of a season, as they are now."""
+    awards = defaultdict(list)
+    for progress in register.awards:
+        awards[progress.unit].append(progress)
+    nominated, judged = _nominated(ledger, season)
+    rules = rules_at_hand(ledger, season)
+    found = []
+    for code in [cluster] if cluster else clusters_of(ledger, season):
+        rows = standings(ledger, season, code).rows
+        chosen = {a.level for row in rows for a in awards[row.unit] if a.status in _CHOSEN}
+        free = {award.code for award in rules.awards if "NOMINATED" not in award.before} - chosen
+        for place in rows:
+            if place.left_on is not None:
+                continue
+            award, basis = nominated.get(place.unit), judged.get(place.unit)
+            verdict = _verdict(award, basis) if award else None
+            placed = place.place.awards if place.place else ()
+            found.append(
+                AwardCandidate(
+                    cluster=code,
+                    unit=place.unit,
+                    rank=place.rank,
+                    points=place.figure,
+                    awards=tuple(awards[place.unit]),
+                    nominated=award.nominated if award else None,
+                    allowed=verdict.award if verdict else None,
+                    verdict=verdict,
+                    basis=basis,
+                    place=place.place,
+                    by_place=tuple(level for level in placed if level in free),
+                    awaited=_awaited(award, verdict, rules) if award else None,
+                )
+            )
+    return found
+
+
+def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
+    """Return, by nominated unit, the award that pages may fill in or remind of.
+
+    It is the one that the verdict allows, or the nominated one while facts are missing. A unit is
+    left out if the verdict allows none, or if it is proposed for a higher one or was granted that.
+    """
+    nominated, judged = _nominated(ledger, season)
+    rules = rules_at_hand(ledger, season)
+    return {
+        unit: level
+        for unit, award in nominated.items()
+        if (level := _awaited(award, _verdict(award, judged.get(unit)), rules))
+    }
+
+
+def _nominated(ledger: Ledger, season: str) -> tuple[dict[str, Award], dict[str, Eligibility]]:
+    """Return the awards and the eligibility of the nominated units, by unit."""
+    histories = ledger.journal.below(Award.stream_prefix(season)).items()
+    states = (Award.folded(stream, history) for stream, history in histories)
+    nominated = {award.code(2): award for award in states if award.nominated}
+    return nominated, {one.unit: one for one in eligibilities(ledger, season, [*nominated])}
+
+
+def _verdict(award: Award, basis: Eligibility | None) -> VerdictView | None:
+    verdicts = basis.verdicts if basis else ()
+    return next((v for v in verdicts if v.requested == award.nominated), None)
+
+
+def _awaited(award: Award, verdict: VerdictView | None, rules: Regulation) -> str | None:
+    pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
+    level = verdict.award if verdict and not pending else award.nominated
+    undecided = {of for _, of in award.proposals} - award.decisions.keys()
+    for step in (code for code in rules.rank if code not in rules.titles):  # the highest first
+        if step == level:
+            return level
+        if award.granted(step) or (step in undecided and step != award.nominated):
+            break
+    return None

@@ -1,0 +1,64 @@
+"""Query: which awards rest on a figure that has changed since the last act on them, and by what."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
+from ledger.kernel.events import standing
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, EventView, Moment, event_view
+from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
+
+
+@dataclass(frozen=True, kw_only=True)
+class ChangedAward:
+    """An award with the act that went by the old figure, and what changed the figure since."""
+
+    award: AwardProgress
+    act: EventView
+    changes: tuple[ListedEvent, ...]
+
+
+class ChangedAwards(Answer):
+    """The awards of a season whose points are not those that the last act went by."""
+
+    season: str
+    awards: tuple[ChangedAward, ...]
+
+
+def changed_awards(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> ChangedAwards:
+    """Return the awards that rest on a changed figure. Unknown: there was no such season by then.
+
+    The last nomination, proposal or decision counts; its own event keeps the points it went by.
+    """
+    register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
+    position = register.as_of.position
+    found = []
+    for award in register.awards:
+        if award.points_then is None or award.points == award.points_then:
+            continue
+        history = ledger.journal.history(
+            Award.stream_id(season, award.unit), ledger.cut(position, valid_on)[0]
+        )
+        act = next(
+            r
+            for r in reversed(standing(history))
+            if isinstance(r.facts, AwardNominated | AwardProposed | AwardDecided)
+            and r.facts.level == award.level
+        )
+        changed = whole_list(
+            ledger,
+            season,
+            Wanted(unit=award.unit, change="ANY"),
+            Sorting(descending=False),
+            as_of=position,
+            valid_on=valid_on,
+        )
+        since = tuple(event for event in changed.events if event.position > act.position)
+        found.append(ChangedAward(award=award, act=event_view(act), changes=since))
+    return ChangedAwards(
+        as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)
+    )

@@ -1,0 +1,533 @@
+"""Query: the awards that a unit can be proposed for, and the grounds."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+
+from pydantic import Field
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.conduct import SHORTCOMINGS
+from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points, Value, viet_day
+from ledger.ledger import AsOf, Ledger
+from ledger.projections.eligibility import (
+    KnownFacts,
+    UnitCase,
+    case,
+    known_in_memory,
+    known_now,
+    streams_about,
+    verdicts,
+)
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.awarding import award_words
+from ledger.questions.awarding.party_basis import PartyBases
+from ledger.questions.awarding.place_views import (
+    GradeOfUnit,
+    PlaceOfUnit,
+    grade_of_unit,
+    outside_places,
+    places_of_units,
+)
+from ledger.questions.awarding.placing import Placings
+from ledger.questions.scoring.reprimands import double_effects
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import (
+    HEADLINES,
+    CaseVerdict,
+    EligibilityFinding,
+    UnitGrounds,
+    condition_name,
+    effect_of,
+    grade_of,
+    lowered_by,
+    to_confirm,
+)
+from ledger.rulebook.placing import Placing, depends_on_cluster
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.validity import status_on
+
+_PLACE = "PLACE"
+"""The ground of the hint that a unit's place does not give it an award."""
+
+
+# These two are not frozen, which makes them three times quicker to build; an answer has many.
+@dataclass(kw_only=True, unsafe_hash=True)
+class EligibilityFindingView:
+    """A ground, an unmet condition, a cited exception or a hint, with the events it rests on."""
+
+    rule: str | None
+    clause: str | None
+    ground: str
+    effect: str
+    says: str
+    positions: tuple[int, ...] = ()
+    double_effect: tuple[int, ...] = ()
+    """Where a reprimand that the finding is drawn from had cost points already (R-20)."""
+
+
+@dataclass(kw_only=True, unsafe_hash=True)
+class VerdictView:
+    """The verdict on one award."""
+
+    requested: str
+    headline: str
+    award: str | None = None
+    merit: str | None = None
+    requested_met: bool
+    provisional: bool
+    findings: tuple[EligibilityFindingView, ...]
+    name: str | None = None
+    """The award's name under an office's own regulation, where `says` is the verdict in words."""
+    says: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConfirmationView:
+    """What the person in charge is asked about a unit, with its clause's `text`, and the answer.
+
+    `applies` is None until it is answered. `effect` is what follows if it does, in Vietnamese.
+    """
+
+    condition: str
+    name: str
+    clause: str
+    text: str
+    effect: str
+    applies: bool | None = None
+    positions: tuple[int, ...] = ()
+
+
+class UnderPrevious(Value):
+    """What the regulation in force before would say, where it says something else.
+
+    It is shown with the verdicts, so that a new regulation never changes a verdict unnoticed.
+    """
+
+    regulation: str
+    since: date
+    says: str
+    verdicts: tuple[VerdictView, ...]
+    grade: GradeOfUnit | None = None
+
+
+class Lowered(Value):
+    """What a nominated unit is lowered to: it may be proposed for just that, and granted it.
+
+    The verdict on that award alone would lower the unit once more; B.III.1.2-3 lowers it once.
+    """
+
+    nominated: str
+    award: str
+    clause: str | None
+    says: str
+    fitting: tuple[str, ...] = Field(default=(), exclude=True)
+    """That award and all below it."""
+
+
+def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
+    """Return whether an award is at most the one to which a nominated unit was lowered."""
+    if lowered is None or verdict.headline != "DOWNGRADED":
+        return False
+    return verdict.requested in lowered.fitting
+
+
+def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
+    """Return how a page marks a verdict: by its headline, or as less than was asked for."""
+    if fits_lowered(verdict, lowered):
+        return "eligible"
+    outside = verdict.name and any(f.ground == _PLACE for f in verdict.findings)
+    less = verdict.award and not verdict.requested_met
+    return "lower" if outside or less else verdict.headline.lower()
+
+
+def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
+    """Return a verdict in plain Vietnamese, the same on pages and on the command line.
+
+    `lowered`: the unit was nominated, and lowered once already (B.III.1.2-3).
+    """
+    said = HEADLINES[verdict.headline].capitalize()
+    if fits_lowered(verdict, lowered):
+        return "Được xét mức này, không hạ thêm"
+    if verdict.says or verdict.award is None or verdict.requested_met:
+        return verdict.says or said
+    award = award_words.AWARDS[verdict.award]
+    if verdict.headline == "ELIGIBLE":
+        return f"Chưa đủ điều kiện; chỉ được xét {award}"
+    missed = "Chưa đủ điều kiện; hạ" if verdict.merit != verdict.requested else "Hạ"
+    return f"{missed} một mức, còn {award}"
+
+
+class Eligibility(Answer):
+    """A unit's verdicts on each award, and the figures they rest on.
+
+    `regulation` is the one in force on `valid_on`, else at the season's end; `regulation_status`
+    says whether it comes from a document or a construction of the ledger's.
+    `party_basis` says, where there is no party rating, which organisation covers the unit, if one
+    does, and what would be accepted.
+    `lowered`: from what to what a unit that was nominated is lowered, which is once.
+    The verdicts are on the unit's own case. `place` is what its rank in the cluster gives it,
+    `grade` its grade and `grade_findings` why that is no higher, under such regulations.
+    """
+
+    season: str
+    unit: str
+    points: Points | None = None
+    layer: str | None = None
+    party_rating: str | None = None
+    party_basis: str | None = None
+    regulation: str
+    regulation_since: date | None = None
+    regulation_status: str
+    verdicts: tuple[VerdictView, ...]
+    under_previous: UnderPrevious | None = None
+    lowered: Lowered | None = None
+    position: int
+    out_of: Points | None = None
+    place: PlaceOfUnit | None = None
+    grade: GradeOfUnit | None = None
+    grade_findings: tuple[EligibilityFindingView, ...] = ()
+    confirmations: tuple[ConfirmationView, ...] = ()
+
+
+def eligibility(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> Eligibility:
+    """Return a unit's eligibility.
+
+    Unknown: nothing was recorded of the unit in the season by then.
+    """
+    if as_of is None and valid_on is None:
+        known, at = _now(ledger, season, unit)
+    else:
+        cut, at = ledger.cut(as_of, valid_on)
+        known = _known_at(ledger, season, unit, cut)
+    if known is None:
+        if not ledger.journal.history(Season.stream_id(season), Cut(at.position, valid_on)):
+            raise unknown_season(ledger, season)
+        raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
+    return _judged(ledger, season, unit, known, _Around(ledger, season, at, valid_on))
+
+
+def eligibilities(
+    ledger: Ledger,
+    season: str,
+    units: Sequence[str],
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> list[Eligibility]:
+    """Return the eligibility of several units at one point in time, without those unknown then."""
+    if as_of is not None or valid_on is not None:
+        cut, at = ledger.cut(as_of, valid_on)
+        known = {
+            unit: found
+            for unit in units
+            if (found := _known_at(ledger, season, unit, cut)) is not None
+        }
+    else:
+        with ledger.glancing() as connection:
+            now = known_now(connection, season, units)
+        known, at = now.known, AsOf(now.position, now.recorded_at)
+    around = _Around(ledger, season, at, valid_on)
+    return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
+
+
+def eligibilities_at(
+    ledger: Ledger,
+    season: str,
+    units: Sequence[str],
+    position: int,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> list[Eligibility]:
+    """Return the same for the position of another answer to the same `as_of` and `valid_on`.
+
+    What holds now is found quickest; it is asked again if something was recorded in between.
+    """
+    found = eligibilities(ledger, season, units, as_of=as_of, valid_on=valid_on)
+    if all(one.as_of.position == position for one in found):
+        return found
+    return eligibilities(ledger, season, units, as_of=position, valid_on=valid_on)
+
+
+def _known_at(ledger: Ledger, season: str, unit: str, cut: Cut) -> KnownFacts | None:
+    streams = streams_about(ledger.journal, season, unit, cut)
+    return known_in_memory(ledger.journal.histories(streams, cut), season, unit)
+
+
+class _Around:
+    """What several units of a season share at a point in time; each part is read when needed."""
+
+    def __init__(self, ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> None:
+        self._ledger, self._season = ledger, season
+        self.at, self.cut = at, Cut(at.position, valid_on)
+
+    @cached_property
+    def bases(self) -> PartyBases:
+        return PartyBases(self._ledger, self._season, self.cut)
+
+    @cached_property
+    def placings(self) -> Placings:
+        return Placings(self._ledger, self._season, self.cut)
+
+    @cached_property
+    def successors(self) -> Mapping[str, Regulation]:
+        stream = Season.stream_id(self._season)
+        histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
+        council = Season.folded(stream, histories.get(stream, ())).council
+        issued = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
+        return self._ledger.regulations.successors(issued, council)
+
+
+def _judged(
+    ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
+) -> Eligibility:
+    """Return the verdicts on what is known of a unit."""
+    cut = around.cut
+    of = case(known, cut.valid_on)
+    rules = ledger.regulations.by_id(of.regulation)
+    found = tuple(verdicts(of, rules))
+    cost = _cost(ledger, season, unit, found, cut)
+    placing = successor = None
+    confirmations: tuple[ConfirmationView, ...] = ()
+    if not rules.is_shipped:
+        placing = around.placings.of_unit(unit, rules) if depends_on_cluster(rules) else None
+        successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
+    unrated = rules.party_levels and not of.facts.party_rating
+    grade = grade_findings = None
+    if rules.grades:
+        computed = placing.grades[unit] if placing else grade_of(of.facts, rules)
+        grade = grade_of_unit(computed, of.facts, rules)
+        grade_findings = _finding_views(computed.findings, None)
+    return Eligibility(
+        as_of=cut_view(around.at),
+        valid_on=cut.valid_on,
+        season=season,
+        unit=unit,
+        points=of.facts.points,
+        layer=of.layer,
+        party_rating=of.facts.party_rating,
+        party_basis=around.bases.of(unit, rules) if unrated else None,
+        regulation=of.regulation,
+        regulation_since=of.since,
+        regulation_status=status_on(rules, of.day, successor),
+        position=of.position,
+        verdicts=verdict_views(found, rules, placing, unit, cost),
+        under_previous=_under_previous(ledger, of, found) if of.previous else None,
+        lowered=_lowered(ledger, (season, unit), found, rules, cut),
+        out_of=of.facts.scale,
+        place=places_of_units(placing, rules, [unit]).get(unit) if placing else None,
+        grade=grade,
+        grade_findings=grade_findings or (),
+        confirmations=confirmations,
+    )
+
+
+def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, ...]:
+    answers = {answer.code: answer for answer in facts.confirmed}
+    return tuple(
+        ConfirmationView(
+            condition=asked.code,
+            name=condition_name(asked),
+            clause=asked.clause,
+            text=rules.clause(asked.clause).text,
+            effect=effect_of(asked, rules),
+            applies=answer.applies if (answer := answers.get(asked.code)) else None,
+            positions=answer.positions if answer else (),
+        )
+        for asked in to_confirm(rules)
+    )
+
+
+def _under_previous(
+    ledger: Ledger, of: UnitCase, now: tuple[tuple[str, CaseVerdict], ...]
+) -> UnderPrevious | None:
+    """Return the verdicts that differ under the previous regulation; None if none differs."""
+    if of.previous is None or of.since is None:
+        return None
+    since = of.previous.since
+    before, rules = map(ledger.regulations.by_id, (of.previous.regulation, of.regulation))
+    differ = [
+        (requested, was)
+        for requested, was in verdicts(of, before)
+        if (requested, was._replace(regulation=rules.id)) not in now
+    ]
+    graded = grade_of(of.facts, before) if before.grades else None
+    if graded and rules.grades and graded.grade == grade_of(of.facts, rules).grade:
+        graded = None
+    if not (differ or graded):
+        return None
+    shipped = before.is_shipped and rules.is_shipped
+    former, present = (
+        f"quy định {one.id}" if shipped else one.known_beside(other)
+        for one, other in ((before, rules), (rules, before))
+    )
+    return UnderPrevious(
+        regulation=before.id,
+        since=since,
+        says=f"Áp dụng {present} từ ngày {viet_day(of.since)}; trước đó, từ ngày "
+        f"{viet_day(since)}, áp dụng {former} và kết quả xét theo quy định đó là khác",
+        verdicts=tuple(verdict_view(requested, was, None, before) for requested, was in differ),
+        grade=grade_of_unit(graded, of.facts._replace(grade=None), before) if graded else None,
+    )
+
+
+def verdict_views(
+    found: Iterable[tuple[str, CaseVerdict]],
+    rules: Regulation,
+    placing: Placing | None,
+    unit: str,
+    cost: Mapping[int, tuple[int, ...]] | None = None,
+) -> tuple[VerdictView, ...]:
+    """Return a unit's verdicts; the words say where its place does not give it the award."""
+    if placing is None:
+        return tuple([verdict_view(code, v, cost, rules) for code, v in found])
+    grounds, views = placing.grounds[unit], []
+    for code, verdict in found:
+        view, award = verdict_view(code, verdict, cost, rules, grounds), rules.award(code)
+        if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
+            hint = EligibilityFindingView(
+                rule=None,
+                clause=award.clause,
+                ground=_PLACE,
+                effect="HINT",
+                says=f"Có {placing.awards[code].number} suất, xét theo thứ hạng; đơn vị đứng thứ "
+                f"{placing.ranks[unit]} nên ở ngoài số này",
+            )
+            view = replace(
+                view, says="Ngoài số được xét theo thứ hạng", findings=(*view.findings, hint)
+            )
+        views.append(view)
+    return tuple(views)
+
+
+def verdict_view(
+    requested: str,
+    verdict: CaseVerdict,
+    cost: Mapping[int, tuple[int, ...]] | None = None,
+    rules: Regulation | None = None,
+    in_cluster: UnitGrounds | None = None,
+) -> VerdictView:
+    """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown.
+
+    `in_cluster` are the unit's grounds with the limits of its cluster. Where these close the award,
+    words and hints say so; the verdict stays that on the unit's own case.
+    """
+    findings, name, says = verdict.findings, None, None
+    if rules is not None and not rules.is_shipped:
+        name, says = rules.award_name(requested), _words(requested, verdict, rules)
+        limited = in_cluster.verdict(requested) if in_cluster else verdict
+        if verdict.award and limited.award != verdict.award:
+            says = f"Tính trong cả cụm, khối: {_words(requested, limited, rules)}"
+            more = (f._replace(effect="HINT") for f in limited.findings if f not in findings)
+            findings = (*findings, *more)
+    return VerdictView(
+        requested=requested,
+        headline=verdict.headline,
+        award=verdict.award,
+        merit=verdict.merit,
+        requested_met=verdict.requested_met,
+        provisional=verdict.provisional,
+        findings=_finding_views(findings, cost) if findings else (),
+        name=name,
+        says=says,
+    )
+
+
+def _words(requested: str, verdict: CaseVerdict, rules: Regulation) -> str:
+    """Return a verdict under an office's own regulation in plain Vietnamese."""
+    award = rules.award(verdict.award) if verdict.award else None
+    by_place = ", theo thứ hạng" if award and award.by_place else ""
+    if verdict.headline == "DOWNGRADED":
+        far, left = _how_far(verdict, rules), f"còn {award.name}" if award else "không còn mức nào"
+        far = far.capitalize() if verdict.merit == requested else f"Chưa đủ điều kiện; {far}"
+        return f"{far}, {left}{by_place}"
+    if award is None:
+        return HEADLINES[verdict.headline].capitalize()
+    if verdict.requested_met:
+        return f"Đủ điều kiện{' xét theo thứ hạng' if by_place else ''}"
+    return f"Chưa đủ điều kiện; chỉ được xét {award.name}{by_place}"
+
+
+def _how_far(verdict: CaseVerdict, rules: Regulation) -> str:
+    """Return how many rungs of the ladder a verdict lowers, in Vietnamese."""
+    if verdict.merit is None or verdict.award is None:
+        return "hạ mức"
+    between = rules.awards[rules.rank[verdict.merit] : rules.rank[verdict.award]]
+    return lowered_by(sum(not award.beside for award in between))
+
+
+def _finding_views(
+    findings: Sequence[EligibilityFinding], cost: Mapping[int, tuple[int, ...]] | None
+) -> tuple[EligibilityFindingView, ...]:
+    return tuple(
+        [
+            EligibilityFindingView(
+                rule=f.rule,
+                clause=f.clause,
+                ground=f.ground,
+                effect=f.effect,
+                says=f.says,
+                positions=f.positions,
+                double_effect=tuple(sorted({p for at in f.positions for p in cost.get(at, ())}))
+                if cost
+                else (),
+            )
+            for f in findings
+        ]
+    )
+
+
+def _cost(
+    ledger: Ledger,
+    season: str,
+    unit: str,
+    found: Sequence[tuple[str, CaseVerdict]],
+    cut: Cut,
+) -> Mapping[int, tuple[int, ...]]:
+    """Return where reprimands that findings are drawn from had cost points; asked if any lowers."""
+    lowering = {
+        p for _, v in found for f in v.findings if f.ground in SHORTCOMINGS for p in f.positions
+    }
+    return double_effects(ledger, season, unit, cut, lowering) if lowering else {}
+
+
+def _lowered(
+    ledger: Ledger,
+    about: tuple[str, str],
+    found: Sequence[tuple[str, CaseVerdict]],
+    rules: Regulation,
+    cut: Cut,
+) -> Lowered | None:
+    """Return to what a unit is lowered from its nomination; asked only where something lowers."""
+    lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
+    if not lowered:
+        return None
+    stream = Award.stream_id(*about)
+    history = ledger.journal.histories([stream], cut)[stream]
+    first = Award.folded(stream, history).nominated_for
+    verdict = lowered.get(first) if first else None
+    if first is None or verdict is None or verdict.award is None:
+        return None
+    higher, lower = rules.award_name(first), rules.award_name(verdict.award)
+    return Lowered(
+        nominated=first,
+        award=verdict.award,
+        clause=next(f.clause for f in verdict.findings if f.effect == "LOWERS"),
+        says=f"Được suy tôn {higher}; xét điều kiện, {_how_far(verdict, rules)} còn {lower}: "
+        f"đề nghị, tặng {lower} là đúng quy định, không hạ thêm lần nữa",
+        fitting=tuple(award.code for award in rules.awards[rules.rank[verdict.award] :]),
+    )
+
+
+def _now(ledger: Ledger, season: str, unit: str) -> tuple[KnownFacts | None, AsOf]:
+    with ledger.glancing() as connection:
+        now = known_now(connection, season, [unit])
+    return now.known.get(unit), AsOf(now.position, now.recorded_at)

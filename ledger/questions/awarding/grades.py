@@ -1,0 +1,79 @@
+"""Query: the grades (xếp loại) of a cluster's units, as the rules give them and as decided."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import cast
+
+from ledger.aggregates.grade import GradeByRules, GradeDecided, UnitGrade, grade_stream
+from ledger.journal.journal import Cut
+from ledger.kernel.terms import Layer
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment
+from ledger.questions.awarding.placing import placing_of
+from ledger.questions.scoring.standings import standings
+
+
+@dataclass(frozen=True, kw_only=True)
+class GradedUnit:
+    """A unit's grade by the rules, with why it is no higher, and the decision that stands.
+
+    `tied_for` is the number of units that may have the grade, if the unit ties for the last place.
+    """
+
+    unit: str
+    rank: int | None
+    by_rules: GradeByRules
+    why: tuple[str, ...]
+    tied_for: int | None
+    decided: GradeDecided | None
+    position: int
+    differs: bool
+    """Whether the decided grade is not what the rules give now."""
+
+
+def decided_grades(
+    ledger: Ledger, season: str, units: Sequence[str], cut: Cut | None = None
+) -> dict[str, UnitGrade]:
+    """Return the decided grades of some units, by unit."""
+    histories = ledger.journal.histories([grade_stream(season, unit) for unit in units], cut)
+    states = (UnitGrade.folded(stream, history) for stream, history in histories.items())
+    return {state.code(2): state for state in states}
+
+
+def cluster_grades(
+    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> dict[str, GradedUnit]:
+    """Return the grades of a cluster by unit, the first first; none under rules without grades."""
+    ranked = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
+    rules = ledger.regulations.by_id(ranked.regulation)
+    if not rules.grades:
+        return {}
+    cut = Cut(ranked.as_of.position, valid_on)
+    placing = placing_of(ledger, season, cluster, cut)
+    decided = decided_grades(ledger, season, [row.unit for row in ranked.rows], cut)
+    names = {grade.code: grade.name for grade in rules.grades}
+    graded = {}
+    for row in ranked.rows:
+        by_rules, why, tied_for = GradeByRules(pending=True), tuple[str, ...](), None
+        if verdict := placing.grades.get(row.unit):
+            facts = placing.grounds[row.unit].facts
+            grade = verdict.highest if verdict.pending else verdict.grade
+            grounds = (at for finding in verdict.findings for at in finding.positions)
+            by_rules = GradeByRules(
+                grade=grade,
+                name=names.get(grade or ""),
+                points=facts.points,
+                layer=cast("Layer", row.layer) if facts.points is not None else None,
+                pending=verdict.pending,
+                positions=tuple(sorted({*facts.points_positions, *grounds})),
+            )
+            why = tuple(finding.says for finding in verdict.findings)
+            tied_for = next((beyond.number for beyond in facts.beyond if beyond.tied), None)
+        state = decided[row.unit]
+        graded[row.unit] = GradedUnit(
+            unit=row.unit, rank=row.rank, by_rules=by_rules, why=why, tied_for=tied_for,
+            decided=state.decided, position=state.position,
+            differs=bool(state.decided and by_rules.is_contradicted_by(state.decided.grade, rules)),
+        )  # fmt: skip
+    return graded

@@ -1,0 +1,68 @@
+"""Query: the inspections, checks and audits of a season, and which of them defer an award."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.conduct import Conduct
+from ledger.ledger import Ledger
+from ledger.questions.awarding.eligibility import eligibilities
+
+_ORDER = ("OPEN", "REMEDIATION_PENDING")
+"""What still needs something comes first."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class InspectionView:
+    """An inspection of a unit, with its code and its first event.
+
+    `defers`: the unit is not considered for awards because of it (B.III.1.2). `excepted`: it would
+    not be, but the competent authority approved an exception.
+    """
+
+    unit: str
+    code: str
+    kind: str
+    body: str
+    opened_on: date
+    signs_of_violation: bool
+    status: str
+    position: int
+    defers: bool
+    excepted: bool
+
+
+def inspections(ledger: Ledger, season: str) -> list[InspectionView]:
+    """Return the inspections of a season as they are now: those that need something first."""
+    histories = ledger.journal.below(Conduct.stream_prefix(season)).items()
+    records = [Conduct.folded(stream, history) for stream, history in histories]
+    units = [record.code(2) for record in records if record.inspections]
+    deferring = {
+        position
+        for one in eligibilities(ledger, season, units)
+        for findings in (one.grade_findings, *(verdict.findings for verdict in one.verdicts))
+        for finding in findings
+        if finding.effect == "DEFERS"
+        for position in finding.positions
+    }
+    found = [
+        InspectionView(
+            unit=record.code(2),
+            code=code,
+            kind=one.kind,
+            body=one.body,
+            opened_on=one.opened_on,
+            signs_of_violation=one.signs_of_violation,
+            status=one.status,
+            position=one.positions[0],
+            defers=not deferring.isdisjoint(one.positions),
+            excepted=one.exception is not None,
+        )
+        for record in records
+        for code, one in record.inspections.items()
+        if one.counts
+    ]
+    last = len(_ORDER)
+    return sorted(
+        found,
+        key=lambda i: (_ORDER.index(i.status) if i.status in _ORDER else last, i.opened_on, i.unit),
+    )

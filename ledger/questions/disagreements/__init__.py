@@ -1,0 +1,1 @@
+"""Queries on disagreements, hearings and complaints."""

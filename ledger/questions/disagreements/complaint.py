@@ -1,0 +1,88 @@
+"""Query: a complaint about an award decision, with the state of every legal deadline on a day."""
+
+from datetime import date
+
+from ledger.aggregates.complaint import Complaint, Matter
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Value
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
+
+
+class ClockView(Value):
+    """A clock of the law; `certain` is false where no official schedule of days off is known."""
+
+    kind: str
+    instance: str
+    law: str
+    starts: date
+    counted: int
+    working: bool
+    due: date
+    done: date | None = None
+    state: str
+    days_late: int
+    certain: bool
+    says: str
+
+
+class ComplaintView(Answer):
+    """A complaint with its events, its clocks as of the end of `counted_on`, and what it lacks.
+
+    `findings` are late clocks and shortfalls in words: nothing is refused for them.
+    """
+
+    season: str
+    complaint: str
+    matter: Matter
+    says: str
+    stage: str
+    stage_name: str
+    instance: str
+    counted_on: date
+    clocks: tuple[ClockView, ...]
+    findings: tuple[str, ...]
+    events: tuple[EventView, ...]
+
+
+def complaint(
+    ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> ComplaintView:
+    """Return a complaint; its deadlines are as of `valid_on`, which is today by default.
+
+    Unknown: nothing was recorded of it by then.
+    """
+    stream = Complaint.stream_id(season, code)
+    histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    history = histories[stream]
+    state = Complaint.folded(stream, history)
+    if state.matter is None:
+        raise Unknown(f"không có khiếu nại {code} trong năm thi đua {season}")
+    on = valid_on or ledger.today()
+    running: tuple[Clock, ...] = ()
+    if state.known_on is not None:
+        running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
+    by = voiders(history)
+    late = [clock.words() for clock in running if clock.days_late]
+    lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
+    return ComplaintView(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        complaint=code,
+        matter=state.matter,
+        says=state.matter.words(),
+        stage=state.stage.value,
+        stage_name=state.stage.viet,
+        instance=state.instance,
+        counted_on=on,
+        clocks=tuple(_clock_view(clock) for clock in running),
+        findings=(*late, *lacking),
+        events=tuple(event_view(r, by.get(r.position)) for r in history),
+    )
+
+
+def _clock_view(clock: Clock) -> ClockView:
+    fields = {name: getattr(clock, name) for name in ClockView.model_fields if name != "says"}
+    return ClockView(**fields, says=clock.words())

@@ -1,0 +1,277 @@
+"""Query: the disagreements (ý kiến khác nhau) of a season: what waits, for whom, and since when.
+
+The guidance sets no day for a disagreement (A.I.3). What it must be ready for is one: the
+preparatory meeting, where the cluster can still settle it itself, and then the year-end
+conference, which nominates by the figures.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    DisagreementEscalated,
+    DisagreementRaised,
+    DisagreementReopened,
+    Dispute,
+    DisputeStage,
+)
+from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.working_year.calendar import OwedBy
+from ledger.questions.working_year.dossier import MeetingDays, dossier
+from ledger.rulebook.deadlines import due_before
+
+StateAsked = Literal["OPEN", "CLOSED"]
+name_codes(StateAsked, {"OPEN": "đang chờ", "CLOSED": "đã xong"})
+TurnAsked = Literal["HEAD", "COUNCIL"]
+name_codes(TurnAsked, {"HEAD": "cụm, khối trưởng", "COUNCIL": "Hội đồng TĐKT"})
+
+_TURNS: Mapping[DisputeStage, tuple[Role, str]] = {
+    DisputeStage.RAISED: (Role.HEAD, "thống nhất trong cụm, khối hoặc báo cáo Hội đồng"),
+    DisputeStage.ESCALATED: (Role.COUNCIL, "biểu quyết và quyết định"),
+    DisputeStage.DECIDED: (Role.HEAD, "thông báo quyết định cho các thành viên"),
+}
+"""Whose turn it is at each open stage, and to do what."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class DisputeRow:
+    """One disagreement; `waiting_since`, `turn`, `next_step` and `due` only while it is open.
+
+    `in_dispute` is the claimed figure less the one that stood when it was raised.
+    """
+
+    dispute: str
+    says: str
+    kind: str
+    cluster: str | None = None
+    head: str
+    """What the head of this cluster or block is called."""
+    raised_by: str
+    unit: str | None = None
+    criterion: str | None = None
+    stage: str
+    stage_name: str
+    round: int
+    raised_on: date
+    waiting_since: date | None = None
+    turn: OwedBy | None = None
+    next_step: str | None = None
+    due: date | None = None
+    due_for: str | None = None
+    figure: Points | None = None
+    claimed: Points | None = None
+    in_dispute: Points | None = None
+    outcome: str | None = None
+    outcome_name: str | None = None
+    decided: Points | None = None
+    decided_on: date | None = None
+    position: int
+
+    @property
+    def is_unresolved(self) -> bool:
+        """Tell whether it has no result yet; one that only waits for its notice has one."""
+        return self.turn is not None and self.decided_on is None
+
+
+class Disputes(Answer):
+    """The disagreements of a season: those that wait first, the longest first; then the others."""
+
+    season: str
+    on: date
+    disputes: tuple[DisputeRow, ...]
+
+
+class _Deadline(NamedTuple):
+    due: date | None
+    due_for: str
+
+
+def disputes(
+    ledger: Ledger,
+    season: str,
+    *,
+    state: StateAsked | None = None,
+    turn: TurnAsked | None = None,
+    cluster: str | None = None,
+    code: str | None = None,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> Disputes:
+    """Return a season's disagreements, or one. Unknown: there was no such season by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    journal, of_season = ledger.journal, Season.stream_id(season)
+    history = journal.histories([of_season], cut)[of_season]
+    if not history:
+        raise unknown_season(ledger, season)
+    year = Season.folded(of_season, history)
+    on = valid_on or ledger.today()
+    clusters = _Clusters(ledger, year, cut, on)
+    found = []
+    streams = (
+        [Dispute.stream_id(season, code)]
+        if code
+        else journal.streams(Dispute.stream_prefix(season), cut)
+    )
+    for stream, events in journal.histories(streams, cut).items():
+        row = _row(stream, events, clusters)
+        if row is not None and _asked(row, state, turn, cluster):
+            found.append(row)
+    found.sort(key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
+    return Disputes(
+        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found)
+    )
+
+
+def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
+    """Return the day on which the current round of a disagreement began; `date.min` without one.
+
+    One that was raised at a meeting arose there, even if it was entered later.
+    """
+    if (begun := dispute.arose) is None:
+        return date.min
+    if stream := getattr(begun.facts, "meeting", None):
+        return Meeting.folded(stream, ledger.journal.history(stream, cut)).held_on or begun.on
+    return begun.on
+
+
+def _asked(
+    row: DisputeRow, state: StateAsked | None, turn: TurnAsked | None, cluster: str | None
+) -> bool:
+    return (
+        (state is None or (state == "OPEN") == (row.turn is not None))
+        and (turn is None or (row.turn is not None and row.turn.role == turn))
+        and (cluster is None or row.cluster == cluster)
+    )
+
+
+class _Clusters:
+    """The clusters of a season, asked for the place of a disagreement and for its deadlines."""
+
+    def __init__(self, ledger: Ledger, season: Season, cut: Cut, on: date) -> None:
+        self._journal, self._cut, self._on = ledger.journal, cut, on
+        self._season, self._regulations = season, ledger.regulations
+        self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
+        standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
+        self._standing_body = standing.get(season.council)
+        streams = ledger.journal.streams(Cluster.stream_prefix(), cut)
+        every = (Cluster.folded(s, h) for s, h in ledger.journal.histories(streams, cut).items())
+        self._known = {c.code(1): c for c in every if c.council == season.council}
+        self._deadlines: dict[str, Mapping[DisputeStage, _Deadline]] = {}
+
+    def of(self, unit: str, day: date) -> str | None:
+        """Return the cluster in which a unit was on a day of the season."""
+        on = self._season.within(day)
+        return next((code for code, c in self._known.items() if unit in c.roster(on)), None)
+
+    def owes(self, role: Role, cluster: str | None) -> OwedBy:
+        """Return who acts for a cluster, or the council, on the day that is asked about."""
+        code: str | None = self._season.council
+        if role is Role.STANDING_BODY:
+            code = self._standing_body
+        elif role is Role.HEAD:
+            day, season = self._season.within(self._on), self._season.code(1)
+            code = self._known[cluster].holder("HEAD", day, season) if cluster else None
+        return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
+
+    def title(self, role: Role, cluster: str | None) -> str:
+        """Return what a role is called: the head of a block is not that of a cluster."""
+        if role is Role.HEAD and not self.has_heads:
+            return Role.STANDING_BODY.viet
+        if role is not Role.HEAD or cluster is None:
+            return role.viet
+        return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
+
+    def deadline(self, cluster: str | None, stage: DisputeStage) -> _Deadline | None:
+        """Return for what a disagreement of a cluster has to be ready, and by when."""
+        if cluster is None:
+            return None
+        if cluster not in self._deadlines:
+            read = MeetingDays(self._journal, self._cut)
+            of = dossier(
+                read, self._season.code(1), cluster, self._on, regulations=self._regulations
+            )
+            day = of.day_of("YEAREND", of.conference)
+            before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
+            at_conference = _Deadline(day, "hội nghị tổng kết")
+            met = of.sitting(MeetingKind.PREPARATORY)
+            self._deadlines[cluster] = {
+                DisputeStage.RAISED: _Deadline(before.last, "họp trừ bị")
+                if before and of.agreement_clause and not (met and met.valid)
+                else at_conference,
+                DisputeStage.ESCALATED: at_conference,
+            }
+        return self._deadlines[cluster].get(stage)
+
+
+def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> DisputeRow | None:
+    """Return the row of a disagreement; None: it was raised by error."""
+    state = Dispute.folded(stream, history)
+    matter, events = state.matter, standing(history)
+    raised = next((r for r in events if isinstance(r.facts, DisagreementRaised)), None)
+    if matter is None or raised is None:
+        return None
+    cluster = clusters.of(matter.raised_by, raised.on)
+    role, step = _TURNS.get(state.stage, (None, None))
+    if role is Role.HEAD and not clusters.has_heads:
+        role = Role.STANDING_BODY
+    deadline = clusters.deadline(cluster, state.stage) if role else None
+    decision = next(
+        (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
+    )
+    decided = decision if state.decision is not None else None
+    claims = state.claimed is not None and state.figure is not None
+    return DisputeRow(
+        dispute=state.code(2),
+        says=matter.words(),
+        kind=matter.kind,
+        cluster=cluster,
+        head=clusters.title(Role.HEAD, cluster),
+        raised_by=matter.raised_by,
+        unit=matter.unit,
+        criterion=matter.criterion,
+        stage=state.stage.value,
+        stage_name=state.stage.viet,
+        round=state.round,
+        raised_on=raised.on,
+        waiting_since=_began(events).on if role else None,
+        turn=clusters.owes(role, cluster) if role else None,
+        next_step=step,
+        due=deadline.due if deadline else None,
+        due_for=deadline.due_for if deadline else None,
+        figure=state.figure,
+        claimed=state.claimed,
+        in_dispute=state.claimed - state.figure if claims else None,  # type: ignore[operator]
+        outcome=state.outcome if decided else None,
+        outcome_name=OUTCOMES[state.outcome] if decided and state.outcome else None,
+        decided=next(_decided(decided), state.figure) if decided else None,
+        decided_on=decided.on if decided else None,
+        position=state.positions[-1],
+    )
+
+
+def _began(events: Sequence[AnyRecorded]) -> AnyRecorded:
+    """Return the event by which the present stage began."""
+    steps = (DisagreementRaised, DisagreementReopened, DisagreementEscalated, CouncilDecisionIssued)
+    return next(r for r in reversed(events) if isinstance(r.facts, steps))
+
+
+def _decided(decision: AnyRecorded) -> Iterator[Points]:
+    """Yield the disputed line's figure as the council set it."""
+    matter = decision.facts.matter
+    for effect in decision.facts.effects:
+        if (effect.unit, effect.criterion) == (matter.unit, matter.criterion):
+            yield effect.after

@@ -1,0 +1,331 @@
+"""Query: the hearing sheet (phiếu xét), with all that the council needs to decide a disagreement.
+
+The question, both sides with their documents, like cases before, what follows from each figure, and
+how the council voted. Unlike the hearing file it is not frozen: it answers for any point in time.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    DisagreementEscalated,
+    DisagreementRaised,
+    Dispute,
+    DisputeStage,
+    OpinionReserved,
+    PositionStated,
+)
+from ledger.aggregates.dispute.events import Ballot
+from ledger.aggregates.dispute.hearing import Motion, Vote
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import movements
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef, Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, EventView, Moment, event_view, reason_of
+from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, disputes
+from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
+from ledger.questions.disagreements.hearing import papers
+from ledger.questions.disagreements.like_cases import LikeCase, like_cases
+from ledger.questions.scoring.scorecard import LineView, scorecard
+from ledger.rulebook.regulation import Regulation
+
+
+@dataclass(frozen=True, kw_only=True)
+class ShownPaper:
+    """A document that a side presented, with the event that names it."""
+
+    document: DocumentRef
+    position: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class Statement:
+    """An event by which a side set the disputed figure or spoke of it.
+
+    `points` is the figure it set or asks for; `says` are the side's own words.
+    """
+
+    event: EventView
+    points: Points | None = None
+    says: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class SideView:
+    """What one side did and said about the matter, in order, and its documents.
+
+    `raised` tells whether it is the unit that disagrees.
+    """
+
+    body: str
+    role: str
+    role_name: str
+    raised: bool
+    statements: tuple[Statement, ...]
+    papers: tuple[ShownPaper, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class BallotView:
+    """How the council voted: by count, and by member where that is known.
+
+    `result` says in words what was voted on and whether it was carried; `meeting` is the session.
+    """
+
+    position: int
+    on: date
+    ballot: Ballot
+    votes: tuple[Vote, ...] = ()
+    dissent: str | None = None
+    motion: Motion | None = None
+    result: str | None = None
+    meeting: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class SessionView:
+    """A session of the council that was held, with its members."""
+
+    code: str
+    held_on: date
+    members: tuple[str, ...]
+    absent_in_writing: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class AwardStep:
+    """How far the unit's award has come: `status` is a code of `AWARD_STATUSES`."""
+
+    level: str
+    status: str
+
+
+class HearingSheet(Answer):
+    """A disagreement as the council hears it.
+
+    `sessions` are those of the council since the matter arose, at which it can have been heard;
+    `session` is the last of them. `votable` and `decidable` tell whether a ballot and a decision
+    can still be recorded.
+    """
+
+    season: str
+    council: str
+    dispute: str
+    matter: DisputeRow
+    line: LineView | None = None
+    sides: tuple[SideView, ...]
+    report: EventView | None = None
+    consequences: DisputeOptions
+    award: AwardStep | None = None
+    like: tuple[LikeCase, ...] = ()
+    ballot: BallotView | None = None
+    decision: EventView | None = None
+    session: SessionView | None = None
+    sessions: tuple[SessionView, ...] = ()
+    votable: bool = False
+    decidable: bool = False
+
+
+def hearing_sheet(
+    ledger: Ledger,
+    season: str,
+    code: str,
+    *,
+    tried: Decimal | None = None,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> HearingSheet:
+    """Return the sheet of a disagreement; `tried` is one more figure to suppose.
+
+    Unknown: there was no such disagreement by then.
+    """
+    known = disputes(ledger, season, code=code, as_of=as_of, valid_on=valid_on)
+    if not known.disputes:
+        raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
+    (row,) = known.disputes
+    cut = Cut(known.as_of.position, valid_on)
+    unit = row.unit or row.raised_by
+    of_season = Season.stream_id(season)
+    card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
+    stream = Dispute.stream_id(season, code)
+    histories = ledger.journal.histories([stream, card, award, of_season], cut, whole=True)
+    state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
+    scored = Scorecard.folded(card, histories[card])
+    on_card = row.criterion is not None and row.criterion in scored.leaves
+    figure = scored.figure(row.criterion, Layer.COUNCIL) if on_card and row.criterion else None
+    year = Season.folded(of_season, histories[of_season])
+    head = _head(ledger, year, row, cut)
+    arose = arose_on(ledger, state, cut)
+    sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
+    return HearingSheet(
+        as_of=known.as_of,
+        valid_on=valid_on,
+        season=season,
+        council=year.council,
+        dispute=code,
+        matter=row,
+        line=_line(ledger, season, unit, row.criterion, cut) if on_card else None,
+        sides=tuple(_sides(row, head, card, histories[card], events)),
+        report=_last(events, DisagreementEscalated),
+        consequences=dispute_options(ledger, state, figure, tried, cut),
+        award=_award(
+            Award.folded(award, histories[award]),
+            ledger.regulations.of(year, valid_on or ledger.today()),
+        ),
+        like=like_cases(ledger, stream, cut),
+        ballot=_ballot(state, events),
+        decision=_last(events, CouncilDecisionIssued) if state.decision else None,
+        session=sessions[-1] if sessions else None,
+        sessions=sessions,
+        votable=state.votable,
+        decidable=state.stage is DisputeStage.ESCALATED,
+    )
+
+
+def _line(
+    ledger: Ledger, season: str, unit: str, criterion: str | None, cut: Cut
+) -> LineView | None:
+    card = scorecard(ledger, season, unit, as_of=cut.position, valid_on=cut.valid_on)
+    return next((line for line in card.lines if line.criterion == criterion), None)
+
+
+def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
+    """Return the unit that led the cluster when the disagreement was raised."""
+    cluster = ledger.state(Cluster, row.cluster, until=cut)
+    return cluster.holder("HEAD", season.within(row.raised_on), season.code(1))
+
+
+def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
+    """Return for whom an event speaks, whoever entered it."""
+    if isinstance(recorded.facts, SelfScoreSubmitted):
+        return recorded.stream.rpartition("/")[2], Role.MEMBER
+    if isinstance(recorded.facts, LineRecomputed) and head:
+        return head, Role.HEAD
+    if recorded.on_behalf_of and recorded.by.role is Role.DEPUTY:
+        return recorded.on_behalf_of, Role.HEAD
+    return recorded.on_behalf_of or recorded.by.body, recorded.by.role
+
+
+def _sides(
+    row: DisputeRow,
+    head: str | None,
+    stream: str,
+    card: Sequence[AnyRecorded],
+    events: Sequence[AnyRecorded],
+) -> Iterator[SideView]:
+    """Yield the sides, the unit that disagrees first.
+
+    A side has spoken to the disagreement, or set the disputed line before it was raised. If
+    nobody else has, the other side is the head of the cluster.
+    """
+    raised = next(r.position for r in events if isinstance(r.facts, DisagreementRaised))
+    said: list[tuple[AnyRecorded, Decimal | None]] = [
+        (recorded, move.after)
+        for recorded, moves in movements(stream, standing(card))
+        for move in moves
+        if recorded.position < raised and move.criterion == row.criterion
+    ]
+    said += [
+        (r, r.facts.claimed if isinstance(r.facts, DisagreementRaised) else None)
+        for r in events
+        if isinstance(r.facts, DisagreementRaised | PositionStated | OpinionReserved)
+    ]
+    of_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
+    for recorded, points in said:
+        of_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
+    first = (row.raised_by, Role.MEMBER)
+    if head and of_side.keys() <= {first}:
+        of_side[head, Role.HEAD] = []
+    for body, role in sorted(of_side, key=lambda side: side != first):
+        its = of_side[body, role]
+        yield SideView(
+            body=body,
+            role=role.value,
+            role_name=row.head if role is Role.HEAD else role.viet,
+            raised=(body, role) == first,
+            statements=tuple(
+                Statement(event=event_view(r), points=points, says=_words(r.facts, row.criterion))
+                for r, points in its
+            ),
+            papers=tuple(
+                ShownPaper(document=paper, position=r.position)
+                for r, _ in its
+                for paper in papers(r.facts, row.criterion)
+            ),
+        )
+
+
+def _words(facts: Event, criterion: str | None) -> str | None:
+    """Return what a side said: its reason, or the note on the criterion in its self-score."""
+    if isinstance(facts, SelfScoreSubmitted):
+        return next((n.note for n in facts.notes if n.criterion == criterion), None)
+    return reason_of(facts)
+
+
+def _last(events: Sequence[AnyRecorded], kind: type) -> EventView | None:
+    found = next((r for r in reversed(events) if isinstance(r.facts, kind)), None)
+    return event_view(found) if found else None
+
+
+def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
+    """Return the ballot of the present round; a decision without one may hold its count."""
+    voted = state.ballot or state.decision
+    if voted is None or voted.ballot is None:
+        return None
+    recorded = next(r for r in events if r.facts is voted)
+    return BallotView(
+        position=recorded.position,
+        on=recorded.on,
+        ballot=voted.ballot,
+        votes=state.ballot.votes if state.ballot else (),
+        dissent=voted.dissent,
+        motion=state.ballot.motion if state.ballot else None,
+        result=state.ballot.motion_words() or None if state.ballot else None,
+        meeting=voted.meeting.rpartition("/")[2] if voted.meeting else None,
+    )
+
+
+def _award(award: Award, rules: Regulation) -> AwardStep | None:
+    """Return the furthest step of an award: granted, proposed or nominated, the highest first."""
+    granted = next((level for level in rules.in_order(award.levels) if award.granted(level)), None)
+    for level, status in (
+        (granted, "GRANTED"), (award.proposed, "PROPOSED"), (award.nominated, "NOMINATED"),
+    ):  # fmt: skip
+        if level is not None:
+            return AwardStep(level=level, status=status)
+    return None
+
+
+def last_session(ledger: Ledger, season: str, cut: Cut | None = None) -> SessionView | None:
+    """Return the last session of the council in the season that names its members."""
+    return next(reversed(_sessions(ledger, season, cut)), None)
+
+
+def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
+    """Return the council's sessions in the season that name their members, in order."""
+    streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
+    held = [
+        SessionView(
+            code=recorded.stream.rpartition("/")[2],
+            held_on=recorded.facts.held_on,
+            members=recorded.facts.members,
+            absent_in_writing=recorded.facts.absent_in_writing,
+        )
+        for history in ledger.journal.histories(streams, cut).values()
+        for recorded in standing(history)
+        if isinstance(recorded.facts, MeetingHeld)
+        and recorded.facts.kind is MeetingKind.COUNCIL
+        and recorded.facts.members
+    ]
+    return sorted(held, key=lambda session: (session.held_on, session.code))

@@ -1,0 +1,95 @@
+"""Was there a like case (vụ tương tự) before? Earlier disagreements about the same criterion."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.journal.journal import Cut
+from ledger.kernel.events import standing
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+
+
+@dataclass(frozen=True, kw_only=True)
+class LikeCase:
+    """An earlier disagreement of the same kind about the same criterion, and how it ended."""
+
+    season: str
+    dispute: str
+    raised_by: str
+    unit: str | None = None
+    criterion: str
+    raised_on: date
+    stage_name: str
+    figure: Points | None = None
+    claimed: Points | None = None
+    outcome_name: str | None = None
+    decided: Points | None = None
+    reasons: str | None = None
+    position: int
+
+
+def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
+    """Return like cases that were raised before a disagreement, in any season, the latest first.
+
+    A criterion is the same if it has the same name: its code may be another one in another cluster
+    or year.
+    """
+    histories = ledger.journal.histories(
+        ledger.journal.streams(Dispute.stream_prefix(), cut), cut, whole=True
+    )
+    mine = Dispute.folded(stream, histories[stream])
+    if mine.matter is None or mine.matter.criterion is None:
+        return ()
+    name = _criterion(ledger, stream, mine.matter, cut)
+    found = []
+    for other, history in histories.items():
+        state = Dispute.folded(other, history)
+        matter = state.matter
+        if matter is None or matter.kind != mine.matter.kind or matter.criterion is None:
+            continue
+        if not mine.positions or not state.positions or state.positions[0] >= mine.positions[0]:
+            continue
+        if _criterion(ledger, other, matter, cut) != name:
+            continue
+        decision = state.decision
+        raised = next(r for r in standing(history) if r.position == state.positions[0])
+        found.append(
+            LikeCase(
+                season=state.code(1),
+                dispute=state.code(2),
+                raised_by=matter.raised_by,
+                unit=matter.unit,
+                criterion=matter.criterion,
+                raised_on=raised.on,
+                stage_name=state.stage.viet,
+                figure=state.figure,
+                claimed=state.claimed,
+                outcome_name=OUTCOMES[decision.outcome] if decision else None,
+                decided=next(
+                    (
+                        e.after
+                        for e in (decision.effects if decision else ())
+                        if (e.unit, e.criterion) == (matter.unit, matter.criterion)
+                    ),
+                    state.figure if decision else None,
+                ),
+                reasons=decision.reasons if decision else None,
+                position=state.positions[0],
+            )
+        )
+    return tuple(sorted(found, key=lambda case: -case.position))
+
+
+def _criterion(ledger: Ledger, dispute: str, matter: Matter, cut: Cut) -> str:
+    """Return the name of a disputed criterion in its own table; its code where that is unknown."""
+    card = Scorecard.stream_id(dispute.split("/")[1], matter.unit or matter.raised_by)
+    for recorded in reversed(ledger.journal.histories([card], cut)[card]):
+        facts = recorded.facts
+        if isinstance(facts, SelfScoreSubmitted):
+            issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
+            names = {c.code: c.name for c in issued.criteria} if issued else {}
+            return names.get(matter.criterion or "", matter.criterion or "").casefold()
+    return (matter.criterion or "").casefold()

@@ -1,6 +1,0 @@
-"""Duties (nghĩa vụ) of a working year: what is due from whom by when, and how it was met."""
-
-from ledger.questions.duties.duty import VIET_STATE, Duty
-from ledger.questions.duties.working_year import CONFERENCES, UNDATED, duties, must_be_named
-
-__all__ = ["CONFERENCES", "UNDATED", "VIET_STATE", "Duty", "duties", "must_be_named"]

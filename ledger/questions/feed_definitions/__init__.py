@@ -1,1 +1,0 @@
-"""What the feeds hold. `ledger.questions.feeds` reads them."""

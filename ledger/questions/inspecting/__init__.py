@@ -1,0 +1,1 @@
+"""Queries on inspections of the ledger: history, documents, questions and proofs."""

@@ -1,0 +1,379 @@
+"""Query: the events of a season, filtered and sorted as an inspector asks for them.
+
+The read model `event` finds and sorts them; the events of one page are read from the journal. An
+event without a season of its own, such as a new role, belongs to the season on whose days it falls.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from functools import partial
+from typing import Any, Literal, NamedTuple
+
+from psycopg import Connection
+
+from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
+from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import VIETNAM, Code, Points, Value, fold_marks
+from ledger.ledger import Ledger
+from ledger.projections.history import units_of
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    unknown_season,
+    view_fields,
+    voiders,
+)
+
+PAGE_SIZE = 50
+ALL_AT_ONCE = 20_000
+"""No more events than this are put into one file."""
+
+Kind = Literal[
+    "scorecard", "dispute", "reprimand", "award", "guidance", "meeting", "criteria", "year",
+    "cluster", "unit", "party-rating", "party-organisation", "conduct", "matter", "evidence",
+    "complaint", "paper", "season", "council", "body", "role", "account", "evidence-bundle",
+    "erasure", "name-register", "calendar-feed", "grade", "inquiry", "reading-pass",
+    "report-sharing",
+]  # fmt: skip
+KINDS: dict[str, str] = {
+    "scorecard": "phiếu chấm điểm",
+    "dispute": "ý kiến khác nhau",
+    "reprimand": "văn bản phê bình, nhắc nhở",
+    "grade": "xếp loại đơn vị",
+    "award": "khen thưởng",
+    "guidance": "hướng dẫn khen thưởng hằng năm",
+    "meeting": "cuộc họp, hội nghị",
+    "criteria": "bộ tiêu chí",
+    "year": "hoạt động trong năm của cụm, khối",
+    "cluster": "cụm, khối: thành viên, cụm trưởng, cụm phó",
+    "unit": "đơn vị: tên, thành lập, sắp xếp lại",
+    "party-rating": "xếp loại tổ chức đảng",
+    "party-organisation": "tổ chức đảng",
+    "conduct": "kỷ luật, thanh tra, kiểm tra",
+    "matter": "vụ việc đang xem xét",
+    "inquiry": "giải trình với thanh tra",
+    "evidence": "tài liệu phục vụ chấm điểm",
+    "complaint": "khiếu nại",
+    "paper": "văn bản bị thay thế, đính chính, thu hồi",
+    "season": "năm thi đua",
+    "council": "Hội đồng",
+    "body": "cơ quan",
+    "role": "phân quyền",
+    "account": "tài khoản đăng nhập",
+    "evidence-bundle": "gói chứng cứ",
+    "erasure": "lệnh xóa theo luật",
+    "name-register": "sổ tên",
+    "calendar-feed": "địa chỉ lịch nghĩa vụ",
+    "reading-pass": "khóa đọc số liệu",
+    "report-sharing": "gửi số liệu sang kho báo cáo chung",
+}
+name_codes(Kind, KINDS)
+
+Change = Literal["ANY", "DOWN", "UP"]
+CHANGES: dict[str, str] = {
+    "ANY": "làm đổi điểm",
+    "DOWN": "làm giảm điểm",
+    "UP": "làm tăng điểm",
+}
+name_codes(Change, CHANGES)
+
+Order = Literal["RECORDED", "DAY", "PERSON", "KIND", "CHANGE", "DELAY"]
+ORDERS: dict[str, str] = {
+    "RECORDED": "thứ tự ghi vào sổ",
+    "DAY": "ngày của việc",
+    "PERSON": "người ghi",
+    "KIND": "loại việc",
+    "CHANGE": "mức đổi điểm",
+    "DELAY": "số ngày ghi sau",
+}
+name_codes(Order, ORDERS)
+_ORDER_BY: dict[Order, str] = {
+    "RECORDED": "e.at_position",
+    "DAY": "e.on_day",
+    "PERSON": "e.person",
+    "KIND": "e.topic",
+    "CHANGE": "coalesce(e.raised - e.lowered, 0)",
+    "DELAY": "e.recorded_on - e.on_day",
+}
+
+
+class Wanted(Value):
+    """Which events are asked for; what is None or False excludes nothing."""
+
+    cluster: Code | None = None
+    unit: Code | None = None
+    person: Code | None = None
+    role: Role | None = None
+    kind: Kind | None = None
+    paper: str | None = None
+    """A part of a document's number, with or without accents."""
+    criterion: Code | None = None
+    since: date | None = None
+    until: date | None = None
+    """The first and last day of the events, by the day they concern."""
+    late: bool = False
+    """Only what was recorded after the day it concerns."""
+    change: Change | None = None
+    after_notice: bool = False
+    """Only what changed a unit's figures after its result was made known."""
+    own_unit: bool = False
+    """Only what somebody did for the unit that they belong to."""
+    unexplained: bool = False
+    """Only what changed a figure with neither reason nor document; an erased reason is a reason."""
+
+
+class Sorting(NamedTuple):
+    """By what a list is sorted, and whether the greatest comes first."""
+
+    by: Order = "RECORDED"
+    descending: bool = True
+
+
+NEWEST = Sorting()
+
+
+@dataclass(frozen=True, kw_only=True)
+class FigureChange:
+    """A criterion's points before and after an event."""
+
+    criterion: str
+    name: str
+    before: Points | None = None
+    after: Points
+
+
+@dataclass(frozen=True, kw_only=True)
+class ListedEvent(EventView):
+    """An event of a list: which units it concerns, what it changed, how late it was recorded."""
+
+    units: tuple[str, ...] = ()
+    changes: tuple[FigureChange, ...] = ()
+    days_late: int = 0
+
+
+class EventList(Answer):
+    """One page of the events that were asked for, and how many there are on all pages."""
+
+    season: str
+    total: int
+    page: int
+    pages: int
+    events: tuple[ListedEvent, ...]
+
+
+def event_list(
+    ledger: Ledger,
+    season: str,
+    wanted: Wanted,
+    sorting: Sorting = NEWEST,
+    *,
+    page: int = 1,
+    size: int = PAGE_SIZE,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> EventList:
+    """Return a page of the events of a season. Unknown: there was no such season by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
+        raise unknown_season(ledger, season)
+    among = _unexplained(ledger, season, cut) if wanted.unexplained else []
+    with ledger.reading() as connection:
+        found = partial(_found, connection, season, wanted, sorting, cut, among=among, size=size)
+        total, positions = found(skipped=(page - 1) * size)
+        pages = max(-(-total // size), 1)
+        if page > pages:
+            page = pages
+            _, positions = found(skipped=(page - 1) * size)
+    return EventList(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        total=total,
+        page=page,
+        pages=pages,
+        events=_listed(ledger, positions, cut),
+    )
+
+
+def whole_list(
+    ledger: Ledger,
+    season: str,
+    wanted: Wanted,
+    sorting: Sorting = NEWEST,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> EventList:
+    """Return all events that were asked for, on one page. Invalid: they are too many for a file."""
+    found = event_list(
+        ledger, season, wanted, sorting, size=ALL_AT_ONCE, as_of=as_of, valid_on=valid_on
+    )
+    if found.pages > 1:
+        raise Invalid(
+            f"danh sách có {found.total} việc, một tệp chỉ chứa được {ALL_AT_ONCE}: hãy lọc bớt, "
+            "chẳng hạn theo tháng hoặc theo cụm, khối"
+        )
+    return found
+
+
+_STANDS = """not exists (
+    select from reading.event d where d.voids = n.at_position and d.at_position <= %(upto)s
+       and not exists (select from reading.event dd
+                        where dd.voids = d.at_position and dd.at_position <= %(upto)s))"""
+_NOTICES = (
+    "left join (select n.stream, min(n.at_position) as first from reading.event n"  # noqa: S608 — ours
+    f" where n.topic = %(notice)s and n.at_position <= %(upto)s and {_STANDS} group by n.stream)"
+    " notice on notice.stream = e.stream"
+)
+"""Joins to each event the first valid notice of its scorecard's result."""
+_FOUND = (
+    "with found as {once} (select e.at_position, {order} as by from reading.event e {notices}"
+    " where {where})"
+    " select (select count(*) from found), array(select at_position from found"
+    " order by by {direction}, at_position desc limit %(size)s offset %(skipped)s)"
+)
+_OF_SEASON = (
+    "(e.season = %(season)s or e.season = '' and e.on_day between"
+    " (select starts_on from reading.season where season = %(season)s) and"
+    " (select ends_on from reading.season where season = %(season)s))"
+)
+_OF_UNITS = (
+    "e.at_position in (select at_position from reading.history h"
+    " where h.season in (%(season)s, '') and h.unit {})"
+)
+_OF_CLUSTER = (
+    "(e.cluster = %(cluster)s or "  # noqa: S608 — likewise
+    + _OF_UNITS.format(
+        "in (select m.unit from reading.member m join reading.season s on s.season = %(season)s"
+        " where m.cluster = %(cluster)s and m.from_day <= s.ends_on"
+        " and coalesce(m.to_day, s.starts_on) >= s.starts_on)"
+    )
+    + ")"
+)
+_CHANGED = "e.lowered is not null"
+_CONDITIONS = {
+    "cluster": _OF_CLUSTER,
+    "unit": _OF_UNITS.format("= %(unit)s"),
+    "person": "e.person = %(person)s",
+    "role": "e.role = %(role)s",
+    "kind": "split_part(e.stream, '/', 1) = %(kind)s",
+    "paper": "position(%(paper)s in e.papers) > 0",
+    "criterion": "position(%(criterion)s in e.criteria) > 0",
+    "since": "e.on_day >= %(since)s",
+    "until": "e.on_day <= %(until)s",
+    "late": "e.recorded_on > e.on_day",
+    "after_notice": f"{_CHANGED} and e.at_position > notice.first",
+    "own_unit": "split_part(e.stream, '/', 3) = e.body",
+    "unexplained": "e.at_position = any(%(among)s::int8[])",
+}
+_OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP": "e.raised > 0"}
+
+
+def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
+    """Return the positions of changes with neither reason nor document.
+
+    Only a criterion's first scoring can be one. Reasons are erasable, so no read model has them.
+    A reason that was given in the same command, on being warned of a signal, counts.
+    """
+    query = (
+        "select at_position from reading.event where season = %s and topic = %s"
+        " and lowered is not null and papers is null and at_position <= %s"
+    )
+    with ledger.glancing() as connection:
+        rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
+    scored = ledger.journal.chosen([at for (at,) in rows])
+    said = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
+    reasoned = {
+        r.command for of in said for r in standing(of) if type(r.facts) is ReasonVolunteered
+    } - {None}
+    return [r.position for r in scored if not (r.facts.reason or r.erased or r.command in reasoned)]
+
+
+def _found(
+    connection: Connection[Any], season: str, wanted: Wanted, sorting: Sorting, cut: Cut,
+    *, among: list[int], skipped: int, size: int,
+) -> tuple[int, list[int]]:  # fmt: skip
+    """Return how many events are found, and the positions of those on one page."""
+    asked = {name: value for name, value in wanted if value}
+    clauses = ["e.at_position <= %(upto)s", _OF_SEASON]
+    clauses += [clause for name, clause in _CONDITIONS.items() if name in asked]
+    if wanted.change:
+        clauses.append(_OF_CHANGE[wanted.change])
+    if cut.valid_on:
+        clauses.append("e.on_day <= %(valid_on)s")
+    # What excludes little is quicker counted apart: one page of it is found by the key alone.
+    few = asked.keys() - {"late", "since", "until"}
+    query = _FOUND.format(
+        once="materialized" if few else "not materialized",
+        order=_ORDER_BY[sorting.by],
+        direction="desc" if sorting.descending else "asc",
+        notices=_NOTICES if wanted.after_notice else "",
+        where=" and ".join(clauses),
+    )
+    params = asked | {
+        "season": season,
+        "upto": cut.position,
+        "valid_on": cut.valid_on,
+        "notice": ResultNotified.topic,
+        "role": wanted.role and wanted.role.value,
+        "paper": fold_marks(" ".join((wanted.paper or "").split())),
+        "criterion": f" {wanted.criterion} ",
+        "among": among,
+        "size": size,
+        "skipped": skipped,
+    }
+    row = connection.execute(query, params).fetchone()
+    return (row[0], row[1]) if row else (0, [])
+
+
+def _listed(ledger: Ledger, positions: Sequence[int], cut: Cut) -> tuple[ListedEvent, ...]:
+    """Return the events at these positions, in this order."""
+    found = {r.position: r for r in ledger.journal.chosen(positions)}
+    errors = ledger.journal.errors(sorted({r.stream for r in found.values()}), cut)
+    by, names = voiders(errors), _criterion_names(ledger, found.values())
+    return tuple(_view(found[at], by.get(at), names) for at in positions)
+
+
+def _view(
+    recorded: AnyRecorded, voided_by: int | None, names: Mapping[tuple[str, str], str]
+) -> ListedEvent:
+    moved = [m for m in lines_set(recorded.facts) if m.layer != "SELF" and m.before != m.after]
+    day = recorded.recorded_at.astimezone(VIETNAM).date()
+    return ListedEvent(
+        **view_fields(recorded, voided_by),
+        units=units_of(recorded),
+        changes=tuple(
+            FigureChange(
+                criterion=m.criterion,
+                name=names.get((recorded.stream, m.criterion), ""),
+                before=m.before,
+                after=m.after,
+            )
+            for m in moved
+        ),
+        days_late=max((day - recorded.on).days, 0),
+    )
+
+
+def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tuple[str, str], str]:
+    """Return the names of the criteria of the cards that events changed, by stream and code."""
+    cards = sorted({r.stream for r in events if lines_set(r.facts)})
+    names = {}
+    for stream, history in ledger.journal.histories(cards).items():
+        sent = [r for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
+        if not sent:
+            continue
+        facts = sent[-1].facts
+        if issued := ledger.issued(facts.criteria, facts.criteria_version, sent[-1].position):
+            names.update({(stream, c.code): c.name for c in issued.criteria})
+    return names

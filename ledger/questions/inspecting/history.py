@@ -1,0 +1,196 @@
+"""Queries: the events about one unit in a season, or all events of the ledger."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    documents_of,
+    event_view,
+    unknown_season,
+    view_fields,
+    voiders,
+)
+from ledger.questions.inspecting.papers import PaperFate, fates, noted
+from ledger.questions.inspecting.proof import ProofView, proof_view
+from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
+
+PAGE_MAX = 1_000
+
+
+@dataclass(frozen=True, kw_only=True)
+class HistoryEntry(EventView):
+    """An event about a unit, with the figures before and after where it moved one."""
+
+    criterion: str | None = None
+    before: Points | None = None
+    after: Points | None = None
+    person: str | None = None
+    """The opaque reference to the person the event is about."""
+    person_name: str | None = None
+    """The name behind it, for those who may see it only."""
+
+
+class History(Answer):
+    """Everything recorded of a unit in a season, in order."""
+
+    season: str
+    unit: str
+    entries: tuple[HistoryEntry, ...]
+
+
+class EventPage(Answer):
+    """Events in order; `next` is the position to go on after, None at the end."""
+
+    events: tuple[EventView, ...]
+    next: int | None = None
+
+
+class EventWhole(Answer):
+    """One event with all its facts, and what became of the documents it rests on."""
+
+    event: EventView
+    facts: dict[str, object]
+    commitment: str | None = None
+    person_name: str | None = None
+    previous_in_stream: int | None = None
+    next_in_stream: int | None = None
+    papers: tuple[PaperFate, ...] = ()
+    proof: ProofView
+    """How far this event's own proof has come."""
+
+
+def history(
+    ledger: Ledger,
+    season: str,
+    unit: str,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    to: Seer = NOBODY,
+) -> History:
+    """Return a unit's history in a season, including events declared entered in error.
+
+    It contains names of persons only if the caller may see them.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
+        raise unknown_season(ledger, season)
+    entries = history_entries(ledger, season, unit, cut, to)
+    return History(as_of=cut_view(at), valid_on=valid_on, season=season, unit=unit, entries=entries)
+
+
+def history_entries(
+    ledger: Ledger,
+    season: str,
+    unit: str,
+    cut: Cut,
+    to: Seer = NOBODY,
+    read: Sequence[AnyRecorded] = (),
+) -> tuple[HistoryEntry, ...]:
+    """Return the entries of `history`; `read` are events that the caller has read whole already."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            "select at_position, criterion, before, after from reading.history"
+            " where unit = %s and season in (%s, '') and at_position <= %s order by at_position",
+            (unit, season, cut.position),
+        ).fetchall()
+    if not rows:
+        raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
+    figures = {row[0]: row[1:] for row in rows}
+    known = {r.position: r for r in read}
+    known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
+    events = [known[p] for p in figures if p in known and cut.keeps(known[p])]
+    by, names = voiders(events), names_of(ledger, events, to)
+    entries = []
+    for recorded in events:
+        criterion, before, after = figures[recorded.position]
+        entries.append(
+            HistoryEntry(
+                **view_fields(recorded, by.get(recorded.position)),
+                criterion=criterion,
+                before=before,
+                after=after,
+                person=reference(recorded),
+                person_name=names.get(recorded.position),
+            )
+        )
+    return tuple(entries)
+
+
+def events(
+    ledger: Ledger,
+    *,
+    after: int = 0,
+    limit: int = 100,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> EventPage:
+    """Return the next events of the whole ledger after a position, at most `limit` (1 to 1000).
+
+    One that was declared entered in error by the cut says so, though the declaration comes later.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    found = ledger.journal.since(after, limit=min(max(limit, 1), PAGE_MAX))
+    known = [r for r in found if r.position <= cut.position]
+    last = known[-1].position if known else None
+    by = voiders(ledger.journal.errors(sorted({r.stream for r in known}), cut))
+    return EventPage(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        events=tuple(event_view(r, by.get(r.position)) for r in known if cut.keeps(r)),
+        next=last if last and last < cut.position else None,
+    )
+
+
+def event(
+    ledger: Ledger,
+    position: int,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    to: Seer = NOBODY,
+) -> EventWhole:
+    """Return one event with all its facts, and its neighbours in the stream at a point in time.
+
+    Unknown: there is none at that position, or it was not known then.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    recorded = ledger.journal.at(position)
+    if not cut.keeps(recorded):
+        raise Unknown(f"ở mốc được hỏi chưa biết sự kiện số {position}")
+    stream = ledger.journal.history(recorded.stream, cut)
+    by = voiders(stream).get(position)
+    at_index = next(n for n, r in enumerate(stream) if r.position == position)
+    return EventWhole(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        event=event_view(recorded, by),
+        papers=_fates(ledger, recorded, cut),
+        facts=recorded.facts.model_dump(mode="json", exclude_none=True),
+        commitment=recorded.commitment,
+        person_name=names_of(ledger, [recorded], to).get(position),
+        previous_in_stream=_position(stream, at_index - 1),
+        next_in_stream=_position(stream, at_index + 1),
+        proof=proof_view(ledger, position),
+    )
+
+
+def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, ...]:
+    """Return what became of the event's documents; what the event itself notes is no news."""
+    found = fates(documents_of(recorded.facts), noted(ledger, cut))
+    return tuple(fate for fate in found if fate.position != recorded.position)
+
+
+def _position(stream: tuple[AnyRecorded, ...], index: int) -> int | None:
+    return stream[index].position if 0 <= index < len(stream) else None

@@ -1,0 +1,53 @@
+"""Query: the root of the transparency log over all events up to a position."""
+
+from datetime import date, datetime
+
+from ledger.journal.server.replication import wait_replicated
+from ledger.kernel.values import VIETNAM, viet_day
+from ledger.ledger import Ledger
+from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.tree import Frontier
+from ledger.rulebook.regulation import Regulation
+
+ROOT_DIGITS = 16
+"""So many hexadecimal digits of the root stand on a paper."""
+
+_LEAVES = "select leaf from ledger.entries where position <= %s order by position"
+
+
+def log_root(ledger: Ledger, position: int) -> bytes:
+    """Return the root hash of the tree whose last leaf is the event at a position.
+
+    It is the same before and after the log has taken the event in: until then it is computed from
+    the signed entries, once they are replicated.
+    """
+    if ledger.log and position <= ledger.log.integrated():
+        return root_from_tiles(position, ledger.log.tile)
+    tree = Frontier()
+    with ledger.glancing() as connection:
+        tree.append_many(b"".join(leaf for (leaf,) in connection.execute(_LEAVES, (position,))))
+        wait_replicated(connection)
+    return tree.root()
+
+
+def made_from(
+    ledger: Ledger,
+    position: int,
+    at: datetime,
+    valid_on: date | None,
+    rules: Regulation | None = None,
+) -> str:
+    """Return the line by which anybody can find out what a paper or a workbook was made from.
+
+    `at` is when the event at the position was recorded. If the season's `rules` are an
+    example, the line says so first.
+    """
+    root = log_root(ledger, position).hex()[:ROOT_DIGITS]
+    shown = " ".join(root[n : n + 4] for n in range(0, ROOT_DIGITS, 4))
+    only = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
+    day = viet_day(at.astimezone(VIETNAM).date())
+    example = rules and rules.paper and rules.paper.example
+    return (f"Xét theo quy định {rules.status}. " if rules and example else "") + (
+        f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{only}. "
+        f"Mã kiểm sổ cái: {shown}"
+    )

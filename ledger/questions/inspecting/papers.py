@@ -1,0 +1,50 @@
+"""Which documents that events cite were later replaced, corrected or recalled?"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ledger.aggregates.paper import Fate, Noted, PaperRegister, same_paper
+from ledger.journal.journal import Cut
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+
+_SAYS: dict[Fate, str] = {
+    "REPLACED": "được thay thế bằng",
+    "CORRECTED": "được đính chính bằng",
+    "RECALLED": "bị thu hồi theo",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class PaperFate:
+    """What became of a document, by which other, at which event."""
+
+    document: str
+    fate: str
+    by: str
+    says: str
+    position: int
+
+
+def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
+    """Return all recorded replacements, corrections and recalls of documents, in order."""
+    streams = ledger.journal.streams(PaperRegister.stream_prefix(), cut)
+    histories = ledger.journal.histories(streams, cut)
+    found = [n for s, h in histories.items() for n in PaperRegister.folded(s, h).noted]
+    return tuple(sorted(found, key=lambda n: n.position))
+
+
+def fates(documents: Iterable[DocumentRef], known: Iterable[Noted]) -> tuple[PaperFate, ...]:
+    """Return the replacements, corrections and recalls of these documents, in order."""
+    mine = list(documents)
+    return tuple(
+        PaperFate(
+            document=n.document.printed,
+            fate=n.fate,
+            by=n.by.printed,
+            says=f"{n.document.printed} {_SAYS[n.fate]} {n.by.printed}",
+            position=n.position,
+        )
+        for n in known
+        if any(same_paper(n.document, document) for document in mine)
+    )

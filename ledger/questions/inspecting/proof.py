@@ -1,0 +1,242 @@
+"""How far the transparency log proves the events shown, in words for people."""
+
+from dataclasses import replace
+from datetime import datetime
+from time import monotonic, sleep
+
+from ledger.aggregates.log import STREAM, EntriesBegun, SuccessorBegun
+from ledger.kernel.refusals import Invalid, Unknown
+from ledger.kernel.values import Value, viet_moment
+from ledger.ledger import Ledger
+from ledger.log.beginning import HERE
+from ledger.log.view import LogView, ProofState, Proven
+from ledger.proofs.merkle.proof_text import TlogProof
+from ledger.proofs.merkle.reading import MerkleError, base64_of
+
+_POLL_SECONDS = 0.1
+_ALONE = (
+    "Nhân chứng này chạy trên chính máy của sổ cái nên không chứng minh được gì đối với người quản "
+    "trị máy đó; muốn vậy phải có nhân chứng của cơ quan khác."
+)
+_SAME_OPERATOR = (
+    "{} vận hành cả sổ này, nên chữ ký đó không phải xác nhận độc lập đối với chính nơi vận hành."
+)
+_NAMES = {HERE: "nhân chứng tại chỗ"}
+
+
+class WitnessView(Value):
+    """Who cosigned, and when by their own clock; `here`: on the ledger's own machine."""
+
+    name: str
+    at: datetime
+    here: bool
+    called: str | None = None
+    """The office that runs it, if the policy says."""
+    same_operator: bool | None = None
+    """Whether that office runs the ledger too, as it has declared; None: not declared."""
+
+
+class ProofView(Value):
+    """How far the proof of everything up to a position has come."""
+
+    position: int
+    state: Proven
+    says: str
+    size: int | None = None
+    """The size of the first published checkpoint over it."""
+    witnesses: tuple[WitnessView, ...] = ()
+    alone: bool | None = None
+    """True: every witness runs on the ledger's own machine. None: there is no cosignature."""
+    stopped: str | None = None
+    """Why the log has stopped, where it has."""
+    since: datetime | None = None
+    """For what was recorded before there were signed entries: since when it is proven."""
+
+
+class LogStateView(Value):
+    """Where the transparency log stands."""
+
+    origin: str | None = None
+    head: int
+    """The last position recorded."""
+    integrated: int
+    """How many entries are in the tree."""
+    size: int
+    """The size of the newest published checkpoint."""
+    root: str | None = None
+    """Its root hash, base64."""
+    witnesses: tuple[WitnessView, ...] = ()
+    alone: bool | None = None
+    stopped: str | None = None
+    says: str
+
+
+def log_state_view(ledger: Ledger) -> LogStateView:
+    """Return the state of the transparency log. Unknown: the ledger has none."""
+    head, log = ledger.journal.head()[0], published_log(ledger)
+    try:
+        published, unread = log.published(), None
+    except MerkleError as error:
+        published, unread = None, _unread(error)
+    proof = proof_view(ledger, published.checkpoint.size if published else head)
+    return LogStateView(
+        origin=published.checkpoint.origin if published else None,
+        head=head,
+        integrated=log.integrated(),
+        size=published.checkpoint.size if published else 0,
+        root=base64_of(published.checkpoint.root) if published else None,
+        witnesses=proof.witnesses,
+        alone=proof.alone,
+        stopped=unread or proof.stopped,
+        says=proof.says + _followed(ledger),
+    )
+
+
+def _followed(ledger: Ledger) -> str:
+    """Return which log this one follows and what is known to be missing; else nothing."""
+    history = ledger.journal.histories([STREAM])[STREAM]
+    begun = [r.facts for r in history if isinstance(r.facts, SuccessorBegun)]
+    return "".join(
+        f" Nhật ký này nối tiếp nhật ký {event.before} từ sau sự kiện số {event.position}: "
+        f"{event.lacks}."
+        for event in begun[-1:]
+    )
+
+
+def published_log(ledger: Ledger) -> LogView:
+    """Return the log of a ledger. Unknown: it keeps none."""
+    if ledger.log is None:
+        raise Unknown("sổ cái này không mở nhật ký minh bạch")
+    return ledger.log
+
+
+def proof(ledger: Ledger, position: int) -> TlogProof:
+    """Return the proof of an event under the newest published checkpoint.
+
+    Unknown: there is no such event, or no published checkpoint over it yet. MerkleError: the log's
+    files are not what they were.
+    """
+    log = published_log(ledger)
+    ledger.journal.at(position)
+    found = log.proof(position)
+    if found is None:
+        raise Unknown(
+            f"chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây"
+        )
+    return found
+
+
+def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
+    """Return the proof that the tree of `new` entries goes on from the one of `old`.
+
+    Invalid: the sizes are not in order or not published. MerkleError as by `proof`.
+    """
+    log = published_log(ledger)
+    size = log.size()
+    if not 0 <= old <= new <= size:
+        raise Invalid(f"phải có old ≤ new ≤ {size}, cỡ cây đã công bố", field="new")
+    return log.consistency(old, new)
+
+
+def proof_view(ledger: Ledger, position: int) -> ProofView:
+    """Return the progress of the proof of all events up to a position, in Vietnamese."""
+    return _view(ledger, _state(ledger, position))
+
+
+def awaited(ledger: Ledger, position: int, seconds: float) -> ProofView:
+    """Return the proof once the position is witnessed, the log has stopped, or time is up."""
+    until = monotonic() + seconds
+    while True:
+        state = _state(ledger, position)
+        proven = state.state is Proven.WITNESSED or state.alarm is not None
+        if proven or ledger.log is None or monotonic() >= until:
+            return _view(ledger, state)
+        sleep(_POLL_SECONDS)
+
+
+def _state(ledger: Ledger, position: int) -> ProofState:
+    """Return the state of a position; unreadable files of the log are an alarm of their own."""
+    recorded = ProofState(position, Proven.RECORDED)
+    if ledger.log is None:
+        return recorded
+    try:
+        return ledger.log.state(position)
+    except MerkleError as error:
+        return replace(recorded, alarm=_unread(error))
+
+
+def _unread(error: MerkleError) -> str:
+    return f"không đọc được những gì nhật ký đã công bố: {error}"
+
+
+def _view(ledger: Ledger, state: ProofState) -> ProofView:
+    since = None if state.state is Proven.RECORDED else _since(ledger, state.position)
+    says = _said(state)
+    if since is not None:
+        says += (
+            f" Sự kiện ghi từ trước khi có mục ký: được chứng thực từ {viet_moment(since)}, không "
+            "sớm hơn."
+        )
+    elif signed := _signed_much_later(ledger, state):
+        says += f" Giờ ghi do sổ tự khai: chỉ được chứng thực từ {viet_moment(signed)}."
+    return ProofView(
+        position=state.position,
+        state=state.state,
+        says=says,
+        since=since,
+        size=state.size or None,
+        witnesses=tuple(WitnessView(**w._asdict()) for w in state.witnesses),
+        alone=state.alone if state.witnesses else None,
+        stopped=state.alarm,
+    )
+
+
+def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
+    """Return when the log's first checkpoint was cosigned, if that was days after the event.
+
+    Nothing bounds the times of the events under it from below; those of the demo are a story's.
+    """
+    if not state.witnesses or ledger.log is None or ledger.log.sizes()[:1] != [state.size]:
+        return None
+    signed = min(witness.at for witness in state.witnesses)
+    return signed if (signed - ledger.cut(state.position)[1].recorded_at).days > 0 else None
+
+
+def _since(ledger: Ledger, position: int) -> datetime | None:
+    """Return when an older event got its log entry; None: when it was recorded."""
+    begun = ledger.kept.answer({"log"}, "entries begun", lambda: _begun(ledger))
+    return next((at for last, at in begun if position <= last), None)
+
+
+def _begun(ledger: Ledger) -> list[tuple[int, datetime]]:
+    """Return up to which events entries were made later, and when."""
+    return [
+        (recorded.facts.last, recorded.recorded_at)
+        for recorded in ledger.journal.histories([STREAM])[STREAM]
+        if isinstance(recorded.facts, EntriesBegun)
+    ]
+
+
+def _said(state: ProofState) -> str:
+    if not state.position:
+        return "Chưa có sự kiện nào để chứng thực."
+    match state.state:
+        case Proven.WITNESSED:
+            signed = "; ".join(
+                f"{w.called or _NAMES.get(w.name, w.name)} lúc {viet_moment(w.at)}"
+                for w in state.witnesses
+            )
+            by = f"có chữ ký xác nhận của {signed}" if signed else "chưa có nhân chứng nào ký"
+            says = f"Đã nằm trong điểm kiểm {state.size} sự kiện, {by}."
+            if state.witnesses and state.alone:
+                says = f"{says} {_ALONE}"
+            for witness in state.witnesses:
+                if witness.same_operator:
+                    says = f"{says} {_SAME_OPERATOR.format(witness.called)}"
+        case Proven.INTEGRATED:
+            says = "Đã vào cây của nhật ký minh bạch, chưa có điểm kiểm nào bao gồm được công bố."
+        case Proven.RECORDED:
+            says = "Đã ghi vào sổ cái, chưa vào nhật ký minh bạch."
+    if state.alarm is not None:
+        says = f"{says} Nhật ký minh bạch đang dừng: {state.alarm}"
+    return says

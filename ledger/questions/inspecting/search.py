@@ -1,0 +1,236 @@
+"""Query: what has these words in its name or number, whatever kind of thing it is?"""
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from operator import itemgetter
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.journal.names import persons_named
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import fold_marks, position_written
+from ledger.ledger import Ledger
+from ledger.projections.papers import papers_of
+from ledger.projections.search import NAMED, shortened, words_of
+from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.organising.directory import names_over_time
+from ledger.questions.organising.persons import NOBODY, Seer
+
+KINDS = ("unit", "cluster", "leader", "body", "council", "person", "dispute", "paper", "criterion")
+"""What can be found, in the order of the answer."""
+SHOWN = 12
+"""How many things of a kind an answer holds; with more, the words should say more."""
+_LOOKED_AT = 1_000
+_COMPARED = 100
+"""How many rows of a kind are read, and how many things of them are compared with the words.
+
+A word as common as «ủy ban» is in nearly all documents.
+"""
+_WORDS = 12
+_EVENT = re.compile(r"(?:su kien|so|#|[.:]|\s)*(\d+)")
+
+_FOUND = f"""
+    select kind, code, season, of, says, max(at_position) as at
+      from (select kind, code, season, case when kind <> 'criterion' then of end as of, says,
+                   at_position
+              from reading.findable f
+             where words @@ %s::tsquery and at_position <= %s limit {_LOOKED_AT}) found
+     group by kind, code, season, of, says order by length(says), at desc limit {_COMPARED}
+"""  # noqa: S608 — constants
+_WORDS_OF = (
+    "coalesce((select string_agg(b.words::text, ' ') from reading.findable b"
+    " where b.code = {} and b.kind in {}), '')::tsvector"
+)
+_FOUND_WITH_BODY = f"""
+    select kind, code, season, of, says, max(at_position) as at from reading.findable f
+     where words @@ %s::tsquery and at_position <= %s
+       and words || {_WORDS_OF.format("f.of", "('unit', 'body', 'council')")}
+                 || {_WORDS_OF.format("f.code", "('cluster')")} @@ %s::tsquery
+     group by kind, code, season, of, says order by at desc limit {_COMPARED}
+"""  # noqa: S608 — likewise
+"""Persons, leaders and disagreements are also found by the names of their units and clusters."""
+_PAPERS_FOUND = f"""
+    select max(at_position)
+      from (select words, at_position from reading.event
+             where words @@ %s::tsquery and at_position <= %s limit {_LOOKED_AT}) found
+     group by words order by length(words), 1 desc limit {_COMPARED}
+"""  # noqa: S608 — likewise
+"""One event for each set of documents in which the words are."""
+_OF_BODIES = frozenset({"person", "leader", "dispute"})
+_SEASONS = """
+    select distinct on (code) code, season from (
+        select unit as code, season from reading.score where unit = any(%(codes)s)
+        union select m.cluster, s.season from reading.member m join reading.season s
+            on m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on
+         where m.cluster = any(%(codes)s)) known join reading.season using (season)
+     order by code, starts_on desc
+"""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Hit:
+    """Something that was found: its code, the text in which the words are, and the event with it.
+
+    `season` is that of the thing, or for units and clusters the last one with their figures. `of`
+    is the code of the unit or body that it belongs to; `name` is a person's, for those who may see
+    it.
+    """
+
+    kind: str
+    code: str
+    season: str | None = None
+    of: str | None = None
+    says: str
+    at: int
+    name: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Hits:
+    """The things of one kind, the closest first, and whether there are more."""
+
+    kind: str
+    found: tuple[Hit, ...]
+    more: bool
+
+
+class SearchResult(Answer):
+    """What was found for some words, by kind.
+
+    `begun` says that nothing has all the words, so that words which begin like them counted too.
+    """
+
+    asked: str
+    begun: bool = False
+    event: Hit | None = None
+    hits: tuple[Hits, ...] = ()
+
+
+def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBODY) -> SearchResult:
+    """Return what is found by words, without regard to marks, capitals and their order.
+
+    Names of persons are searched only for callers who may see them. Only what was recorded by the
+    point in time is found.
+    """
+    cut, at = ledger.cut(as_of)
+    words = shortened(words_of(asked))[:_WORDS]
+    answer = SearchResult(as_of=cut_view(at), asked=asked)
+    if not words:
+        return answer
+    with ledger.glancing() as connection:
+        begun = False
+        found = _found(ledger, connection, words, cut.position, begun=False)
+        found["person"] += _persons_named(connection, words, to)
+        if not any(found.values()):
+            begun, found = True, _found(ledger, connection, words, cut.position, begun=True)
+    found |= {kind: _rightly_spelt(ledger, found[kind], as_of) for kind in NAMED}
+    hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
+    with ledger.glancing() as connection:
+        hits = _with_seasons(connection, hits)
+    return answer.model_copy(
+        update={"begun": begun, "event": _event(ledger, asked, cut.position), "hits": tuple(hits)}
+    )
+
+
+def _found(
+    ledger: Ledger, connection: Connection[Any], words: Sequence[str], upto: int, *, begun: bool
+) -> dict[str, list[Hit]]:
+    asked = " & ".join(f"'{word}'{':*' if begun else ''}" for word in words)
+    found = {}
+    for kind in KINDS:
+        if kind == "paper":
+            rows = connection.execute(_PAPERS_FOUND, (asked, upto))
+            found[kind] = _papers(ledger, [at for (at,) in rows], words, begun=begun)
+            continue
+        if kind in _OF_BODIES:
+            rows = connection.execute(_FOUND_WITH_BODY, (f"'={kind}'", upto, asked))
+        else:
+            rows = connection.execute(_FOUND, (f"'={kind}' & {asked}", upto))
+        found[kind] = [
+            Hit(kind=kind, code=code, season=season or None, of=of, says=says, at=at)
+            for _, code, season, of, says, at in rows
+        ]
+    return found
+
+
+def _rightly_spelt(ledger: Ledger, hits: list[Hit], as_of: Moment) -> list[Hit]:
+    """Return hits without the misspelt names of things that were also found by a name they bear."""
+    if len({hit.code for hit in hits}) == len(hits):
+        return hits
+    names = names_over_time(ledger, as_of, None)
+    borne = {*names.items(), *((code, n) for code, of in names.borne.items() for _, n in of.rows)}
+    right = {hit.code for hit in hits if (hit.code, hit.says) in borne}
+    return [hit for hit in hits if hit.code not in right or (hit.code, hit.says) in borne]
+
+
+def _papers(
+    ledger: Ledger, positions: Sequence[int], words: Sequence[str], *, begun: bool
+) -> list[Hit]:
+    """Return the documents with these words among those that events name."""
+    lexemes = [f"'{word}" if begun else f"'{word}'" for word in words]
+    return [
+        Hit(kind="paper", code=code, says=paper.document.printed, at=recorded.position)
+        for recorded in ledger.journal.chosen(positions)
+        for code, paper in papers_of(recorded.facts).items()
+        if all(lexeme in paper.words for lexeme in lexemes)
+    ]
+
+
+def _persons_named(connection: Connection[Any], words: Sequence[str], to: Seer) -> list[Hit]:
+    """Return the persons with these words in their names, of the councils whose names are seen."""
+    if to == NOBODY:
+        return []
+    councils = None if to.all_councils else sorted(to.councils)
+    return [
+        Hit(kind="person", code=person, of=council, says="", at=0, name=name)
+        for council, person, name in persons_named(connection, words, councils)
+    ]
+
+
+def _closest(kind: str, rows: Iterable[Hit], asked: str) -> Hits:
+    """Return the first things of a kind: those with the words as they were typed, short ones first.
+
+    A document that is written in several ways is there once, and so is a unit with several names.
+    «Cụm trưởng» means heads, not the deputies from a school, whose name has the word «trường».
+    """
+    wanted = words_of(asked)
+    ranked = sorted(((_distance(hit, wanted), hit) for hit in rows), key=itemgetter(0))
+    if kind == "leader" and ranked and ranked[0][0][0] == 0:
+        ranked = [(distance, hit) for distance, hit in ranked if distance[0] == 0]
+    once = list({(hit.code, hit.season, hit.of): hit for _, hit in reversed(ranked)}.values())[::-1]
+    return Hits(kind=kind, found=tuple(once[:SHOWN]), more=len(once) > SHOWN)
+
+
+def _distance(hit: Hit, wanted: Sequence[str]) -> tuple[int, bool, int, int]:
+    """Return how far a thing is from the words: missing ones, another order, length, age."""
+    words = words_of(f"{hit.code} {hit.says}")
+    missing = sum(word not in words for word in wanted)
+    return missing, f" {' '.join(wanted)} " not in f" {' '.join(words)} ", len(hit.says), -hit.at
+
+
+def _with_seasons(connection: Connection[Any], hits: Sequence[Hits]) -> list[Hits]:
+    """Return hits in which units and clusters have the last season with their figures."""
+    codes = [hit.code for of_kind in hits for hit in of_kind.found if hit.season is None]
+    seasons = dict(connection.execute(_SEASONS, {"codes": codes}).fetchall())
+    return [
+        replace(
+            of_kind,
+            found=tuple(replace(h, season=h.season or seasons.get(h.code)) for h in of_kind.found),
+        )
+        for of_kind in hits
+    ]
+
+
+def _event(ledger: Ledger, asked: str, upto: int) -> Hit | None:
+    """Return the event whose number was asked for: «1283», «số 1283» or «sự kiện số 1283»."""
+    written = _EVENT.fullmatch(fold_marks(asked).strip())
+    position = position_written(written[1]) if written else None
+    if position is None or not 0 < position <= upto:
+        return None
+    try:
+        says = ledger.journal.at(position).facts.words()
+    except Unknown:
+        return None
+    return Hit(kind="event", code=str(position), says=says, at=position)

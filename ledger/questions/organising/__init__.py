@@ -1,0 +1,1 @@
+"""Queries on units, clusters, people, seasons and regulations."""

@@ -1,0 +1,161 @@
+"""Query: what is a unit, office, council or cluster called, and who has worked there?"""
+
+from collections.abc import Collection, Sequence
+from datetime import date
+
+from ledger.aggregates.cluster import Cluster, LeadershipAssigned, MemberAdmitted
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.kernel.events import AnyRecorded, spellings, standing
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Value
+from ledger.ledger import Ledger
+from ledger.projections.directory import memberships
+from ledger.questions.answer import Answer, cut_view
+from ledger.questions.organising.directory import RoleListed
+from ledger.questions.organising.present_roles import leader_title
+
+_NAMED = (
+    "select kind, says, at_position from reading.findable where code = %s"
+    " and kind in ('unit', 'body', 'council', 'cluster') order by at_position"
+)
+_WORKED = "select distinct code from reading.findable where kind = 'person' and of = %s order by 1"
+_CARDS = (
+    "select s.season from reading.score c join reading.season s using (season)"
+    " where c.unit = %s order by s.starts_on desc"
+)
+
+
+class NameGiven(Value):
+    """A name, and the event that gave it."""
+
+    name: str
+    position: int
+
+
+class WorkedThere(Value):
+    """A person with one of their roles at a body."""
+
+    person: str
+    role: RoleListed
+
+
+class MemberOf(Value):
+    """A cluster that a unit belongs or belonged to."""
+
+    cluster: str
+    from_day: date
+    to_day: date | None = None
+    position: int | None = None
+    """The event that admitted it."""
+
+
+class TermLed(Value):
+    """A term in which a unit led a cluster; `title` is what its head or deputy is called."""
+
+    cluster: str
+    unit: str
+    title: str
+    from_day: date
+    to_day: date | None = None
+    position: int | None = None
+    """The event that began the term."""
+
+
+class BodyView(Answer):
+    """A unit, office, council or cluster: its names, its people, its clusters and its seasons.
+
+    `led` are the terms that a unit led, or in which a cluster was led, the latest first.
+    """
+
+    code: str
+    kind: str
+    names: tuple[NameGiven, ...]
+    people: tuple[WorkedThere, ...]
+    member_of: tuple[MemberOf, ...]
+    led: tuple[TermLed, ...]
+    seasons: tuple[str, ...]
+    """The seasons in which a unit has a scorecard, the latest first."""
+
+
+def body(ledger: Ledger, code: str) -> BodyView:
+    """Return what is recorded of a body up to now. Unknown: there is none with this code."""
+    _, at = ledger.cut(None)
+    with ledger.reading() as connection:
+        named = connection.execute(_NAMED, (code,)).fetchall()
+        if not named:
+            raise Unknown(f"sổ cái không có đơn vị, cơ quan mang mã {code}")
+        worked = [
+            RoleBinding.stream_id(person) for (person,) in connection.execute(_WORKED, (code,))
+        ]
+        clusters = memberships(connection, code)
+        seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
+    given = spellings(ledger.journal.history(f"{named[0][0]}/{code}"))
+    # What was registered in error bears no name, and is shown under the last one recorded.
+    borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
+    histories = ledger.journal.histories(worked) if worked else {}
+    rosters = ledger.journal.histories([Cluster.stream_id(m.cluster) for m in clusters])
+    return BodyView(
+        as_of=cut_view(at),
+        code=code,
+        kind=named[0][0],
+        names=tuple(NameGiven(name=name, position=position) for name, position in borne),
+        people=tuple(
+            WorkedThere(
+                person=stream.partition("/")[2],
+                role=RoleListed(body=code, role=b.what.role, from_day=b.from_day, to_day=b.to_day),
+            )
+            for stream, history in histories.items()
+            for b in RoleBinding.folded(stream, history).bindings
+            if b.what.body == code
+        ),
+        member_of=tuple(
+            MemberOf(
+                cluster=m.cluster,
+                from_day=m.from_day,
+                to_day=m.to_day,
+                position=_begun(
+                    standing(rosters[Cluster.stream_id(m.cluster)]),
+                    MemberAdmitted,
+                    code,
+                    m.from_day,
+                ),
+            )
+            for m in clusters
+        ),
+        led=_terms(ledger, {code}) if named[0][0] == "cluster" else terms_led(ledger, code),
+        seasons=tuple(seasons),
+    )
+
+
+def _begun(events: Sequence[AnyRecorded], kind: type, unit: str, first: date) -> int | None:
+    """Return the position of the event by which a unit's membership or term began on a day."""
+    of_kind = (r for r in reversed(events) if isinstance(r.facts, kind))
+    return next(
+        (r.position for r in of_kind if (r.facts.unit, r.facts.from_day) == (unit, first)), None
+    )
+
+
+def terms_led(ledger: Ledger, unit: str) -> tuple[TermLed, ...]:
+    """Return the terms in which a unit led a cluster, the latest first."""
+    with ledger.reading() as connection:
+        clusters = {member.cluster for member in memberships(connection, unit)}
+    return tuple(term for term in _terms(ledger, clusters) if term.unit == unit)
+
+
+def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
+    """Return the terms of heads and deputies of some clusters, the latest first."""
+    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(clusters)])
+    states = [Cluster.folded(stream, history) for stream, history in histories.items()]
+    found = [
+        TermLed(
+            cluster=state.code(1),
+            position=_begun(state.past, LeadershipAssigned, term.what.unit, term.from_day),
+            unit=term.what.unit,
+            title=leader_title(state, term.what.role),
+            from_day=term.from_day,
+            to_day=term.to_day,
+        )
+        for state in states
+        for term in state.leadership.terms
+    ]
+    return tuple(sorted(found, key=lambda term: term.from_day, reverse=True))

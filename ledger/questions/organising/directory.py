@@ -1,0 +1,447 @@
+"""Queries: the seasons and clusters, the people with their roles, and the name behind each code."""
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping
+from datetime import date
+from functools import cached_property
+
+from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, RoleBinding
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import CITY, Role
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Value, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.directory import all_names, names
+from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.rulebook.binding import Names
+from ledger.rulebook.validity import status_on
+
+
+class ClusterListed(Value):
+    """A cluster of a season: how many units were members on any day of it, and who led it last."""
+
+    cluster: str
+    name: str
+    kind: str
+    members: int
+    head: str | None = None
+    deputy: str | None = None
+
+
+class SeasonListed(Value):
+    """A season and the clusters that had members in it, by code."""
+
+    season: str
+    name: str
+    kind: str
+    starts_on: date
+    ends_on: date
+    council: str
+    regulation: str | None = None
+    regulation_status: str | None = None
+    """What the regulation is, and whether it still serves at the season's end."""
+    closed: bool = False
+    clusters: tuple[ClusterListed, ...] = ()
+
+
+class Directory(Answer):
+    """The seasons, the latest first."""
+
+    seasons: tuple[SeasonListed, ...]
+
+
+def directory(ledger: Ledger) -> Directory:
+    """Return every season with its present clusters."""
+    _, at = ledger.cut(None)
+    return Directory(as_of=cut_view(at), seasons=_listed(ledger))
+
+
+def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]:
+    """Return all seasons, the latest first, or only the one of a code."""
+    with ledger.reading() as connection:
+        seasons = connection.execute(
+            "select season, name, kind, starts_on, ends_on, council, regulation, closed"
+            " from reading.season where starts_on is not null and season = coalesce(%s, season)"
+            " order by starts_on desc, season",
+            (only,),
+        ).fetchall()
+        clusters = connection.execute(
+            "select s.season, c.cluster, c.name, c.kind, count(distinct m.unit)"
+            " from reading.season s join reading.member m"
+            " on m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
+            " join reading.cluster c using (cluster) where c.council = s.council"
+            " and s.season = coalesce(%s, s.season)"
+            " group by s.season, c.cluster, c.name, c.kind order by c.cluster",
+            (only,),
+        ).fetchall()
+    ends = {row[0]: row[4] for row in seasons}
+    states = _clusters(ledger, {row[1] for row in clusters})
+    of: dict[str, list[ClusterListed]] = {}
+    for season, cluster, name, kind, members in clusters:
+        state = states[cluster]
+        listed = ClusterListed(
+            cluster=cluster,
+            name=name,
+            kind=kind,
+            members=members,
+            head=state.holder("HEAD", ends[season], season),
+            deputy=state.holder("DEPUTY", ends[season], season),
+        )
+        of.setdefault(season, []).append(listed)
+    fields = ("season", "name", "kind", "starts_on", "ends_on", "council", "regulation", "closed")
+    return tuple(
+        SeasonListed.model_validate(
+            {
+                **dict(zip(fields, row, strict=True)),
+                "regulation_status": _status(ledger, row[6], row[5], row[4]) if row[6] else None,
+                "clusters": of.get(row[0], ()),
+            }
+        )
+        for row in seasons
+    )
+
+
+def season_listed(ledger: Ledger, season: str) -> SeasonListed:
+    """Return one season with its present clusters. Unknown: there is none of this code."""
+    found = _listed(ledger, season)
+    if not found:
+        raise Unknown(f"không có năm thi đua {season}")
+    return found[0]
+
+
+def season_called(ledger: Ledger, season: str) -> str:
+    """Return what papers call a season: «năm 2026», under own rules also «năm học 2026-2027»."""
+    return season_in_words(ledger, season_listed(ledger, season).season)
+
+
+def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
+    """Return a season's code after a word such as «Năm thi đua», or else its years.
+
+    Under an office's own rules, a school year and a code without a digit are told by their years.
+    """
+
+    def by_years() -> dict[str, tuple[bool, str]]:
+        with ledger.glancing() as connection:
+            rows = connection.execute(
+                "select season, regulation, kind = 'SCHOOL', starts_on, ends_on from reading.season"
+                " where (kind = 'SCHOOL' or season !~ '[0-9]') and starts_on is not null"
+            ).fetchall()
+        return {
+            code: (school, f"{first.year}-{last.year}" if school else _years(first, last))
+            for code, under, school, first, last in rows
+            if not ledger.regulations.by_id(under).is_shipped
+        }
+
+    school, years = ledger.kept.answer({"season"}, "years", by_years).get(season, (False, season))
+    return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
+
+
+def _years(first: date, last: date) -> str:
+    return str(first.year) if first.year == last.year else f"{first.year}-{last.year}"
+
+
+def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:
+    """Return the units that were members on any day of a season, by their clusters' codes."""
+    with ledger.reading() as connection:
+        rows = connection.execute(
+            "select distinct c.cluster, m.unit from reading.season s"
+            " join reading.cluster c on c.council = s.council"
+            " join reading.member m on m.cluster = c.cluster"
+            " where s.season = %s"
+            " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
+            " order by 1, 2",
+            (season,),
+        ).fetchall()
+    found: dict[str, tuple[str, ...]] = {}
+    for cluster, unit in rows:
+        found[cluster] = (*found.get(cluster, ()), unit)
+    return found
+
+
+def names_now(ledger: Ledger) -> "NamesView":
+    """Return the current names of units, clusters, bodies and councils, by code."""
+    with ledger.reading() as connection:
+        return NamesView(names(connection), {}, MeetingNames(ledger, None))
+
+
+_CODE = re.compile(r"(?<![\w/.-])(\w+(?:[.-]\w+)*)(?![\w/])")
+"""What may be a code in a sentence; a part of a document's number is none."""
+_MEETING = re.compile(r"cuộc họp ([\w.-]*\w)(?:, năm \w+)?")
+"""A meeting in a sentence, which names it by its code."""
+
+
+class MeetingNames:
+    """What people call the meetings known at a point in time: by kind and day, not by code.
+
+    Few sentences name a meeting, so a meeting is only read when one does.
+    """
+
+    def __init__(self, ledger: Ledger, until: Cut | None) -> None:
+        """Take the ledger and the point in time; None is now."""
+        self.ledger = ledger
+        self._until = until
+        self._held: dict[str, list[tuple[date, str]]] = {}
+
+    def on(self, code: str, day: date | None) -> str | None:
+        """Return the name of the last meeting with this code up to a day; None if none was held.
+
+        Clusters use the same code again in another year.
+        """
+        if code not in self._held:
+            histories = self.ledger.journal.histories(self._streams[code], self._until)
+            states = [Meeting.folded(stream, history) for stream, history in histories.items()]
+            self._held[code] = sorted(
+                (m.held_on, f"{m.kind.gathering} ngày {viet_day(m.held_on)}")
+                for m in states
+                if m.held_on and m.kind
+            )
+        held = self._held[code]
+        return next((name for on, name in reversed(held) if day is None or on <= day), None)
+
+    @cached_property
+    def _streams(self) -> Mapping[str, list[str]]:
+        found = defaultdict(list)
+        for stream in self.ledger.journal.streams(Meeting.stream_prefix(), self._until):
+            found[stream.rpartition("/")[2]].append(stream)
+        return found
+
+
+def short_name(cluster: str) -> str:
+    """Return the name of a cluster up to its number; one without a number keeps its whole name.
+
+    >>> short_name("Cụm thi đua số 6, các phường Mẫu A đến G")
+    'Cụm thi đua số 6'
+    >>> short_name("Khối thi đua các phòng, ban Mẫu")
+    'Khối thi đua các phòng, ban Mẫu'
+    """
+    numbered = re.match(r".*?\bsố \d+\b", cluster)
+    return numbered[0] if numbered else cluster
+
+
+class NamesView(dict[str, str]):
+    """The name behind each code; `on` returns the name that was effective on a day.
+
+    An event is shown with the names of its own day, so old records keep old names.
+    """
+
+    def __init__(
+        self,
+        names: Mapping[str, str],
+        borne: dict[str, Names],
+        meetings: MeetingNames | None = None,
+    ) -> None:
+        """Take the names to show by default, those borne by date, and those of meetings."""
+        super().__init__(names)
+        self.borne = borne
+        self.meetings = meetings
+
+    def on(self, code: str, day: date) -> str:
+        """Return the name that a code had on a day; the code itself if it has none."""
+        names = self.borne.get(code)
+        return names.on(day) if names else self.get(code, code)
+
+    def within(self, text: str, day: date | None = None, keep: Iterable[str] = ()) -> str:
+        """Return a sentence with names in place of codes.
+
+        `keep` are parts that stay as they are written, such as the names of documents.
+
+        >>> names = NamesView({"PA": "UBND phường Mẫu A"}, {})
+        >>> names.within("PA vắng họp, theo Giấy mời 3/GM-PA")
+        'UBND phường Mẫu A vắng họp, theo Giấy mời 3/GM-PA'
+        >>> NamesView({"HD": "Hội đồng TĐKT xã Mẫu"}, {}).within("thuộc Hội đồng HD")
+        'thuộc Hội đồng TĐKT xã Mẫu'
+        """
+        kept = [part for part in keep if part]
+        parts = re.split(f"({'|'.join(map(re.escape, kept))})", text) if kept else [text]
+        return "".join(part if part in kept else self._all_named(part, day) for part in parts)
+
+    def _all_named(self, text: str, day: date | None) -> str:
+        pieces = _CODE.split(_MEETING.sub(lambda found: self._gathered(found, day), text))
+        pieces[1::2] = [self._named(word, day) if word in self else word for word in pieces[1::2]]
+        return "".join(pieces).replace("Hội đồng Hội đồng", "Hội đồng")
+
+    def _gathered(self, found: re.Match[str], day: date | None) -> str:
+        return (self.meetings and self.meetings.on(found[1], day)) or found[0]
+
+    def _named(self, code: str, day: date | None) -> str:
+        if code in self._words:
+            return code
+        return self[code] if day is None else self.on(code, day)
+
+    @cached_property
+    def _words(self) -> frozenset[str]:
+        """Return the words of all names: a code that is one of them may be a part of a name."""
+        return frozenset(word for name in self.values() for word in re.findall(r"[\w-]+", name))
+
+
+def names_over_time(ledger: Ledger, as_of: Moment, valid_on: date | None) -> NamesView:
+    """Return the names known at a point in time: the latest of each code, and all by date."""
+    if as_of is None and valid_on is None:
+        with ledger.glancing() as connection:
+            return NamesView(*all_names(connection), MeetingNames(ledger, None))
+    cut, _ = ledger.cut(as_of, valid_on)
+    streams = [s for kind in _NAMED for s in ledger.journal.streams(f"{kind}/", cut)]
+    found = NamesView({}, {}, MeetingNames(ledger, cut))
+    for stream, history in ledger.journal.each(streams, cut):
+        kind, _, code = stream.partition("/")
+        state = _NAMED[kind].folded(stream, history)
+        if isinstance(state, Council):
+            found[code] = state.name
+        else:
+            found[code], found.borne[code] = state.names.last, state.names
+    return found
+
+
+def names_in_season(
+    ledger: Ledger,
+    season: str,
+    as_of: Moment,
+    valid_on: date | None,
+    *,
+    known: Season | None = None,
+) -> NamesView:
+    """Return the names known at a point in time: those of the season's end, and all by date.
+
+    `known` is the season as of then, if it was read already.
+    """
+    if as_of is None and valid_on is None:
+        return ledger.kept.answer(
+            _RESTS_ON,
+            ("names", season),
+            lambda: _in_season(ledger, season, None, None, known),
+        )
+    return _in_season(ledger, season, as_of, valid_on, known)
+
+
+def _in_season(
+    ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, known: Season | None
+) -> NamesView:
+    found = names_over_time(ledger, as_of, valid_on)
+    of = known or _season(ledger, season, as_of)
+    if of.ends_on is None:
+        return found
+    day = min(of.ends_on, valid_on or of.ends_on)
+    return NamesView({code: found.on(code, day) for code in found}, found.borne, found.meetings)
+
+
+def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
+    until = None if as_of is None else Cut(ledger.cut(as_of)[0].position)
+    return ledger.state(Season, season, until=until)
+
+
+_NAMED: Mapping[str, type[Unit | Cluster | Body | Council]] = {
+    "unit": Unit, "cluster": Cluster, "body": Body, "council": Council,
+}  # fmt: skip
+
+
+_RESTS_ON = frozenset({*_NAMED, "season", "meeting"})
+
+
+class RoleListed(Value):
+    """A role a person was given, with its days."""
+
+    body: str
+    role: Role
+    from_day: date
+    to_day: date | None = None
+
+
+class PersonListed(Value):
+    """A person, by an opaque id, with every role ever given."""
+
+    person: str
+    roles: tuple[RoleListed, ...]
+
+
+def people(ledger: Ledger) -> tuple[PersonListed, ...]:
+    """Return all persons who ever had a role, by code."""
+    streams = ledger.journal.streams(RoleBinding.stream_prefix())
+    histories = ledger.journal.histories(streams)
+    return tuple(
+        PersonListed(
+            person=stream.partition("/")[2],
+            roles=tuple(
+                RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
+                for b in RoleBinding.folded(stream, histories[stream]).bindings
+            ),
+        )
+        for stream in streams
+    )
+
+
+def _status(ledger: Ledger, regulation: str, council: str, last_day: date) -> str:
+    rules = ledger.regulations.by_id(regulation)
+    return status_on(rules, last_day, ledger.regulations.successor(rules, council))
+
+
+def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:
+    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(codes)])
+    return {s.partition("/")[2]: Cluster.folded(s, h) for s, h in histories.items()}
+
+
+def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
+    """Return the names of the bodies of some kinds, and of units that are such, by their codes."""
+    with ledger.reading() as connection:
+        rows = connection.execute(
+            "select body, name from reading.body where kind = any(%s) order by body",
+            ([kind.value for kind in kinds],),
+        ).fetchall()
+    return dict(rows) | units_as_offices(ledger, kinds)
+
+
+def body_above(ledger: Ledger) -> str:
+    """Return the code of the body above the councils, in whose stead clusters are changed."""
+    above = bodies_of_kinds(ledger, [BodyKind.CITY])
+    return next(iter(above)) if len(above) == 1 else CITY
+
+
+def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
+    """Return the names of the units at which somebody was given the role of such an office."""
+    roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
+    if not roles:
+        return {}
+    places = {r.body for person in people(ledger) for r in person.roles if r.role in roles}
+    with ledger.reading() as connection:
+        rows = connection.execute(
+            "select unit, name from reading.unit where unit = any(%s) order by unit", ([*places],)
+        ).fetchall()
+    return dict(rows)
+
+
+def roles_of(ledger: Ledger, person: str) -> RoleBinding:
+    """Return every role that a person was ever given."""
+    stream = RoleBinding.stream_id(person)
+    return ledger.kept.answer(
+        {"role"},
+        stream,
+        lambda: RoleBinding.folded(stream, ledger.journal.histories([stream])[stream]),
+    )
+
+
+def councils_served(
+    ledger: Ledger, body: str, on: date, standing: Mapping[str, str]
+) -> tuple[str, ...]:
+    """Return the codes of the councils that a body serves on a day.
+
+    These are the councils to which it is bound and those whose standing body it is. A body that
+    serves none, such as one above the councils, is not limited to any.
+    """
+    bound = ledger.state(Body, body).councils.on(on)
+    return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
+
+
+def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
+    """Return the standing body of each council on a day, as known now or at a point in time."""
+    found = {}
+    for stream, history in ledger.journal.below(Council.stream_prefix(), until=until).items():
+        council = Council.folded(stream, history)
+        if body := council.standing_body(on):
+            found[council.code(1)] = body
+    return found

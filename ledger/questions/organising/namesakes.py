@@ -1,0 +1,57 @@
+"""Query: is a new unit or cluster one that the ledger has, written in another way (ghi trùng)?"""
+
+from collections.abc import Collection, Sequence
+from datetime import date
+
+from ledger.aggregates.cluster import ClusterEstablished
+from ledger.aggregates.unit import UnitDissolved, UnitRegistered
+from ledger.kernel.events import AnyRecorded
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import councils_served, standing_bodies
+from ledger.tables.names import Namesakes
+
+_IN_USE = {
+    "unit": """
+        select unit, name from reading.unit u where coalesce(to_day >= %(day)s, true) and (
+            select bool_or(council = any(%(councils)s) or cardinality(%(councils)s::text[]) = 0)
+              from reading.member m join reading.cluster using (cluster)
+             where m.unit = u.unit and m.from_day is not null) is not false order by 1""",
+    "cluster": """
+        select cluster, name from reading.cluster
+         where coalesce(to_day >= %(day)s, true) and council = any(%(councils)s) order by 1""",
+}
+
+
+def names_in_use(ledger: Ledger, kind: str, day: date, councils: Collection[str]) -> dict[str, str]:
+    """Return by code the names of the units or clusters that have not ended before a day.
+
+    Those of other councils are left out: every ward has its «Tổ dân phố số 5».
+    """
+    with ledger.reading() as connection:
+        return dict(connection.execute(_IN_USE[kind], {"day": day, "councils": [*councils]}))
+
+
+def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
+    """Return in Vietnamese which units or clusters of an act may be there already.
+
+    The events may be recorded or only rehearsed. A unit that the act ends is no duplicate.
+    """
+    new = [e for e in events if isinstance(e.facts, UnitRegistered | ClusterEstablished)]
+    if not new:
+        return []
+    first, kind = new[0], new[0].stream.partition("/")[0]
+    councils = (
+        (first.facts.council,)
+        if kind == "cluster"
+        else councils_served(ledger, first.by.body, first.on, standing_bodies(ledger, first.on))
+    )
+    own = {e.stream for e in (*new, *(e for e in events if isinstance(e.facts, UnitDissolved)))}
+    in_use = names_in_use(ledger, kind, first.facts.from_day, councils)
+    known = Namesakes({code: name for code, name in in_use.items() if f"{kind}/{code}" not in own})
+    notices = []
+    for event in new:
+        if alike := known.of(event.facts.name):
+            others = ", ".join(f"«{name}»" for name in alike.values())
+            notices.append(f"«{event.facts.name}» có thể trùng với {others}")
+        known.add(event.stream, event.facts.name)
+    return notices

@@ -1,0 +1,110 @@
+"""Query: what are the people who hold roles (cán bộ) called, and who may see that (ADR 14)?"""
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+from datetime import date
+from typing import NamedTuple
+
+from ledger.journal.names import persons_in_conduct
+from ledger.kernel.actors import Role
+from ledger.kernel.values import on_one_line
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import names_now, people, roles_of
+from ledger.questions.organising.persons import seer
+from ledger.questions.plain_words import role_at
+
+_NUMBERED = "người thứ"
+_NAMED = (
+    "select person, council, name from ledger.names n where name is not null"
+    " and exists (select from ledger.events where originator_id = 'role/' || n.person)"
+    " order by council desc"
+)
+
+
+class OfficialName(NamedTuple):
+    """The name of somebody who ever had a role, and the council whose register has it."""
+
+    council: str
+    name: str
+
+
+def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
+    """Return the stored names of all who ever had a role; the caller checks who may see them."""
+
+    def ask() -> dict[str, OfficialName]:
+        with ledger.glancing() as connection:
+            rows = connection.execute(_NAMED).fetchall()
+        return {person: OfficialName(council, on_one_line(name)) for person, council, name in rows}
+
+    return ledger.kept.answer({"name-register", "role"}, "names of officials", ask)
+
+
+def official_called(ledger: Ledger, person: str, reader: str) -> str:
+    """Return what a reader is told in place of an official's code; nothing if they had no role.
+
+    Administrators, colleagues and those who see the council's names get the name. All others get
+    the official's place of work. Whoever has no stored name is told by role and place.
+
+    Everybody reads the code in a discipline or a criminal case. So a name that belongs to one is
+    shown only to its bearer and to those who see the council's names.
+    """
+    stored = official_names(ledger).get(person)
+    if stored is None:
+        return _by_role(ledger).get(person, "")
+    today = ledger.today()
+    own = roles_of(ledger, reader).held(today)
+    places = [binding.what.body for binding in roles_of(ledger, person).bindings]
+    near = any(held.role is Role.ADMIN or held.body in places for held in own)
+    near = person == reader or (near and person not in _in_conduct(ledger))
+    if near or seer(ledger, reader, today).sees(stored.council):
+        return stored.name
+    names = ledger.kept.answer({"unit", "body", "council"}, "places", lambda: {**names_now(ledger)})
+    return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
+
+
+def _in_conduct(ledger: Ledger) -> frozenset[str]:
+    def ask() -> frozenset[str]:
+        with ledger.glancing() as connection:
+            return persons_in_conduct(connection)
+
+    return ledger.kept.answer({"conduct"}, "persons in conduct", ask)
+
+
+def _by_role(ledger: Ledger) -> Mapping[str, str]:
+    """Return each official's latest role with its place; those who read alike are numbered."""
+
+    def ask() -> dict[str, str]:
+        names, named, alike = names_now(ledger), official_names(ledger), defaultdict(list)
+        for one in people(ledger):
+            if one.roles and one.person not in named:
+                held = max(one.roles, key=lambda role: (role.to_day or date.max, role.from_day))
+                place = names.get(held.body, held.body)
+                is_member = held.role is Role.MEMBER
+                said = f"Cán bộ {place}" if is_member else role_at(held.role.viet, place)
+                alike[said].append((min(role.from_day for role in one.roles), one.person))
+        return {
+            person: f"{said} ({_NUMBERED} {n})" if len(persons) > 1 else said
+            for said, persons in alike.items()
+            for n, (_, person) in enumerate(sorted(persons), start=1)
+        }
+
+    kinds = {"name-register", "role", "unit", "body", "council"}
+    return ledger.kept.answer(kinds, "officials by role", ask)
+
+
+def official_apart(ledger: Ledger, person: str, reader: str) -> str:
+    """Return what tells an official from their colleagues, where role and place are said already.
+
+    It is empty for somebody without a stored name who has no such colleague.
+    """
+    if person in official_names(ledger):
+        return official_called(ledger, person, reader)
+    numbered = re.search(rf"\(({_NUMBERED} \d+)\)$", _by_role(ledger).get(person, ""))
+    return numbered[1] if numbered else ""
+
+
+def with_official(ledger: Ledger, roles: str, person: str, reader: str) -> str:
+    """Return the words for a person's roles with what tells the person from their colleagues."""
+    apart = official_apart(ledger, person, reader)
+    return f"{roles} ({apart})" if apart else roles

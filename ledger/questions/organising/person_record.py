@@ -1,0 +1,50 @@
+"""Query: which roles did a person have, and which events are about them?"""
+
+from ledger.aggregates.name_register import ERASED
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.journal.journal import Cut
+from ledger.journal.names import events_naming
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import code
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.questions.organising.directory import RoleListed
+from ledger.questions.organising.persons import NOBODY, Seer, names_of
+
+
+class PersonView(Answer):
+    """A person by code: every role ever given, and the events that name the person.
+
+    `name` is there only for callers who may see it.
+    """
+
+    person: str
+    name: str | None = None
+    roles: tuple[RoleListed, ...]
+    named_in: tuple[EventView, ...]
+
+
+def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY) -> PersonView:
+    """Return what is recorded of a person. Unknown: nothing was by the point in time."""
+    cut, at = ledger.cut(as_of)
+    stream = RoleBinding.stream_id(code(who))
+    history = ledger.journal.history(stream, Cut(cut.position))
+    with ledger.glancing() as connection:
+        naming = [
+            position for position in events_naming(connection, who) if position <= cut.position
+        ]
+    if not history and not naming:
+        raise Unknown(f"sổ cái không có người mang mã {who}")
+    events = ledger.journal.chosen(naming)
+    names = names_of(ledger, events, to).values()
+    by = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
+    return PersonView(
+        as_of=cut_view(at),
+        person=who,
+        name=next((name for name in names if name != ERASED), next(iter(names), None)),
+        roles=tuple(
+            RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
+            for b in RoleBinding.folded(stream, history).bindings
+        ),
+        named_in=tuple(event_view(event, by.get(event.position)) for event in events),
+    )

@@ -1,0 +1,91 @@
+"""The names behind the codes of persons: personal data, shown only to callers who may see them.
+
+Members of a council, of its standing body, and inspectors see names. All others see only codes, and
+so do feeds, exports and the command line.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.name_register import ERASED, NameRegister
+from ledger.aggregates.role_binding import Held
+from ledger.aggregates.season import Season
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import roles_of, standing_bodies
+
+
+@dataclass(frozen=True)
+class Seer:
+    """Whose names somebody may see: of these councils, or of all (`all_councils`)."""
+
+    councils: frozenset[str] = frozenset()
+    all_councils: bool = False
+
+    def sees(self, council: str | None) -> bool:
+        """Return whether names in the events of a council may be seen."""
+        return council is not None and (self.all_councils or council in self.councils)
+
+
+NOBODY = Seer()
+"""Sees no name."""
+
+
+def seer(ledger: Ledger, person: str, on: date) -> Seer:
+    """Return what a person may see by the roles bound to them that day."""
+    roles = roles_of(ledger, person).held(on)
+    councils = {held.body for held in roles if held.role is Role.COUNCIL}
+    if any(held.role is Role.STANDING_BODY for held in roles):
+        standing = standing_bodies(ledger, on).items()
+        councils |= {c for c, body in standing if Held(body, Role.STANDING_BODY) in roles}
+    return Seer(frozenset(councils), any(held.role is Role.INSPECTOR for held in roles))
+
+
+def reference(recorded: AnyRecorded) -> str | None:
+    """Return the opaque reference to a person that an event's facts hold, if they hold one."""
+    if recorded.stream.partition("/")[0] not in {"conduct", "name-register"}:
+        return None
+    found: str | None = getattr(recorded.facts, "person", None)
+    return found
+
+
+def names_of(ledger: Ledger, events: Iterable[AnyRecorded], to: Seer) -> dict[int, str]:
+    """Return the name behind each event's reference that may be seen, by the event's position.
+
+    `ERASED` where it was erased. Events without a reference, references without a name, and all
+    that may not be seen are left out.
+    """
+    if to == NOBODY:
+        return {}
+    referring = [(r, person) for r in events if (person := reference(r)) is not None]
+    councils = _councils(ledger, {r.stream for r, _ in referring})
+    found: dict[int, str] = {}
+    for council in sorted({c for c in councils.values() if c and to.sees(c)}):
+        its = [(r.position, person) for r, person in referring if councils[r.stream] == council]
+        names = ledger.names(council, [person for _, person in its])
+        found |= {at: names[p].name or ERASED for at, p in its if p in names}
+    return found
+
+
+def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
+    """Return the names that a council's register holds, by reference, if they may be seen."""
+    if not to.sees(council):
+        return {}
+    history = ledger.journal.history(NameRegister.stream_id(council))
+    persons = {person for recorded in history if (person := reference(recorded))}
+    held = ledger.names(council, [*persons])
+    return {person: one.name for person, one in sorted(held.items()) if one.name}
+
+
+def _councils(ledger: Ledger, streams: Iterable[str]) -> dict[str, str | None]:
+    """Return the council whose facts each stream holds: a season's, or the register's own."""
+    found: dict[str, str | None] = {}
+    for stream in streams:
+        kind, code, *_ = stream.split("/")
+        if kind == "name-register":
+            found[stream] = code
+            continue
+        found[stream] = ledger.state(Season, code).council or None
+    return found

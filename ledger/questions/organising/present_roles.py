@@ -1,0 +1,176 @@
+"""Query: in which roles and seasons can a person work today, and what is each body called?
+
+The open seasons of a council are worked on side by side. If it has none, its latest one stands in.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
+from ledger.projections.directory import belongs_to, memberships
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import councils_served, roles_of, standing_bodies
+from ledger.rulebook.leadership import Leads, leaders_called
+from ledger.rulebook.regulation import BODIES
+
+STALE = timedelta(days=90)
+"""What ended or was due longer ago than this is no longer the first thing to do."""
+
+_LEADS: dict[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
+
+_PLACES = (
+    "select code, name from (select unit as code, name from reading.unit"
+    " union all select body, name from reading.body"
+    " union all select council, name from reading.council) known where code = any(%s)"
+)
+_SEASONS = (
+    "select season, council, starts_on, ends_on, closed from reading.season"
+    " where starts_on is not null order by closed, starts_on > %s, starts_on desc, season"
+)
+"""Open seasons first, and among them those that have begun, the latest first."""
+_BYGONE = (
+    "select season from reading.season s where not closed and ends_on < %s and exists ("
+    " select from reading.season later where later.council = s.council and not later.closed"
+    " and later.starts_on > s.ends_on and later.starts_on <= %s)"
+)
+_COUNCILS = "select cluster, council from reading.cluster where cluster = any(%s)"
+
+
+class PresentRole(NamedTuple):
+    """A role that somebody holds today; `name` is that of its body, `cluster` that of a unit.
+
+    `seasons` are those in which the role works, the running one first; `cluster` is of the first.
+    """
+
+    body: str
+    role: Role
+    title: str
+    name: str
+    cluster: str | None = None
+    seasons: tuple[str, ...] = ()
+
+    @property
+    def viet(self) -> str:
+        """Return the role as people say it, with the body, whose name may say it already."""
+        said = self.role is Role.COUNCIL or self.title in self.name
+        return self.name if said else f"{self.title}, {self.name}"
+
+
+class AtWork(NamedTuple):
+    """The roles of a person today, and the season that is shown if none is asked for."""
+
+    roles: tuple[PresentRole, ...]
+    season: str | None
+
+
+NOWHERE = AtWork((), None)
+"""What is known of somebody without a role."""
+
+
+_RESTS_ON = frozenset({"role", "unit", "body", "council", "cluster", "season", "regulation"})
+
+
+def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) -> AtWork:
+    """Return a person's roles on a day; the members of a unit that leads a cluster also lead it.
+
+    With a season, open or closed, clusters and leaders are those of that season alone.
+    """
+    key = ("at work", person, on, season)
+    return ledger.kept.answer(_RESTS_ON, key, lambda: _at_work(ledger, person, on, season))
+
+
+def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:
+    """Return the seasons that nobody closed, though they are long over and a later one runs."""
+
+    def ask() -> frozenset[str]:
+        with ledger.glancing() as connection:
+            return frozenset(code for (code,) in connection.execute(_BYGONE, (on - STALE, on)))
+
+    return ledger.kept.answer({"season"}, ("bygone", on), ask)
+
+
+def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:
+    """Return the seasons in which one of a person's roles works, in any cluster."""
+    same = (one for one in roles if (one.body, one.role) == (body, role))
+    return tuple(dict.fromkeys(season for one in same for season in one.seasons))
+
+
+def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork:
+    held = roles_of(ledger, person).held(on)
+    if not held:
+        return NOWHERE
+    with ledger.glancing() as connection:
+        names = dict(connection.execute(_PLACES, ([one.body for one in held],)).fetchall())
+        known = [
+            Season(
+                stream=Season.stream_id(code),
+                council=of,
+                starts_on=first,
+                ends_on=last,
+                closed=over,
+            )
+            for code, of, first, last, over in connection.execute(_SEASONS, (on,))
+        ]
+    seasons = [s for s in known if s.code(1) == asked] or _in_work(known)
+    roles: list[PresentRole] = []
+    for body, role in held:
+        granted = PresentRole(body, role, role.viet, names.get(body, body))
+        if role is Role.MEMBER:
+            roles += _of_unit(ledger, granted, seasons, on)
+            continue
+        councils: Collection[str] = (body,)
+        if role is not Role.COUNCIL:
+            councils = councils_served(ledger, body, on, standing_bodies(ledger, on))
+        its = _of_councils(seasons, councils)
+        if role.value in BODIES and role not in {Role.COUNCIL, Role.STANDING_BODY}:
+            rules = rules_at_hand(ledger, next(iter(its), None), on)
+            granted = granted._replace(title=role.called(rules.names))
+        roles.append(granted._replace(seasons=its))
+    own = {season for one in roles for season in one.seasons}
+    return AtWork(tuple(roles), next((s.code(1) for s in seasons if s.code(1) in own), None))
+
+
+def _in_work(seasons: Sequence[Season]) -> list[Season]:
+    """Return the open seasons, and the latest of each council that has no open one."""
+    first = {season.council: season for season in reversed(seasons)}
+    return [season for season in seasons if not season.closed or season is first[season.council]]
+
+
+def _of_councils(seasons: Sequence[Season], councils: Collection[str]) -> tuple[str, ...]:
+    """Return the codes of the councils' seasons; a body that serves none works in all."""
+    return tuple(s.code(1) for s in seasons if not councils or s.council in councils)
+
+
+def _of_unit(
+    ledger: Ledger, member: PresentRole, seasons: Sequence[Season], on: date
+) -> Iterator[PresentRole]:
+    """Yield the roles of a unit's member: those in which the unit leads, then its own."""
+    with ledger.glancing() as connection:
+        joined = memberships(connection, member.body)
+        councils = dict(connection.execute(_COUNCILS, ([m.cluster for m in joined],)).fetchall())
+    clusters = {
+        season.code(1): cluster
+        for season in seasons
+        for own in [[m for m in joined if councils.get(m.cluster) == season.council]]
+        if (cluster := belongs_to(own, on, season))
+    }
+    for cluster in dict.fromkeys(clusters.values()):
+        state = ledger.state(Cluster, cluster)
+        there = [season for season, of in clusters.items() if of == cluster]
+        for role, leads in _LEADS.items():
+            if led := tuple(s for s in there if state.holder(leads, on, s) == member.body):
+                title = leader_title(state, leads)
+                yield member._replace(role=role, title=title, cluster=cluster, seasons=led)
+    yield member._replace(
+        cluster=next(iter(clusters.values()), None),
+        seasons=tuple(clusters) or _of_councils(seasons, councils.values()),
+    )
+
+
+def leader_title(cluster: Cluster, role: Leads) -> str:
+    """Return what the head or deputy of a cluster, or of a block, is called."""
+    return leaders_called(Role(role).viet, cluster.kind or "CUM")

@@ -1,0 +1,159 @@
+"""Queries: what differs between two regulations, and what a change in mid-season would move."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.award.procedure_events import FileReceived
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import viet, viet_day
+from ledger.ledger import Ledger
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
+from ledger.regulation_files.summary import summary
+from ledger.rulebook.deadlines import due_in_season
+from ledger.rulebook.regulation import SILENT, Regulation
+from ledger.rulebook.scale import Scale
+
+_Said = Mapping[str, Sequence[str]]
+_Sentence = tuple[tuple[str, bool], ...]
+"""The parts of a sentence between its semicolons, each with whether the other side lacks it."""
+
+
+class SubjectCompared(NamedTuple):
+    """The sentences of two regulations on one subject."""
+
+    title: str
+    first: tuple[_Sentence, ...]
+    second: tuple[_Sentence, ...]
+
+    @property
+    def differs(self) -> bool:
+        """Whether the two say anything different, or the same in another order."""
+        return self.first != self.second
+
+
+def rules_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
+    """Return the summaries of two regulations, subject by subject."""
+    one, other = (
+        {part.title: [line.says for line in part.lines] for part in summary(rules)}
+        for rules in (first, second)
+    )
+    return _compared(one, other, SILENT)
+
+
+def wording_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
+    """Return the clauses of the same citation whose wording differs, or that one of them lacks."""
+    one, other = (
+        {rules.cited(clause.id): clause.text.splitlines() for clause in rules.clauses}
+        for rules in (first, second)
+    )
+    return [clause for clause in _compared(one, other, "Không có lời văn") if clause.differs]
+
+
+def _compared(first: _Said, second: _Said, nothing: str) -> list[SubjectCompared]:
+    subjects = []
+    for title in {**first, **second}:
+        one, other = first.get(title) or [nothing], second.get(title) or [nothing]
+        subjects.append(SubjectCompared(title, _marked(one, other), _marked(other, one)))
+    return subjects
+
+
+def _marked(lines: Sequence[str], others: Sequence[str]) -> tuple[_Sentence, ...]:
+    """Hold each sentence against the other side's that is about the same, such as one award."""
+    by_subject = {says.partition(":")[0]: says for says in others}
+    marked = []
+    for says in lines:
+        other = says if says in others else by_subject.get(says.partition(":")[0], "")
+        marked.append(tuple((part, part not in other.split("; ")) for part in says.split("; ")))
+    return tuple(marked)
+
+
+class RegulationChange(NamedTuple):
+    """What a season's change of regulation would move; each list has only what differs."""
+
+    before: Regulation
+    after: Regulation
+    rules: Sequence[SubjectCompared]
+    days: Sequence[SubjectCompared]
+    verdicts: Sequence[SubjectCompared]
+    """The title of each is the code of a unit."""
+    other_scale: Mapping[str, Sequence[str]]
+    """Units whose cards keep a scale that the new regulation does not give, by that in words."""
+    files: Sequence[tuple[str, str, date]]
+    """Award files that were received: unit, award and day."""
+    lost_awards: Sequence[tuple[str, str]]
+    """Units with an award, of which something is recorded and that the new regulation lacks."""
+
+
+def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> RegulationChange | None:
+    """Return what an adoption that is not recorded yet would move.
+
+    None: the events are no adoption, or the season has neither a regulation nor a scorecard yet.
+    """
+    if not events or not isinstance(adopted := events[0].facts, RegulationAdopted):
+        return None
+    season = Season.folded(events[0].stream, ledger.journal.history(events[0].stream))
+    code = season.code(1)
+    cards = [*ledger.states(Scorecard, code).values()]
+    before = ledger.regulations.of(season, adopted.from_day)
+    after = ledger.regulations.by_id(adopted.regulation)
+    if not (season.regulations or cards) or before.id == after.id:
+        return None
+    awards = ledger.journal.below(Award.stream_prefix(code))
+    other_scale: dict[str, list[str]] = {}
+    for card in cards:
+        if card.scale != Scale.under(after.scale, card.scale.total, card.scale.caps):
+            other_scale.setdefault(viet(card.scale.total), []).append(card.code(2))
+    days = _compared(_last_days(season, before, after), _last_days(season, after, before), SILENT)
+    return RegulationChange(
+        before,
+        after,
+        [subject for subject in rules_compared(before, after) if subject.differs],
+        [duty for duty in days if duty.differs],
+        [*_verdicts_moved(ledger, season, adopted)] if cards else [],
+        other_scale,
+        [
+            (stream.rpartition("/")[2], before.award_name(r.facts.level), r.facts.received_on)
+            for stream, history in awards.items()
+            for r in standing(history)
+            if isinstance(r.facts, FileReceived)
+        ],
+        [
+            (stream.rpartition("/")[2], before.award_name(level))
+            for stream, history in awards.items()
+            for level in sorted(Award.folded(stream, history).levels)
+            if after.award(level) is None
+        ],
+    )
+
+
+def _last_days(season: Season, rules: Regulation, other: Regulation) -> _Said:
+    """Return the last day of each duty in a season, under a name that both regulations share."""
+    first, last, school = season.starts_on, season.ends_on, season.kind == "SCHOOL"
+    in_order = sorted((rules, other), key=lambda one: one.id)
+    names = {deadline.code: deadline.name for one in in_order for deadline in one.deadlines}
+    days = {
+        name: due_in_season(duty, first, last, school=school, regulation=rules)
+        for duty, name in names.items()
+        if first and last
+    }
+    return {name: [viet_day(due.last)] for name, due in days.items() if due}
+
+
+def _verdicts_moved(
+    ledger: Ledger, season: Season, adopted: RegulationAdopted
+) -> Iterator[SubjectCompared]:
+    """Yield the units of which something else would be said, on the last day that it serves."""
+    later = [one.from_day for one in season.regulations if one.from_day > adopted.from_day]
+    last = date.fromordinal(min(later).toordinal() - 1) if later else None
+    scenario = Scenario(season=season.code(1), regulation=adopted.regulation, valid_on=last)
+    for unit in what_if(ledger, scenario).units:
+        was, would = (
+            {unit.unit: [f"{name}: {says}" for name, says in outcome.in_words().items()]}
+            for outcome in (unit.before, unit.after)
+        )
+        yield from (one for one in _compared(was, would, SILENT) if one.differs)

@@ -1,0 +1,36 @@
+"""Query: the names by which the files of a season call its units (tên trong năm thi đua)."""
+
+from collections.abc import Iterable
+
+from ledger.aggregates.season import Season
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import names_in_season
+from ledger.tables.candidates import years_of
+from ledger.tables.names import SeasonNames
+
+
+def season_names(ledger: Ledger, season: str, units: Iterable[str]) -> SeasonNames:
+    """Return the names that some units had in a season, whatever they were called afterwards."""
+    year = _season(ledger, season)
+    names = names_in_season(ledger, season, None, None, known=year)
+    last = {unit: names.get(unit, unit) for unit in units}
+    if year.starts_on is None or year.ends_on is None:
+        return SeasonNames(last)
+    earlier = [
+        (unit, name)
+        for unit in last
+        if unit in names.borne
+        for name in dict.fromkeys(names.on(unit, year.within(d)) for d, _ in names.borne[unit].rows)
+        if name != last[unit]
+    ]
+    return SeasonNames(last, earlier)
+
+
+def season_years(ledger: Ledger, season: str) -> tuple[int, ...]:
+    """Return the years that the titles of a season's files may name."""
+    year = _season(ledger, season)
+    return years_of(year.starts_on, year.ends_on)
+
+
+def _season(ledger: Ledger, season: str) -> Season:
+    return ledger.state(Season, season)

@@ -1,0 +1,103 @@
+"""Taking over (tiếp nhận): which published regulations are offered, and under which own names."""
+
+from pathlib import Path
+from typing import NamedTuple
+
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.council import Council
+from ledger.aggregates.issued_regulation import REGULATIONS, OwnNames, regulation_stream
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import bodies_of_kinds
+from ledger.regulation_files.published import Publication, publications
+from ledger.rulebook.regulation import NamedBody, Regulation
+
+_BODIES: dict[NamedBody, BodyKind] = {
+    "DISTRICT": BodyKind.DISTRICT, "CITY": BodyKind.CITY, "PARTY": BodyKind.PARTY_COMMITTEE,
+    "STANDING_BODY": BodyKind.STANDING_BODY, "OFFICE": BodyKind.OFFICE,
+}  # fmt: skip
+
+
+class OfferedRegulation(NamedTuple):
+    """A published regulation that the ledger lacks, and the id of the one that it would replace."""
+
+    publication: Publication
+    corrects: str | None
+
+
+class OfferedRegulations(NamedTuple):
+    """What can be taken over, and the ids of the publications that are damaged."""
+
+    sound: list[OfferedRegulation]
+    damaged: list[str]
+
+
+def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegulations:
+    """Return the next correction of each regulation taken over, and the latest of the others."""
+    if not (published := publications(directory)):
+        return OfferedRegulations([], [])
+    used, taken = set(ledger.journal.streams(REGULATIONS)), ledger.regulations.taken_over()
+    lacking = {id_: one for id_, one in published.items() if regulation_stream(id_) not in used}
+    earlier = {id_: one.rules.replaces for id_, one in published.items() if one}
+
+    def is_next(id_: str) -> bool:
+        if earlier[id_] in taken:
+            return True
+        first, seen = earlier[id_], {id_}
+        while first in earlier and first not in seen | taken:
+            seen.add(first)
+            first = earlier[first]
+        return first not in taken and id_ not in earlier.values()
+
+    return OfferedRegulations(
+        [
+            OfferedRegulation(one, earlier[id_] if earlier[id_] in taken else None)
+            for id_, one in lacking.items()
+            if one and is_next(id_)
+        ],
+        [id_ for id_, one in lacking.items() if one is None],
+    )
+
+
+def publication_of(directory: Path | None, id: str) -> Publication:  # noqa: A002 — the word that fits
+    """Return a published regulation. Unknown: there is none. Refused: it is damaged."""
+    published = publications(directory)
+    if id not in published:
+        ids = ", ".join(published) or "chưa có"
+        raise Unknown(f"không có quy định «{id[:40]}» đã công bố; hiện có: {ids}")
+    if (publication := published[id]) is None:
+        raise Refused(
+            "bản công bố đã hỏng hoặc bị sửa, không còn khớp mã kiểm; hãy đề nghị người vận hành "
+            "công bố lại"
+        )
+    return publication
+
+
+def registered_names(ledger: Ledger, council: Council | None) -> dict[NamedBody, str]:
+    """Return the names of a council and of each kind of body of which the ledger has just one."""
+    names: dict[NamedBody, str] = {"COUNCIL": council.name} if council and council.name else {}
+    for body, kind in _BODIES.items():
+        if len(bodies := bodies_of_kinds(ledger, [kind])) == 1:
+            (names[body],) = bodies.values()
+    if (office := names.get("DISTRICT", "")).startswith("UBND "):
+        names["CHAIR"] = f"Chủ tịch {office}"
+    return names
+
+
+def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> OwnNames:
+    """Return the office's names for a regulation of another: as it has called its bodies so far.
+
+    Of the file's own names only that of the body above is kept, if the ledger knows none.
+    """
+    councils = [*ledger.states(Council).values()]
+    meant = [one for one in councils if council in {None, one.code(1)}]
+    names: dict[NamedBody, str] = {"CITY": rules.names["CITY"]} if "CITY" in rules.names else {}
+    names |= registered_names(ledger, meant[0] if len(meant) == 1 else None)
+    for state in reversed(ledger.regulations.issued()):
+        if council is None or state.council in {None, council}:
+            own = ledger.regulations.by_id(state.code(1))
+            names = (
+                {**own.names} if state.issued and state.issued.taken_from else names | {**own.names}
+            )
+            break
+    return OwnNames(**{body.lower(): name for body, name in names.items()})

@@ -1,0 +1,1 @@
+"""What the feeds hold. `ledger.questions.reporting.feeds` reads them."""

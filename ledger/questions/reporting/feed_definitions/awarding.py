@@ -1,0 +1,219 @@
+"""The feeds of awards: `eligibility` for the verdicts, `awards` for the procedure."""
+
+# ruff: noqa: S608 — our own text
+
+from collections.abc import Iterator
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.aggregates.award.procedure import FileState
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.ledger import Ledger
+from ledger.projections.eligibility import case, known_now, verdicts
+from ledger.projections.past import Stood
+from ledger.questions.awarding.award_register import AwardStatus
+from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions.declaration import (
+    POSITION,
+    SEASON,
+    UNIT,
+    FeedColumn,
+    Selected,
+    day,
+    declare,
+    flag,
+    key,
+    points,
+    text,
+)
+from ledger.questions.reporting.feed_definitions.scoring import WHOLE
+from ledger.questions.reporting.feed_definitions.shared_columns import (
+    DOCUMENT_NUMBER,
+    LAYER_NAME,
+    OF_UNIT,
+    document_number,
+    listed,
+    name_of,
+)
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
+from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
+
+_ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
+"""The kinds of streams from which a unit gets its first rows in the eligibility feed."""
+
+
+def _former_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
+    """Yield seasons with the awards that their units had rows for under another regulation.
+
+    An adoption ends that, and so does declaring one an error.
+    """
+    journal = ledger.journal
+    for stream, history in journal.below(Season.stream_prefix(), until=cut).items():
+        season, before = stream.partition("/")[2], set[str]()
+        for n, recorded in enumerate(history, start=1):
+            adopted = Season.folded(stream, history[:n]).regulations
+            rules = [ledger.regulations.by_id(one.regulation) for one in adopted] or [regulation()]
+            now, then = {code for one in rules for code in one.requestable}, Cut(recorded.position)
+            gone, before = before - now, now
+            if gone and any(journal.streams(f"{kind}/{season}/", then) for kind in _ON_UNITS):
+                yield from ((season, code) for code in gone)
+
+
+def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
+    """Return what the selects need to know of the regulations, as their parameters.
+
+    `capped` are those that rank by totals as cut to the scale. `rules` and `requests` pair each
+    regulation with each award that can be requested under it, `seasons` and `former` each season
+    with the awards that an adoption took from it.
+    """
+    offered = ledger.regulations.offered()
+    former = list(_former_awards(ledger, cut))
+    return {
+        "seasons": [season for season, _ in former],
+        "former": [code for _, code in former],
+        "capped": [rules.id for rules in offered if rules.scale.ranked == "CAPPED"],
+        "rules": [rules.id for rules in offered for _ in rules.requestable],
+        "requests": [code for rules in offered for code in rules.requestable],
+    }
+
+
+def _add_verdicts(
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+) -> None:
+    """Add the verdicts; a unit without any effective event has none."""
+    units: dict[str, set[str]] = {}
+    for row in rows:
+        units.setdefault(row["season"], set()).add(row["unit"])
+    found: dict[tuple[str, str, str], Selected] = {}
+    for season, named in units.items():
+        for unit, known in known_now(connection, season, sorted(named), among).known.items():
+            of = case(known)
+            for requested, v in verdicts(of, ledger.regulations.by_id(of.regulation)):
+                found[season, unit, requested] = {
+                    "headline": v.headline, "award": v.award, "merit": v.merit,
+                    "requested_met": v.requested_met, "provisional": v.provisional,
+                    "points": of.facts.points, "layer": of.layer,
+                    "party_rating": of.facts.party_rating, "regulation": v.regulation,
+                    "rules": of.regulation,
+                }  # fmt: skip
+    for row in rows:
+        row.update(found.get((row["season"], row["unit"], row["requested"]), {"headline": None}))
+
+
+def _add_numbers(
+    _ledger: Ledger, _connection: Connection[Any], rows: list[Selected], _among: Stood
+) -> None:
+    for row in rows:
+        row["document_number"] = document_number(row["document"])
+
+
+def _headline(rules: Regulation, code: str) -> str:
+    return (HEADLINES if rules.is_shipped else ANY_HEADLINES)[code]
+
+
+def _party_rating(rules: Regulation, code: Any) -> str:  # noqa: ANN401 — a code of a Literal
+    return rules.party_names[code]
+
+
+def _authority(rules: Regulation, code: Any) -> str:  # noqa: ANN401 — a code of a Literal
+    return rules.grantor_name(code)
+
+
+_HEADLINE_NAME = name_of("headline", "Tên kết luận", _headline)
+
+ELIGIBILITY = declare(
+    "Điều kiện khen thưởng",
+    "Kết luận về một đơn vị đối với một hình thức khen thưởng có thể đề nghị, "
+    "chưa xét chỉ tiêu của cụm, khối.",
+    SEASON,
+    UNIT,
+    key("requested", "Mã hình thức khen thưởng được xét"),
+    text("headline", "Mã kết luận"),
+    text("award", "Mã hình thức khen thưởng có thể nhận"),
+    text("merit", "Mã hình thức khen thưởng theo thành tích, trước khi hạ mức hoặc loại trừ"),
+    flag("requested_met", "Đủ điều kiện cho hình thức được xét"),
+    flag("provisional", "Kết luận còn là tạm thời"),
+    points("points", "Tổng điểm dùng để xét"),
+    text("layer", "Mã lớp điểm dùng để xét"),
+    text("party_rating", "Mã mức xếp loại của tổ chức đảng"),
+    text("regulation", "Mã quy định được áp dụng"),
+    POSITION,
+    *OF_UNIT,
+    name_of("requested", "Tên hình thức khen thưởng được xét", Regulation.award_name),
+    _HEADLINE_NAME,
+    name_of("award", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
+    name_of("merit", "Tên hình thức khen thưởng theo thành tích", Regulation.award_name),
+    LAYER_NAME,
+    name_of("party_rating", "Tên mức xếp loại của tổ chức đảng", _party_rating),
+    name_of("regulation", "Tên quy định", lambda rules, _: rules.title),
+    present="headline",
+    # Awards of a regulation that the season had before stay as deleted rows.
+    select=f"""{sql.PLACED}
+      select x.season, x.unit, r.requested, greatest(x.moved, n.position, p.moved) as position,
+        {sql.OF_UNIT}
+      from (
+        select season, unit, max(position) as moved from (
+          select season, unit, position from {{at}}score
+          union all select season, unit, position from {{at}}eligibility_fact where unit <> ''
+        ) x where {sql.in_season("x")} group by season, unit
+      ) x left join {{at}}eligibility_fact n on n.season = x.season and n.unit = '' join (
+        select distinct season, requested from {{at}}eligibility_fact f
+        left join json_array_elements(facts::json -> 'adopted') adopted on true
+        join unnest(%(rules)s::text[], %(requests)s::text[]) r (regulation, requested)
+          on regulation = coalesce(adopted ->> 1, '{DEFAULT}')
+        where unit = '' and {sql.in_season("f")}
+        union select * from unnest(%(seasons)s::text[], %(former)s::text[])
+      ) r on r.season = x.season
+      left join placed p on p.season = x.season and p.unit = x.unit where {sql.WANTED}""",
+    fill=_add_verdicts,
+)
+
+AWARDS = declare(
+    "Khen thưởng",
+    "Một hình thức khen thưởng của một đơn vị trong một năm, từ đề nghị đến quyết định.",
+    SEASON,
+    UNIT,
+    key("level", "Mã hình thức khen thưởng"),
+    text("status", "Mã tình trạng"),
+    text("authority", "Mã cấp quyết định"),
+    text("headline", "Mã kết luận về điều kiện, ghi cùng bước gần nhất"),
+    text("merited", "Mã hình thức khen thưởng có thể nhận theo kết luận đó"),
+    points("points", "Tổng điểm khi có kết luận đó"),
+    flag("contradicts", "Quyết định trái với kết luận về điều kiện"),
+    flag("review_flagged", "Cần xem xét lại"),
+    day("nominated_on", "Ngày cụm, khối đề nghị"),
+    day("proposed_on", "Ngày Hội đồng trình"),
+    day("decided_on", "Ngày quyết định"),
+    day("cancelled_on", "Ngày hủy bỏ quyết định"),
+    FeedColumn("document", "text", "Văn bản của bước gần nhất, như đã ghi", personal=True),
+    flag("ballot_met", "Đạt tỷ lệ phiếu bầu"),
+    flag("standards_met", "Đạt các tiêu chuẩn"),
+    day("published_from", "Ngày đầu công khai"),
+    day("published_to", "Ngày cuối công khai"),
+    text("file", "Mã tình trạng hồ sơ"),
+    day("file_on", "Ngày nhận hồ sơ"),
+    flag("file_late", "Hồ sơ nộp muộn"),
+    day("returned_on", "Ngày trả lại hồ sơ"),
+    POSITION,
+    points("points_now", "Tổng điểm hiện hành của đơn vị"),
+    *OF_UNIT,
+    name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
+    name_of("status", "Tên tình trạng", listed(AwardStatus, REPLACED="đã suy tôn hình thức khác")),
+    name_of("authority", "Tên cấp quyết định", _authority),
+    _HEADLINE_NAME,
+    name_of("merited", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
+    name_of("file", "Tên tình trạng hồ sơ", listed(FileState)),
+    DOCUMENT_NUMBER,
+    present="status",
+    select=f"""{sql.PLACED}
+      select a.season, a.unit, level, status, authority, headline, merited, points, contradicts,
+        review_flagged, nominated_on, proposed_on, decided_on, cancelled_on, document, ballot_met,
+        standards_met, published_from, published_to, file, file_on, file_late, returned_on,
+        greatest(a.position, s.position, p.moved) as position, {WHOLE} as points_now, {sql.OF_UNIT}
+      from {{at}}award a left join {{at}}score s on s.season = a.season and s.unit = a.unit
+      left join placed p on p.season = a.season and p.unit = a.unit
+      where {sql.in_season("a")} and {sql.WANTED}""",
+    fill=_add_numbers,
+)

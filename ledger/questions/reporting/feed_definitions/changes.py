@@ -1,0 +1,186 @@
+"""The feed `changes`: every change of a line of a scorecard.
+
+The list of events says which lines an event set; what it set them to is read from the journal. A
+first self-score changes nothing and has no rows. A declaration of error moves all rows of its card,
+because it can take a change away, bring one back, or put one into another layer.
+"""
+
+# ruff: noqa: S608 — our own text
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.aggregates.scorecard import (
+    ReprimandApplied,
+    ReprimandReversed,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set, movements
+from ledger.journal.mapper import decode
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.ledger import Ledger
+from ledger.projections.past import Stood
+from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions.declaration import (
+    POSITION,
+    SEASON,
+    UNIT,
+    FeedColumn,
+    Selected,
+    day,
+    declare,
+    key,
+    points,
+    text,
+)
+from ledger.questions.reporting.feed_definitions.shared_columns import (
+    CRITERION_NAME,
+    LAYER_NAME,
+    OF_SET,
+    OF_UNIT,
+    document_number,
+    name_of,
+)
+
+_SUBMITTED = SelfScoreSubmitted.topic
+_BY_HISTORY = {_SUBMITTED, ReprimandApplied.topic, ReprimandReversed.topic}
+"""The events whose changes depend on earlier ones."""
+_TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
+_CARD = "'scorecard/' || p.season || '/' || p.unit"
+
+Change = tuple[AnyRecorded, LineMovement]
+
+
+def _changes(stream: str, history: Sequence[AnyRecorded]) -> Iterator[Change]:
+    """Yield the changes that count; a self-score sent again changes the lines that differ."""
+    counting = {recorded.position for recorded in standing(history)}
+    own: dict[str, Decimal] = {}
+    for recorded, moves in movements(stream, history):
+        if recorded.position not in counting:
+            continue
+        if recorded.topic != _SUBMITTED:
+            yield from ((recorded, move) for move in moves)
+            own |= {move.criterion: move.after for move in moves if move.layer == "SELF"}
+            continue
+        for move in moves:
+            if own and (before := own.get(move.criterion)) != move.after:
+                yield recorded, move._replace(before=before)
+        own = {move.criterion: move.after for move in moves}
+
+
+def _add_changes(
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+) -> None:
+    """Add what the events say. A card's whole history is read only where it matters."""
+    whole = {row["stream"] for row in rows if row["corrected"] or row["topic"] in _BY_HISTORY}
+    single = {row["event"] for row in rows if row["stream"] not in whole}
+    stored = connection.execute(
+        "select topic, state, notification_id from ledger.events where notification_id = any(%s)"
+        " union all select topic, state, notification_id from ledger.events"
+        " where originator_id = any(%s) and notification_id <= %s order by 3",
+        (list(single), list(whole), among.params["head"]),
+        binary=True,
+        prepare=False,
+    )
+    changes: list[Change] = []
+    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in whole}
+    for topic, state, position in stored:
+        recorded = decode(topic, state)
+        if position in single:
+            changes += [(recorded, move) for move in lines_set(recorded.facts)]
+        else:
+            histories[recorded.stream].append(recorded)
+    for stream, history in histories.items():
+        changes += _changes(stream, history)
+    found = {(change[0].position, change[1].criterion): change for change in changes}
+    for row in rows:
+        change = found.get((row["event"], row["criterion"]))
+        row.update(_columns(ledger, *change) if change else {"to_points": None})
+
+
+def _columns(ledger: Ledger, recorded: AnyRecorded, move: LineMovement) -> Selected:
+    facts = vars(recorded.facts)
+    papers = [facts["document"]] if facts.get("document") else facts.get("documents", ())
+    numbers = (document_number(paper.printed, paper.number, paper.symbol) for paper in papers)
+    rules = ledger.regulations.by_id(recorded.regulation)
+    clause = rules.cite(recorded.clause)
+    return {
+        "from_points": move.before,
+        "to_points": move.after,
+        "difference": None if move.before is None else move.after - move.before,
+        "layer": move.layer,
+        "topic_name": type(recorded.facts).viet_name,
+        "clause": clause,
+        "clause_name": clause and rules.cited(clause),
+        "document_number": "; ".join(filter(None, numbers)) or None,
+        "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
+        "reprimand_code": facts.get("reprimand_code"),
+    }
+
+
+CHANGES = declare(
+    "Thay đổi điểm",
+    "Một lần ghi điểm cho một tiêu chí của một đơn vị, sau lần tự chấm đầu tiên.",
+    SEASON,
+    UNIT,
+    FeedColumn("event", "integer", "Số thứ tự của sự kiện trong sổ", key=True),
+    key("criterion", "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó"),
+    points("from_points", "Điểm trước đó; trống nếu chưa có"),
+    points("to_points", "Điểm sau đó"),
+    points("difference", "Điểm sau trừ điểm trước; âm là bị giảm"),
+    text("layer", "Mã lớp điểm được ghi"),
+    LAYER_NAME,
+    text("topic", "Mã loại sự kiện"),
+    text("topic_name", "Tên loại sự kiện"),
+    text("role", "Mã vai trò của người ghi"),
+    name_of("role", "Tên vai trò", lambda rules, code: Role(code).called(rules.names)),
+    text("body", "Mã cơ quan, đơn vị của người ghi"),
+    text("body_name", "Tên cơ quan, đơn vị của người ghi"),
+    day("day", "Ngày có hiệu lực"),
+    day("recorded_on", "Ngày ghi vào sổ"),
+    text("clause", "Mã điều khoản; trống nếu quy định không nói đến"),
+    text("clause_name", "Điều khoản, như vẫn được dẫn"),
+    text("document_number", "Số và ký hiệu của các văn bản được dẫn, cách nhau bằng dấu chấm phẩy"),
+    text(
+        "reprimand_batch", "Mã đợt của văn bản phê bình, nhắc nhở, khi cụm, khối trừ hoặc trả điểm"
+    ),
+    text("reprimand_code", "Mã của văn bản đó trong đợt"),
+    CRITERION_NAME,
+    *OF_SET,
+    *OF_UNIT,
+    POSITION,
+    present="to_points",
+    # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
+    select=f"""{sql.CARDS}, setting as materialized (
+        select at_position, stream, topic, role, body, on_day, recorded_on,
+          unnest(string_to_array(trim(criteria), ' ')) as criterion
+        from (
+          select * from reading.event where at_position between %(begun)s and %(head)s
+          union all select * from reading.event where at_position = any(array(
+            select notification_id from ledger.events
+            where notification_id < %(begun)s and originator_id = any(array(
+              select {_CARD} from cards p
+              where greatest(p.moved, p.corrected, (select max(moved) from named)) >= %(begun)s
+                and {sql.WANTED}
+            ))
+          ))
+        ) e
+        where {sql.in_season("e")} and topic in ({_TOPICS}) and at_position <= %(head)s
+          and (topic <> '{_SUBMITTED}' or at_position > (
+            select notification_id from ledger.events
+            where originator_id = stream and topic = '{_SUBMITTED}'
+            order by originator_version limit 1
+          ))
+      )
+      select p.season, p.unit, e.at_position as event, e.criterion, e.stream, e.topic, e.role,
+        e.body, b.name as body_name, e.on_day as day, e.recorded_on, c.name as criterion_name,
+        {sql.of_set("p")}, {sql.OF_UNIT}, p.corrected,
+        greatest(e.at_position, p.moved, p.corrected, b.moved) as position
+      from setting e join cards p on e.stream = {_CARD} left join named b on b.code = e.body
+      {sql.criterion_of("p", "e.criterion")} where {sql.WANTED}""",
+    fill=_add_changes,
+)

@@ -1,0 +1,176 @@
+"""The feeds of points: `scores` for each criterion, `standings` for each unit."""
+
+# ruff: noqa: S608 — our own text
+
+from ledger.aggregates.scorecard import (
+    CardStage,
+)
+from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions.declaration import (
+    POSITION,
+    SEASON,
+    UNIT,
+    FeedColumn,
+    day,
+    declare,
+    flag,
+    key,
+    number,
+    points,
+    text,
+)
+from ledger.questions.reporting.feed_definitions.shared_columns import (
+    CLUSTER_NAME,
+    CRITERION_NAME,
+    LAYER_NAME,
+    OF_SEASON,
+    OF_SET,
+    OF_UNIT,
+    SCORER_NAME,
+    TYPE_NAME,
+    UNIT_NAME,
+    listed,
+    name_of,
+    scorer,
+)
+from ledger.rulebook.regulation import Regulation
+
+WHOLE = (
+    "case s.whole_layer when 'SELF' then s.self when 'REVIEW' then s.review"
+    " when 'AGREED' then s.agreed else s.council end"
+)
+"""The total of the last layer that lacks no figure, by which units are ranked."""
+
+
+_STANDS = "coalesce(l.council, l.agreed, l.review, l.self)"
+_APPLIES = "strpos(p.full_marks, ' ' || l.criterion || ' ') = 0"
+
+SCORES = declare(
+    "Điểm từng tiêu chí",
+    "Một tiêu chí trên phiếu chấm điểm của một đơn vị trong một năm thi đua.",
+    SEASON,
+    UNIT,
+    key("criterion", "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó"),
+    text("type", "Mã cách chấm của tiêu chí"),
+    points("max", "Điểm tối đa của tiêu chí"),
+    text("scored_by", "Mã bên chấm tiêu chí"),
+    points("self", "Điểm tự chấm"),
+    points("review", "Điểm sau rà soát"),
+    points("agreed", "Điểm đã thống nhất"),
+    points("council", "Điểm của Hội đồng"),
+    POSITION,
+    *OF_UNIT,
+    *OF_SET,
+    CRITERION_NAME,
+    TYPE_NAME,
+    SCORER_NAME,
+    points("points", "Điểm hiện hành: của lớp điểm sau cùng đã có điểm ở tiêu chí này"),
+    text("layer", "Mã lớp điểm của điểm hiện hành"),
+    LAYER_NAME,
+    points(
+        "lost",
+        "Điểm bị mất: điểm tối đa trừ điểm hiện hành, không âm; với điểm trừ là số điểm "
+        "bị trừ. Trống với điểm thưởng và tiêu chí không áp dụng",
+    ),
+    flag("applies", "Tiêu chí áp dụng cho đơn vị; nếu không, đơn vị được tính trọn điểm"),
+    present="type",
+    select=f"""{sql.CARDS}
+      select l.season, l.unit, l.criterion, l.type, l.max, l.scored_by, l.self, l.review, l.agreed,
+        l.council, greatest(l.position, p.moved, b.moved) as position, {sql.OF_UNIT},
+        {sql.of_set("p")}, c.name as criterion_name, {scorer("l.scored_by")}, {_STANDS} as points,
+        case when l.council is not null then 'COUNCIL' when l.agreed is not null then 'AGREED'
+          when l.review is not null then 'REVIEW' else 'SELF' end as layer,
+        case when l.type = 'bonus' or not {_APPLIES} then null
+          when l.type = 'penalty' then -{_STANDS} else greatest(l.max - {_STANDS}, 0) end as lost,
+        {_APPLIES} as applies
+      from {{at}}score_line l left join cards p on p.season = l.season and p.unit = l.unit
+      left join named b on b.code = l.scored_by {sql.criterion_of("p", "l.criterion")}
+      where {sql.in_season("l")} and {sql.WANTED}""",
+)
+
+_RANKED = f"""
+  select season, cluster, unit, case when ranks_by is not null and left_on is null
+      then rank() over (partition by season, cluster, left_on is null
+        order by ranks_by desc nulls last) end as rank,
+    stage, self, review, agreed, council, figure, layer, lacking, left_on, uncut, out_of, grade,
+    max(moved) over (partition by season, cluster) as moved
+  from (
+    select distinct on (c.season, m.cluster, c.unit) c.season, m.cluster, c.unit,
+      nullif(s.stage, 'EMPTY') as stage, s.self, s.review, s.agreed, s.council, {WHOLE} as figure,
+      s.whole_layer as layer, s.lacking, nullif(s.whole_sum, {WHOLE}) as uncut,
+      round((case when n.regulation = any(%(capped)s) then {WHOLE} else s.whole_sum end)
+        ::numeric(40, 20) / s.scale, 16) as ranks_by,
+      s.scale as out_of, g.facts::json ->> 'grade' as grade,
+      case when s.unit = m.unit and m.to_day < n.ends_on then m.to_day end as left_on,
+      max(greatest(s.position, m.position, n.position, g.position))
+        over (partition by c.season, m.cluster, c.unit) as moved
+    from {{at}}score c join {{at}}season n on n.season = c.season
+    join {{at}}member m on m.unit = c.unit and (m.from_day <= n.ends_on) is not false
+    left join {{at}}score s on s.season = c.season and s.unit = c.unit
+      and m.from_day <= n.ends_on and (m.to_day >= n.starts_on) is not false
+    left join {{at}}eligibility_fact g on g.season = c.season and g.unit = s.unit
+      and starts_with(g.source, 'grade/')
+    where {sql.in_season("c")} and {sql.in_cluster("m.cluster")}
+    order by c.season, m.cluster, c.unit, s.unit nulls last, m.from_day desc
+  ) ranked"""
+
+_BEFORE = """
+  select n.season, o.season as previous_season, o.name as previous_season_name,
+    greatest(
+      o.position, (select max(moved) from errors where starts_with(stream, 'season/'))
+    ) as moved
+  from seasons n left join lateral (
+    select * from {at}season o where o.council = n.council_code and o.kind = n.kind
+      and o.ends_on < n.starts_on
+    order by o.ends_on desc, o.season desc limit 1
+  ) o on true"""
+"""The season before each. A season stops being that only by an error, or for a later one."""
+
+
+def _grade(rules: Regulation, code: str) -> str:
+    return next((grade.name for grade in rules.grades if grade.code == code), code)
+
+
+STANDINGS = declare(
+    "Tổng điểm và xếp hạng",
+    "Một đơn vị có phiếu chấm điểm, trong một cụm, khối và một năm thi đua.",
+    SEASON,
+    key("cluster", "Mã cụm, khối"),
+    UNIT,
+    number("rank", "Hạng trong cụm, khối; trống nếu chưa đủ điểm hoặc đã rời cụm, khối"),
+    text("stage", "Mã bước của phiếu chấm điểm"),
+    points("self", "Tổng điểm tự chấm"),
+    points("review", "Tổng điểm sau rà soát"),
+    points("agreed", "Tổng điểm đã thống nhất"),
+    points("council", "Tổng điểm của Hội đồng"),
+    points("figure", "Tổng điểm hiện hành: của lớp điểm sau cùng đã đủ mọi tiêu chí"),
+    text("layer", "Mã lớp điểm của tổng điểm hiện hành"),
+    number("lacking", "Số tiêu chí chưa có điểm ở lớp điểm đang chấm", "tiêu chí"),
+    day("left_on", "Ngày cuối ở cụm, khối, nếu đơn vị rời đi trong năm"),
+    POSITION,
+    points("uncut", "Tổng điểm trước khi giới hạn theo thang điểm, nếu khác tổng điểm hiện hành"),
+    points("out_of", "Thang điểm của phiếu"),
+    text("grade", "Mã mức xếp loại đã quyết định"),
+    UNIT_NAME,
+    CLUSTER_NAME,
+    *OF_SEASON,
+    *OF_SET,
+    name_of("stage", "Tên bước của phiếu chấm điểm", listed(CardStage)),
+    LAYER_NAME,
+    name_of("grade", "Tên mức xếp loại", _grade),
+    FeedColumn("percent", "decimal", "Tổng điểm hiện hành so với thang điểm, làm tròn xuống", "%"),
+    text(
+        "previous_season",
+        "Mã năm thi đua gần nhất trước đó, cùng hội đồng và cùng loại; trống nếu không có",
+    ),
+    text("previous_season_name", "Tên năm thi đua đó"),
+    present="stage",
+    select=f"""{sql.CARDS}, ranks as materialized ({_RANKED}),
+      earlier as materialized ({_BEFORE})
+      select r.*, greatest(r.moved, p.moved, c.moved, o.moved) as position, {sql.OF_SEASON},
+        p.unit_name, c.name as cluster_name, {sql.of_set("p")}, o.previous_season,
+        o.previous_season_name,
+        (floor(r.figure * 10000 / r.out_of) / 100)::numeric(9, 2) as percent
+      from ranks r left join cards p on p.season = r.season and p.unit = r.unit
+      left join named c on c.code = r.cluster left join earlier o on o.season = r.season""",
+)

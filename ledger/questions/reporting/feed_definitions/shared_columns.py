@@ -1,0 +1,75 @@
+"""Columns that several feeds have, and what their codes are called under a regulation."""
+
+import re
+from typing import Any
+
+from ledger.kernel.code_names import names_of
+from ledger.kernel.terms import Layer
+from ledger.questions.reporting.feed_definitions.declaration import FeedColumn, Naming, number, text
+from ledger.rulebook.formulas import LeafType
+
+_NUMBER = re.compile(r"\b\d+[a-z]?(?:/\d{4})?(?:-\w+)?/[^\W\d][\w&]*(?:[-/.][\w&]+)*")
+_SCORERS = {
+    "SELF": "đơn vị tự chấm",
+    "HEAD": "cụm, khối trưởng",
+    "STANDING_BODY": "Thường trực Hội đồng TĐKT",
+}
+
+
+def listed(codes: Any, **more: str) -> Naming:  # noqa: ANN401 — a Literal or an Enum
+    """Return the naming of codes that are called the same under every regulation."""
+    names = {**names_of(codes), **more}
+    return lambda _, code: names.get(code, code)
+
+
+def name_of(code: str, meaning: str, naming: Naming) -> FeedColumn:
+    """Return the column with the name of the code in another column."""
+    return FeedColumn(f"{code}_name", "text", meaning, names=(code, naming))
+
+
+def scorer(code: str) -> str:
+    """Return the SQL for the name of who scores a criterion; a body is joined as `b`."""
+    cases = " ".join(f"when '{key}' then '{name}'" for key, name in _SCORERS.items())
+    return f"case {code} {cases} else b.name end as scored_by_name"
+
+
+def document_number(
+    printed: str | None, serial: str | None = None, symbol: str | None = None
+) -> str | None:
+    """Return a document's number and symbol, without the free text around them.
+
+    >>> document_number("Quyết định số 77/QĐ-UBND ngày 05/12/2024 về ông A")
+    '77/QĐ-UBND'
+    >>> document_number("Hướng dẫn 05-HD/VPTW."), document_number("Biên bản ngày 05/12/2024")
+    ('05-HD/VPTW', None)
+    >>> document_number("Công văn", "12", "UBND-VP")
+    '12/UBND-VP'
+    """
+    found = _NUMBER.search(printed or "") or _NUMBER.search(f"{serial}/{symbol or ''}")
+    return found[0] if found else None
+
+
+OF_SEASON = (
+    text("season_name", "Tên năm thi đua"),
+    text("council_code", "Mã hội đồng của năm thi đua"),
+    text("council_name", "Tên hội đồng"),
+)
+UNIT_NAME = text("unit_name", "Tên mới nhất của đơn vị")
+CLUSTER_NAME = text("cluster_name", "Tên mới nhất của cụm, khối")
+OF_UNIT = (
+    UNIT_NAME,
+    text("cluster", "Mã cụm, khối sau cùng của đơn vị trong năm thi đua"),
+    CLUSTER_NAME,
+    *OF_SEASON,
+)
+SET_NAME = text("criteria_set_name", "Tên bộ tiêu chí: cụm, khối và nhóm")
+OF_SET = (
+    text("criteria_set", "Mã bộ tiêu chí mà phiếu được chấm theo; duy nhất trong một năm thi đua"),
+    SET_NAME,
+    number("criteria_version", "Lần ban hành của bộ tiêu chí mà phiếu được chấm theo"),
+)
+CRITERION_NAME = text("criterion_name", "Tên tiêu chí")
+TYPE_NAME = name_of("type", "Tên cách chấm", listed(LeafType))
+SCORER_NAME = text("scored_by_name", "Tên bên chấm tiêu chí")
+LAYER_NAME = name_of("layer", "Tên lớp điểm", listed(Layer))
+DOCUMENT_NUMBER = text("document_number", "Số và ký hiệu của văn bản; trống nếu văn bản không ghi")

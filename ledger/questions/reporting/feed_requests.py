@@ -1,0 +1,126 @@
+"""A request for a feed, as the web and the command line both take it: a page, or all rows."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import date
+from typing import NamedTuple
+
+from ledger.kernel.refusals import Faults, Refused, Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment, cut_view
+from ledger.questions.reporting.feed_definitions.declaration import Feed
+from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
+from ledger.questions.reporting.feeds import FEEDS, LIMIT, FeedPage, WholeFeed, feed, whole_feed
+from ledger.questions.reporting.findings_feed import FINDINGS, finding_rows
+
+SNAPSHOT = "findings"
+"""The feed that is always read whole."""
+SERVED: dict[str, Feed] = {**FEEDS, SNAPSHOT: FINDINGS}
+
+
+class FeedRequest(NamedTuple):
+    """What is asked of a feed; None is what was left out."""
+
+    name: str
+    season: str | None = None
+    cluster: str | None = None
+    as_of: Moment = None
+    valid_on: date | None = None
+    after: int | None = None
+    resume: str | None = None
+    cursor: str | None = None
+    limit: int | None = None
+
+    @property
+    def shape(self) -> Feed:
+        """Return the feed's declaration. Unknown: there is no such feed."""
+        if self.name not in SERVED:
+            raise Unknown(f"không có luồng {self.name}; có: {', '.join(SERVED)}")
+        return SERVED[self.name]
+
+    @property
+    def accepted(self) -> tuple[str, ...]:
+        """Return the names of the parameters that this feed takes."""
+        own = ("valid_on",) if self.name == SNAPSHOT else ("after", "resume", "cursor", "limit")
+        return ("season", "cluster", "as_of", *own)
+
+
+def decimals_of(name: str) -> set[str]:
+    """Return the columns of a feed that hold decimal numbers."""
+    return {column.name for column in SERVED[name].declared if column.type == "decimal"}
+
+
+def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
+    """Return a page with its resume token; a snapshot is one page.
+
+    Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
+    reader has read is not, or no longer, this ledger's history.
+    """
+    if asked.name == SNAPSHOT:
+        with read_whole(ledger, asked) as whole:
+            rows, day = tuple(whole.rows), asked.valid_on or ledger.today()
+        return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=asked.name, rows=rows)
+    after, cursor = _start(ledger, asked)
+    page = feed(
+        ledger, asked.name, after=after, limit=asked.limit or LIMIT, cursor=cursor,
+        as_of=asked.as_of, season=asked.season, cluster=asked.cluster,
+    )  # fmt: skip
+    token = _token(ledger, asked, page.as_of.position)
+    if page.next is not None:
+        # More rows may have the last row's position, so all is read only up to the one before.
+        token = token._replace(after=int(page.rows[-1]["position"] or 1) - 1, cursor=page.next)
+    return page.model_copy(update={"resume": str(token)})
+
+
+@contextmanager
+def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
+    """Yield all rows from where the reader stands. Raises what `read_page` does.
+
+    After the token of a page that was not the last, the rows of its last position come again.
+    """
+    after, _ = _start(ledger, asked)
+    if asked.name == SNAPSHOT:
+        _, at = ledger.cut(asked.as_of)
+        rows = [*finding_rows(ledger, at.position, asked.valid_on, asked.season, asked.cluster)]
+        yield WholeFeed(at, FINDINGS.columns, iter(rows))
+        return
+    with whole_feed(
+        ledger, asked.name, after=after, as_of=asked.as_of,
+        season=asked.season, cluster=asked.cluster,
+    ) as whole:  # fmt: skip
+        yield whole
+
+
+def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | None:
+    """Return the token of a reader who has all rows up to a position; a snapshot has none.
+
+    It takes a connection, so call it when `read_whole` has given back its own.
+    """
+    return None if asked.name == SNAPSHOT else str(_token(ledger, asked, position))
+
+
+def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
+    with ledger.glancing() as connection:
+        mark = reached(connection, position, "as_of")
+    return ResumeToken(_subject(asked), position, position, mark)
+
+
+def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
+    """Check a request, and return the position and the cursor after which its rows begin."""
+    faults, title = Faults(), asked.shape.title
+    for name, value in asked._asdict().items():
+        fits = value is None or name == "name" or name in asked.accepted
+        says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(asked.accepted)}"
+        faults.check(fits, says, field=name)
+    faults.refuse()
+    if asked.resume is None:
+        return asked.after or 0, asked.cursor
+    if asked.after is not None and asked.cursor is None:  # a link has both, and a cursor prevails
+        raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
+    with ledger.glancing() as connection:
+        token = ResumeToken.checked(connection, asked.resume, _subject(asked))
+    return token.after, token.cursor if asked.cursor is None else asked.cursor
+
+
+def _subject(asked: FeedRequest) -> str:
+    return subject_of(asked.name, asked.season, asked.cluster)

@@ -1,0 +1,69 @@
+"""Resume tokens (mã đọc tiếp): where a reader of a feed stands, and in which history.
+
+A token has the hash of the last entry that the ledger had when it answered, not that of the last
+row: a later event may have moved a row out of the part that was read.
+"""
+
+import json
+import re
+from hashlib import sha256
+from typing import Any, NamedTuple, Self
+
+from psycopg import Connection
+
+from ledger.journal.history_marks import mark_at, same_history
+from ledger.kernel.refusals import Conflict, Refused
+from ledger.kernel.values import LAST_POSITION
+
+_WRITTEN = re.compile(
+    r"([0-9a-f]{8})\.([0-9]{1,19})\.([0-9]{1,19})\.((?:[0-9a-f]{64})?)(?:\.([\w-]+))?", re.ASCII
+)
+_AGAIN = "có thể sổ đã được khôi phục từ bản sao lưu; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
+
+
+class ResumeToken(NamedTuple):
+    """All rows up to `after` were read, and those up to `cursor` where a page was not the last.
+
+    `subject` stands for the feed and its filters. `mark` is the hash of the entry at `seen`.
+    """
+
+    subject: str
+    after: int
+    seen: int
+    mark: bytes
+    cursor: str | None = None
+
+    def __str__(self) -> str:
+        text = f"{self.subject}.{self.after}.{self.seen}.{self.mark.hex()}"
+        return f"{text}.{self.cursor}" if self.cursor else text
+
+    @classmethod
+    def checked(cls, connection: Connection[Any], text: str, subject: str) -> Self:
+        """Return the token that a reader sent.
+
+        Refused: it is none, or one of another subject. Conflict: it is of another history.
+        """
+        parts = _WRITTEN.fullmatch(text)
+        if not parts or not int(parts[2]) <= int(parts[3]) <= LAST_POSITION:
+            raise Refused("mã đọc tiếp không hợp lệ; hãy gửi nguyên mã đã nhận", field="resume")
+        token = cls(parts[1], int(parts[2]), int(parts[3]), bytes.fromhex(parts[4]), parts[5])
+        if token.subject != subject:
+            says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối khác"
+            raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
+        if not same_history(connection, token.seen, token.mark):
+            says = f"sổ cái không còn sự kiện số {token.seen} như lần đọc trước"
+            raise Conflict(f"{says}: {_AGAIN}", field="resume")
+        return token
+
+
+def subject_of(name: str, season: str | None, cluster: str | None) -> str:
+    """Return what stands in a token for a feed with its filters."""
+    return sha256(json.dumps([name, season, cluster]).encode()).hexdigest()[:8]
+
+
+def reached(connection: Connection[Any], position: int, field: str) -> bytes:
+    """Return the mark of a position that a reader has read up to. Conflict: beyond the head."""
+    mark = mark_at(connection, max(position, 0))
+    if mark is None:
+        raise Conflict(f"sổ cái chưa có sự kiện số {position}: {_AGAIN}", field=field)
+    return mark

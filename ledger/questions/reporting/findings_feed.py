@@ -1,0 +1,113 @@
+"""Query: the feed `findings`, a whole snapshot for a day.
+
+A finding may arise because a day passes, without any event, so there is no position after which to
+ask. As everywhere in feeds, no name of a person is looked up.
+"""
+
+from collections.abc import Iterator
+from datetime import date
+
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import unknown_season
+from ledger.questions.organising.directory import SeasonListed, directory, names_in_season
+from ledger.questions.plain_words import for_officials
+from ledger.questions.reporting.feed_definitions.declaration import (
+    SEASON,
+    FeedColumn,
+    day,
+    declare,
+    flag,
+    text,
+)
+from ledger.questions.reporting.feeds import FeedRow
+from ledger.questions.working_year.calendar import (
+    FindingsView,
+    findings_of_cluster,
+    findings_of_season,
+)
+from ledger.questions.working_year.findings.kinds import kind_by_code
+
+FINDINGS = declare(
+    "Phát hiện",
+    "Một việc làm chưa đúng quy định, tính đến hết một ngày. Mỗi lần đọc là toàn bộ danh sách, "
+    "thay cho lần đọc trước.",
+    SEASON,
+    FeedColumn("number", "integer", "Số thứ tự trong năm thi đua, chỉ của lần đọc này", key=True),
+    text("season_name", "Tên năm thi đua"),
+    day("valid_on", "Danh sách được tính đến hết ngày này"),
+    text("council_code", "Mã hội đồng"),
+    text("council_name", "Tên hội đồng"),
+    text("cluster", "Mã cụm, khối; trống nếu là việc chung của nhiều cụm, khối"),
+    text("cluster_name", "Tên cụm, khối"),
+    text("unit", "Mã đơn vị; trống nếu không của riêng đơn vị nào"),
+    text("unit_name", "Tên đơn vị"),
+    text("kind", "Mã nhóm phát hiện"),
+    text("kind_name", "Tên nhóm phát hiện"),
+    text("finding", "Mã phát hiện"),
+    text("finding_name", "Tên ngắn của phát hiện"),
+    flag("serious", "Thuộc nhóm ảnh hưởng đến điểm, xếp loại hoặc khen thưởng"),
+    FeedColumn("says", "text", "Nội dung phát hiện", personal=True),
+    text("regulation", "Mã quy định được áp dụng"),
+    text("clause", "Mã điều khoản; trống nếu quy định không nói đến"),
+    day("arose_on", "Ngày phát sinh"),
+    day("cured_on", "Ngày khắc phục; trống nếu chưa khắc phục"),
+    text("events", "Các sự kiện làm căn cứ, như «#12 #40»"),
+    text("cured_by", "Các sự kiện đã khắc phục, viết như cột trên"),
+    present="finding",
+)
+
+
+def finding_rows(
+    ledger: Ledger, position: int, valid_on: date | None, season: str | None, cluster: str | None
+) -> Iterator[FeedRow]:
+    """Yield the findings that the pages show, the earliest season first.
+
+    Unknown: there is no such season, or no season has such a cluster.
+    """
+    seasons = directory(ledger).seasons
+    if season is not None and all(listed.season != season for listed in seasons):
+        raise unknown_season(ledger, season)
+    having = [s for s in seasons if cluster is None or cluster in {c.cluster for c in s.clusters}]
+    if cluster is not None and not having:
+        raise Unknown(f"không năm thi đua nào có cụm, khối {cluster}")
+    for listed in reversed(having):
+        if season not in {None, listed.season}:
+            continue
+        try:
+            answer = (
+                findings_of_season(ledger, listed.season, as_of=position, valid_on=valid_on)
+                if cluster is None
+                else findings_of_cluster(
+                    ledger, listed.season, cluster, as_of=position, valid_on=valid_on
+                )
+            )
+        except Unknown:
+            continue  # it was recorded after the point in time
+        yield from _rows(ledger, listed, answer)
+
+
+def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterator[FeedRow]:
+    names = names_in_season(ledger, season.season, answer.as_of.position, answer.valid_on)
+    for number, f in enumerate(answer.findings, 1):
+        kind = kind_by_code(f.finding)
+        about = [code for code in (f.unit, f.cluster) if code]
+        yield {
+            "season": season.season, "number": number, "season_name": season.name,
+            "valid_on": answer.on.isoformat(),
+            "council_code": season.council, "council_name": names.get(season.council),
+            "cluster": f.cluster, "cluster_name": f.cluster and names.get(f.cluster),
+            "unit": f.unit, "unit_name": f.unit and names.get(f.unit),
+            "kind": kind.code, "kind_name": kind.name,
+            "finding": f.finding, "finding_name": kind.titles.get(f.finding, kind.name),
+            "serious": kind.serious, "says": for_officials(f.says, names, about=about),
+            "regulation": answer.regulation, "clause": f.clause,
+            "arose_on": f.arose_on.isoformat(),
+            "cured_on": f.cured_on.isoformat() if f.cured_on else None,
+            "events": _listed(f.positions), "cured_by": _listed(f.cured_by),
+        }  # fmt: skip
+
+
+def _listed(positions: tuple[int, ...]) -> str | None:
+    """Return positions so that no spreadsheet reads «12 400» as one number."""
+    return " ".join(f"#{position}" for position in positions) or None

@@ -1,0 +1,1 @@
+"""Queries on criteria, scorecards, reviews and reprimands."""

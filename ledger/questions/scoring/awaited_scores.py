@@ -1,0 +1,69 @@
+"""Query: which criteria of a cluster's units still wait for their first points from somebody?"""
+
+from collections.abc import Iterable, Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard.stages import scores_as
+from ledger.aggregates.season import Season
+from ledger.kernel.actors import Actor
+from ledger.ledger import Ledger
+from ledger.questions.scoring.standings import places
+from ledger.rulebook.regulation import Regulation, regulation
+
+
+class AwaitedScore(NamedTuple):
+    """A criterion of a unit without points from the body that scores it; `own` are the unit's."""
+
+    unit: str
+    criterion: str
+    own: Decimal | None
+    computed: bool
+    """Whether a formula computes the points from what was measured."""
+
+
+def cards_in(ledger: Ledger, season: str, cluster: str) -> list[Scorecard]:
+    """Return the scorecards of a cluster's members as they are now; none if it is unknown."""
+    return cards_of(ledger, season, _members(ledger, season, cluster))
+
+
+def cards_of(ledger: Ledger, season: str, units: Sequence[str]) -> list[Scorecard]:
+    """Return the scorecards of some units as they are now."""
+    streams = [Scorecard.stream_id(season, unit) for unit in units]
+    cards = ledger.journal.histories(streams) if streams else {}
+    return [Scorecard.folded(stream, history) for stream, history in cards.items()]
+
+
+def stages_in(ledger: Ledger, season: str, cluster: str) -> dict[str, CardStage]:
+    """Return by unit the present stages of the cards of `cards_in`, without reading the cards."""
+    units = _members(ledger, season, cluster)
+    with ledger.glancing() as connection:
+        stages: dict[str, str] = dict(
+            connection.execute(
+                "select unit, stage from reading.score where season = %s and unit = any(%s)",
+                (season, units),
+            ).fetchall()
+        )
+    return {unit: CardStage(stages.get(unit, CardStage.EMPTY)) for unit in units}
+
+
+def _members(ledger: Ledger, season: str, cluster: str) -> list[str]:
+    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    found = ledger.journal.histories(own)
+    members = places(Cluster.folded(own[1], found[own[1]]), Season.folded(own[0], found[own[0]]))
+    return [member.unit for member in members]
+
+
+def awaited_scores(
+    cards: Iterable[Scorecard], by: Actor, rules: Regulation | None = None
+) -> list[AwaitedScore]:
+    """Return what somebody has to score on some cards, criterion by criterion."""
+    awaited = [
+        AwaitedScore(card.code(2), code, card.own.get(code), card.leaves[code].rule is not None)
+        for card in cards
+        for code in card.awaits(scores_as(by, rules or regulation()))
+    ]
+    order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in awaited))}
+    return sorted(awaited, key=lambda a: order[a.criterion])

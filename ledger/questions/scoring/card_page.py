@@ -1,0 +1,226 @@
+"""Query: a scorecard with what stands around it: reprimands, disagreements, awards, and names.
+
+A page shows them together, so they are read together: in few round trips, for one point in time.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates import KINDS
+from ledger.aggregates.award import (
+    Award,
+    AwardCancelled,
+    AwardDecided,
+    AwardNominated,
+    AwardProposed,
+    AwardReviewFlagged,
+)
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment
+from ledger.questions.awarding.award_register import AwardStatus
+from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import NamesView, names_in_season
+from ledger.questions.scoring.charges import charges_of
+from ledger.questions.scoring.explanation import Explanation, explained
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands_of_card
+from ledger.questions.scoring.scorecard import card
+from ledger.questions.working_year.findings.charges import ChargedCard
+from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.regulation import Regulation
+
+
+@dataclass(frozen=True, kw_only=True)
+class DisagreementOnCard:
+    """A disagreement about a unit's score or conditions: what is claimed, and how far it is.
+
+    `raised` is the position of the event that raised it.
+    """
+
+    dispute: str
+    criterion: str | None = None
+    figure: Points | None = None
+    claimed: Points | None = None
+    stage_name: str
+    raised: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class AwardOnCard:
+    """The last nomination, proposal or decision on an award, and the points that it went by.
+
+    `flagged` is the last event since by which the award is to be looked at again, and `why` says
+    what changed.
+    """
+
+    level: str
+    status: AwardStatus
+    position: int
+    on: date
+    points: Points | None = None
+    flagged: int | None = None
+    why: str = ""
+
+
+_AROUND = frozenset({"season", "dispute", "reprimand"})
+"""The kinds of streams that all cards of a season have around them, and that change seldom."""
+_BUT_CARDS = KINDS.keys() - {"scorecard"}
+"""A unit's verdicts may depend on any kind of stream, but only its place on other cards."""
+
+
+class CardPage(NamedTuple):
+    """Everything the page of a scorecard shows, apart from eligibility."""
+
+    explained: Explanation
+    papers: tuple[ReprimandView, ...]
+    disagreements: tuple[DisagreementOnCard, ...]
+    awards: tuple[AwardOnCard, ...]
+    names: NamesView
+    charged: ChargedCard | None = None
+    history: Sequence[AnyRecorded] = ()
+    """The card's own events."""
+
+
+def card_page(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> CardPage:
+    """Return a card with what stands around it. Unknown: there was no card by then."""
+    of = card(ledger, season, unit, as_of, valid_on, whole=True)
+    of_season, of_award = Season.stream_id(season), Award.stream_id(season, unit)
+    until = Cut(of.cut.position)
+    around = ledger.kept.answer(
+        _AROUND,
+        ("around cards", season),
+        lambda: ledger.journal.below(
+            Season.stream_prefix(),
+            Dispute.stream_prefix(season),
+            ReprimandBatch.stream_prefix(season),
+            until=until,
+        ),
+        at=until.position,
+    )
+    awards = ledger.kept.answer(
+        {"award"},
+        of_award,
+        lambda: ledger.journal.histories([of_award], until)[of_award],
+        at=until.position,
+    )
+    seasons = [stream.partition("/")[2] for stream in around if Season.owns(stream)]
+    papers, disagreements = ledger.kept.answer(
+        {*_AROUND, *(Scorecard.stream_id(code, unit) for code in seasons)},
+        ("around a card", season, unit, valid_on),
+        lambda: (
+            reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
+            _disagreements(around, unit, of.cut),
+        ),
+        at=until.position,
+    )
+    year = Season.folded(of_season, around.get(of_season, ()))
+    rules = ledger.regulations.of(year, valid_on or ledger.today())
+    return CardPage(
+        charged=charges_of(ledger, season, unit, of.cut) if rules.tariffs else None,
+        explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
+        papers=papers,
+        disagreements=disagreements,
+        awards=_awards([r for r in awards if of.cut.keeps(r)], rules),
+        names=names_in_season(ledger, season, as_of, valid_on, known=year),
+        history=of.history,
+    )
+
+
+def verdicts_on_card(
+    ledger: Ledger, shown: Explanation, *, as_of: Moment = None, valid_on: date | None = None
+) -> Eligibility | None:
+    """Return the unit's verdicts at the position of a card's explanation; None if it has none.
+
+    They are cached, so their `as_of` may be another position with the same verdicts.
+    """
+    season, unit, at = shown.season, shown.unit, shown.as_of.position
+
+    def ask() -> Eligibility | None:
+        found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
+        return found[0] if found else None
+
+    rest_on = (*_BUT_CARDS, Scorecard.stream_id(season, unit))
+    found = ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
+    if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
+        return ledger.kept.until_any_event(("place", season, unit, valid_on), ask, at=at)
+    return found
+
+
+def awards_on_card(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> tuple[AwardOnCard, ...]:
+    """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
+    stream = Award.stream_id(season, unit)
+    histories, _, _ = ledger.histories([stream], as_of, valid_on)
+    return _awards(histories[stream], rules_at_hand(ledger, season, valid_on))
+
+
+def _disagreements(
+    around: Mapping[str, Sequence[AnyRecorded]], unit: str, cut: Cut
+) -> tuple[DisagreementOnCard, ...]:
+    found: list[DisagreementOnCard] = []
+    for stream, history in around.items():
+        if not Dispute.owns(stream):
+            continue
+        counted = [recorded for recorded in history if cut.keeps(recorded)]
+        state = Dispute.folded(stream, counted)
+        if state.matter is None or state.matter.unit != unit:
+            continue
+        found.append(
+            DisagreementOnCard(
+                dispute=state.code(2),
+                criterion=state.matter.criterion,
+                figure=state.figure,
+                claimed=state.claimed,
+                stage_name=state.stage.viet,
+                raised=counted[0].position,
+            )
+        )
+    return tuple(found)
+
+
+def _awards(history: Sequence[AnyRecorded], rules: Regulation) -> tuple[AwardOnCard, ...]:
+    """Return the awards that a unit was nominated, proposed or decided for, by level."""
+    found: dict[str, AwardOnCard] = {}
+    for recorded in standing(history):
+        facts = recorded.facts
+        match facts:
+            case AwardNominated() | AwardProposed() | AwardDecided():
+                found[facts.level] = AwardOnCard(
+                    level=facts.level,
+                    status=_status(facts),
+                    position=recorded.position,
+                    on=recorded.on,
+                    points=facts.verdict.points,
+                )
+            case AwardReviewFlagged(level=level) if level in found:
+                found[level] = replace(found[level], flagged=recorded.position, why=facts.why())
+            case AwardCancelled(level=level) if level in found:
+                found[level] = replace(
+                    found[level], status="CANCELLED", position=recorded.position, on=recorded.on
+                )
+            case _:
+                pass
+    return tuple(found[level] for level in rules.in_order(found))
+
+
+def _status(facts: AwardNominated | AwardProposed | AwardDecided) -> AwardStatus:
+    match facts:
+        case AwardDecided():
+            return facts.outcome
+        case AwardProposed():
+            return "PROPOSED"
+        case _:
+            return "NOMINATED"

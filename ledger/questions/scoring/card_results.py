@@ -1,0 +1,78 @@
+"""Query: the cards of several units, each with what changed its points since the self-score."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import movements
+from ledger.kernel.events import voided
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import EventView, Moment, event_view
+from ledger.questions.scoring.scorecard import CardHistory, ScorecardView, cards, scorecard_view
+from ledger.rulebook.scale import Rescaling, Summing
+
+
+@dataclass(frozen=True, kw_only=True)
+class PointsChange:
+    """A criterion's points before and after an event, and the layer in which it set them."""
+
+    criterion: str
+    layer: str
+    before: Points | None
+    after: Points
+    event: EventView
+
+
+class CardResult(NamedTuple):
+    """A card, how it is rescaled if it is, and its changes in the order they were recorded."""
+
+    card: ScorecardView
+    rescaling: Rescaling | None
+    changes: tuple[PointsChange, ...]
+    summing: Summing = Summing()
+
+
+def card_results(
+    ledger: Ledger,
+    season: str,
+    units: Sequence[str],
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> dict[str, CardResult]:
+    """Return the cards of those units that had one by then, by unit."""
+    found = cards(ledger, season, units, as_of, valid_on)
+    return {
+        unit: CardResult(
+            scorecard_view(of, season, unit, valid_on),
+            of.rescaling,
+            _changes(of, Scorecard.stream_id(season, unit)),
+            of.summing,
+        )
+        for unit, of in found.items()
+    }
+
+
+def _changes(of: CardHistory, stream: str) -> tuple[PointsChange, ...]:
+    """Return the changes that count: a self-score that is sent again begins the card anew."""
+    gone = voided(of.history)
+    found: list[PointsChange] = []
+    for recorded, moves in movements(stream, of.history):
+        if recorded.position in gone or not moves:
+            continue
+        if isinstance(recorded.facts, SelfScoreSubmitted):
+            found.clear()
+            continue
+        event = event_view(recorded)
+        found += [
+            PointsChange(
+                criterion=move.criterion, layer=move.layer, before=move.before, after=move.after,
+                event=event,
+            )
+            for move in moves
+            if move.before != move.after
+        ]  # fmt: skip
+    return tuple(found)

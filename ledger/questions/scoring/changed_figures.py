@@ -1,0 +1,81 @@
+"""Query: which figures of which scorecards did others than the unit itself change in a while?"""
+
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.ledger import Ledger
+
+_CARDS = (
+    "select distinct stream from reading.event where at_position > %s and at_position <= %s"
+    " and stream like 'scorecard/%%' and body <> split_part(stream, '/', 3) order by stream"
+)
+
+
+class ChangedFigure(NamedTuple):
+    """A criterion whose points others changed; `before` is None where the unit had given none."""
+
+    criterion: str
+    name: str
+    before: Decimal | None
+    after: Decimal | None
+
+
+class ChangedCard(NamedTuple):
+    """A unit's scorecard with the figures that others changed."""
+
+    season: str
+    unit: str
+    figures: tuple[ChangedFigure, ...]
+
+
+def changed_cards(ledger: Ledger, after: int, upto: int) -> Iterator[ChangedCard]:
+    """Yield the cards that others changed after one position up to another, by season and unit.
+
+    Only the difference counts: a figure that was changed and changed back is left out.
+    """
+    with ledger.glancing() as connection:
+        streams = [stream for (stream,) in connection.execute(_CARDS, (after, upto))]
+    for stream, history in ledger.journal.histories(streams, Cut(upto)).items():
+        _, season, unit = stream.split("/")
+        if figures := tuple(_changed(ledger, stream, unit, history, after)):
+            yield ChangedCard(season, unit, figures)
+
+
+def _changed(
+    ledger: Ledger, stream: str, unit: str, history: tuple[AnyRecorded, ...], after: int
+) -> Iterator[ChangedFigure]:
+    now = Scorecard.folded(stream, history)
+    then = Scorecard.folded(stream, [r for r in history if r.position <= after])
+    # A self-score sent meanwhile is the unit's own change: others changed what it says.
+    own = then.submitted_at != now.submitted_at
+    before = now.figures(Layer.SELF) if own else then.figures(Layer.COUNCIL)
+    figures = now.figures(Layer.COUNCIL)
+    by_others = _touched_by_others(history, unit, after)
+    moved = [c for c in now.leaves if c in by_others and before.get(c) != figures.get(c)]
+    if not moved:
+        return
+    issued = ledger.issued(now.criteria, now.criteria_version, now.submitted_at)
+    names = {c.code: c.name for c in issued.criteria} if issued else {}
+    for criterion in moved:
+        yield ChangedFigure(
+            criterion, names.get(criterion, ""), before.get(criterion), figures.get(criterion)
+        )
+
+
+def _touched_by_others(history: tuple[AnyRecorded, ...], unit: str, after: int) -> set[str]:
+    """Return the criteria that others set, or whose setting others declared an error."""
+    at = {recorded.position: recorded for recorded in history}
+    found: set[str] = set()
+    for recorded in history:
+        if recorded.position <= after or recorded.by.body == unit:
+            continue
+        facts = recorded.facts
+        while isinstance(facts, EnteredInError):
+            facts = at[facts.position].facts
+        found.update(line.criterion for line in lines_set(facts))
+    return found

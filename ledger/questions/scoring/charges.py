@@ -1,0 +1,20 @@
+"""Query: which points do the regulation's tariffs propose for a unit, and what has its card?"""
+
+from ledger.journal.journal import Cut
+from ledger.ledger import Ledger
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.working_year.calendar import dossiers_of_season
+from ledger.questions.working_year.findings.charges import ChargedCard, charged_cards
+
+
+def charges_of(
+    ledger: Ledger, season: str, unit: str, cut: Cut | None = None
+) -> ChargedCard | None:
+    """Return a unit's charges, by default now; None if no tariff has anything against it."""
+    cut = cut or ledger.cut(None)[0]
+    on = cut.valid_on or ledger.today()
+    if not rules_at_hand(ledger, season, on).tariffs:
+        return None
+    years = dossiers_of_season(ledger, season, cut, on, unit=unit)
+    found = (card for of in years for card in charged_cards(of) if card.unit == unit)
+    return max(found, key=lambda card: len(card.charges), default=None)

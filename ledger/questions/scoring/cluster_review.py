@@ -1,0 +1,369 @@
+"""Query: the review (rà soát điểm) of a cluster, with all its units side by side.
+
+Points are compared across units, so one criterion is read over the whole cluster, with what each
+unit gave as its result and its evidence. What has to be looked at first is worked out from what was
+recorded; nobody has to keep a list of it.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import CriteriaSet, Criterion
+from ledger.aggregates.evidence import Evidence, EvidenceProvided
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Layer,
+    Scorecard,
+    SelfScoreSubmitted,
+    head_alone,
+)
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef, Points, viet
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, cut_view, unknown_season
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.scoring.charges import charges_of
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.standings import places
+from ledger.questions.working_year.calendar import duties_of_cluster
+from ledger.rulebook.leadership import VIET_LEADS
+
+_NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
+_Table = Mapping[str, Criterion]
+_OPEN = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
+
+
+@dataclass(frozen=True, kw_only=True)
+class ReviewedUnit:
+    """A member of the cluster: how far its card is, its total now, and whether it leads."""
+
+    unit: str
+    stage: CardStage
+    leads: str | None = None
+    total: Points | None = None
+
+
+class ReviewedFigure(NamedTuple):
+    """A unit's own points on a criterion, and those that stand now."""
+
+    own: Points | None
+    now: Points | None
+    instead: Criterion | None = None
+    """What the code means on the unit's card, if that is not the criterion of the row."""
+
+    @property
+    def moved(self) -> bool:
+        """Tell whether somebody has set other points than the unit's."""
+        return self.now is not None and self.own is not None and self.now != self.own
+
+
+@dataclass(frozen=True, kw_only=True)
+class ReviewedRow:
+    """A criterion with the figures of the units that are scored on it, by unit; or a heading."""
+
+    criterion: Criterion
+    figures: Mapping[str, ReviewedFigure]
+
+    @property
+    def heading(self) -> bool:
+        """Tell whether it only groups others."""
+        return self.criterion.type is None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Awaited:
+    """Something to look at before the review can be completed, and the act that settles it."""
+
+    says: str
+    unit: str | None = None
+    criterion: str | None = None
+    act: str | None = None
+    asked: Mapping[str, str | int] = field(default_factory=dict)
+    """What the act's form is opened with."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnitOnCriterion:
+    """What is known of one unit on one criterion: its result, its evidence, what others sent."""
+
+    unit: str
+    stage: CardStage
+    scored_by: str | None
+    figure: ReviewedFigure
+    measured: str | None = None
+    note: str | None = None
+    evidence: tuple[DocumentRef, ...] = ()
+    handed: tuple[DocumentRef, ...] = ()
+    explained: int | None = None
+    """The event of an explanation that is not answered yet."""
+
+
+class ClusterReview(Answer):
+    """The review of a cluster; `open` are the units on the criterion that was asked for."""
+
+    season: str
+    cluster: str
+    units: tuple[ReviewedUnit, ...]
+    rows: tuple[ReviewedRow, ...]
+    awaited: tuple[Awaited, ...]
+    criterion: Criterion | None = None
+    open: tuple[UnitOnCriterion, ...] = ()
+
+    def beside(self, step: int) -> str | None:
+        """Return the criterion so many steps after the open one; None at either end."""
+        leaves = [row.criterion.code for row in self.rows if not row.heading]
+        if self.criterion is None:
+            return None
+        at = leaves.index(self.criterion.code) + step
+        return leaves[at] if 0 <= at < len(leaves) else None
+
+
+def cluster_review(
+    ledger: Ledger, season: str, cluster: str, criterion: str | None = None
+) -> ClusterReview:
+    """Return a cluster's review as it stands now. Unknown: there is no such thing."""
+    cut, at = ledger.cut(None)
+    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    histories = ledger.journal.histories(own, cut)
+    if not histories[own[0]]:
+        raise unknown_season(ledger, season)
+    if not histories[own[1]]:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    year = Season.folded(own[0], histories[own[0]])
+    state = Cluster.folded(own[1], histories[own[1]])
+    members = [m.unit for m in places(state, year) if m.left_on is None]
+    cards = _cards(ledger, season, members, cut)
+    table, on_cards = _tables(ledger, season, cluster, cards, cut)
+    chosen = table.get(criterion or "")
+    if criterion and (chosen is None or chosen.type is None):
+        raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
+    return ClusterReview(
+        as_of=cut_view(at),
+        season=season,
+        cluster=cluster,
+        units=tuple(
+            ReviewedUnit(
+                unit=unit,
+                stage=card.stage,
+                leads=_leads(state, unit, ledger.today(), season),
+                total=card.sum(Layer.COUNCIL)[0],
+            )
+            for unit, card in cards.items()
+        ),
+        rows=tuple(_row(one, cards, on_cards) for one in table.values()),
+        awaited=tuple(_awaited(ledger, season, cluster, cards)),
+        criterion=chosen,
+        open=tuple(_opened(ledger, season, cards, _row(chosen, cards, on_cards), cut))
+        if chosen
+        else (),
+    )
+
+
+def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dict[str, Scorecard]:
+    streams = [Scorecard.stream_id(season, unit) for unit in members]
+    histories = ledger.journal.histories(streams, cut)
+    return {s.rpartition("/")[2]: Scorecard.folded(s, h) for s, h in histories.items()}
+
+
+def _tables(
+    ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard], cut: Cut
+) -> tuple[_Table, dict[str, _Table]]:
+    """Return the criteria on which any unit is scored, and by unit those of each card.
+
+    A card keeps the issue under which it was sent, and a later issue may give its codes to other
+    criteria. Where cards differ, a code has the meaning of the latest issue that a card has.
+    """
+    histories = ledger.journal.below(CriteriaSet.stream_prefix(season, cluster), until=cut)
+    if elsewhere := {card.criteria for card in cards.values() if card.criteria} - histories.keys():
+        histories = {**histories, **ledger.journal.histories(sorted(elsewhere), cut)}
+    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
+    found: dict[str, Criterion] = {}
+    on_cards: dict[str, _Table] = {}
+    for one in sets:
+        sent = {
+            u: card.criteria_version for u, card in cards.items() if card.criteria == one.stream
+        }
+        tables = {n: {c.code: c for c in issued.criteria} for n, issued in one.sets.items()}
+        on_cards |= {unit: tables.get(n, {}) for unit, n in sent.items()}
+        for n in sorted({*sent.values()}, reverse=True) or [one.latest]:
+            for code, row in tables.get(n, {}).items():
+                if code not in found or (found[code].type is None and row.type is not None):
+                    found[code] = row
+    return found, on_cards
+
+
+def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
+    return next(
+        (says for role, says in VIET_LEADS.items() if cluster.holder(role, today, season) == unit),
+        None,
+    )
+
+
+def _row(
+    criterion: Criterion, cards: Mapping[str, Scorecard], on_cards: Mapping[str, _Table]
+) -> ReviewedRow:
+    code = criterion.code
+    others = {
+        unit: own
+        for unit, table in on_cards.items()
+        if (own := table.get(code)) and (own.name, own.max) != (criterion.name, criterion.max)
+    }
+    figures = {
+        unit: ReviewedFigure(card.own.get(code), card.figure(code, Layer.COUNCIL), others.get(unit))
+        for unit, card in cards.items()
+        if criterion.type is not None and code in card.leaves
+    }
+    return ReviewedRow(criterion=criterion, figures=figures)
+
+
+def _awaited(
+    ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
+) -> Iterator[Awaited]:
+    """Yield what has to be looked at first, in the order in which a review goes."""
+    scoring = rules_at_hand(ledger, season).scoring
+    if scoring.self:
+        yield from _not_sent(ledger, season, cluster, cards)
+    else:
+        unscored = (unit for unit, card in cards.items() if card.stage in _NOT_SENT)
+        yield from (Awaited(says="chưa chấm", unit=u, act="scorecard.enter") for u in unscored)
+    if sent := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
+        says = f"{len(sent)} phiếu đã gửi, chưa mở rà soát"
+        yield Awaited(says=says, act="cluster.open-reviews")
+    for paper in reprimands(ledger, season, cluster=cluster).papers:
+        if paper.turn != "HEAD" or paper.state not in _REPRIMANDS:
+            continue
+        act, says = _REPRIMANDS[paper.state]
+        asked = {"batch": paper.batch, "document": paper.code}
+        if paper.season != season:
+            asked["batch_season"] = paper.season
+        yield Awaited(
+            says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
+        )
+    for unit, card in cards.items() if rules_at_hand(ledger, season).tariffs else ():
+        charged = charges_of(ledger, season, unit) if card.stage in _OPEN else None
+        if charged and charged.to_apply:
+            says = f"còn {viet(charged.to_apply)} điểm chưa trừ theo mức quy định"
+            yield Awaited(says=says, unit=unit, act="scorecard.adjust")
+    for unit, card in cards.items():
+        for position, criterion in _unanswered(card).items():
+            yield Awaited(
+                says="đơn vị đã giải trình, chưa trả lời", unit=unit, criterion=criterion,
+                act="scorecard.answer-explanation", asked={"explanation": position},
+            )  # fmt: skip
+    yield from _unconfirmed(cards)
+    yield from _lacking(cards, "HEAD" if scoring.review else "STANDING_BODY")
+    yield from _ready(cards)
+
+
+def _not_sent(
+    ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
+) -> Iterator[Awaited]:
+    """Yield the units without a self-score; only after the last day is it recorded as missing."""
+    duties = duties_of_cluster(ledger, season, cluster)
+    last_days = {duty.unit: duty.due for duty in duties if duty.duty.startswith("SELF_SCORE")}
+    for unit, card in cards.items():
+        if card.stage in _NOT_SENT:
+            due = last_days.get(unit)
+            if due is not None and due >= ledger.today():
+                yield Awaited(says=f"chưa gửi điểm tự chấm, hạn {due:%d/%m/%Y}", unit=unit)
+            else:
+                says = "chưa gửi điểm tự chấm; ghi nhận là không gửi"
+                yield Awaited(says=says, unit=unit, act="scorecard.miss")
+
+
+def _unconfirmed(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+    """Yield the units whose points the head changed without the deputy."""
+    for unit, card in cards.items():
+        if waiting := head_alone(card.past).waiting:
+            yield Awaited(
+                says=f"cụm, khối phó chưa xác nhận {len(waiting)} thay đổi của cụm, khối trưởng",
+                unit=unit, act="cluster.confirm-changes", asked={"units": unit},
+            )  # fmt: skip
+
+
+_REPRIMANDS = {
+    "UNAPPLIED": ("scorecard.apply-reprimand", "chưa áp dụng"),
+    "WITHDRAWN_UNANSWERED": ("scorecard.reverse-reprimand", "đã thu hồi, chưa trả lại điểm"),
+}
+
+
+def _unanswered(card: Scorecard) -> dict[int, str]:
+    """Return the explanations that nobody has answered: the criterion of each, by position."""
+    return card.open_explanations if card.stage in _OPEN else {}
+
+
+def _lacking(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:
+    """Yield the criteria without points, with who scores them and for how many units."""
+    units: dict[str, dict[str, int]] = defaultdict(lambda: defaultdict(int))
+    for card in cards.values():
+        if card.stage in _OPEN:
+            for criterion in card.sum(Layer.REVIEW)[1]:
+                named = card.leaves[criterion].scored_by
+                units[reviewer if named == "HEAD" else named][criterion] += 1
+    for scorer, criteria in units.items():
+        says = f"chưa chấm cho {max(criteria.values())} đơn vị"
+        act = "cluster.score" if scorer == reviewer else None
+        who = _SCORERS.get(scorer, scorer)
+        yield Awaited(says=f"{', '.join(criteria)}: {who} {says}", act=act)
+
+
+_SCORERS = {"HEAD": "cụm, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng", "SELF": "đơn vị"}
+
+
+def _ready(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+    """Yield the steps that can be taken for the whole cluster now."""
+    at_work = [card for card in cards.values() if card.stage is CardStage.REVIEW]
+    if whole := [card for card in at_work if not card.sum(Layer.REVIEW)[1]]:
+        says = f"{len(whole)} phiếu đã đủ điểm, có thể hoàn thành rà soát"
+        yield Awaited(says=says, act="cluster.complete-reviews")
+    done = [card for card in cards.values() if card.stage is CardStage.REVIEWED]
+    if unknown := [card for card in done if card.notified_at != card.figures_at]:
+        says = f"{len(unknown)} phiếu đã rà soát xong, chưa thông báo kết quả"
+        yield Awaited(says=says, act="cluster.notify-results")
+
+
+def _opened(
+    ledger: Ledger, season: str, cards: Mapping[str, Scorecard], row: ReviewedRow, cut: Cut
+) -> Iterator[UnitOnCriterion]:
+    """Yield what every unit says about a criterion, with its notes, which may have been erased."""
+    criterion = row.criterion.code
+    handed = ledger.journal.histories([Evidence.stream_id(season, unit) for unit in cards], cut)
+    sent = {unit: _submission(card) for unit, card in cards.items()}
+    whole = ledger.journal.chosen([r.position for r in sent.values() if r is not None])
+    notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in whole}
+    for unit, card in cards.items():
+        leaf, submission = card.leaves.get(criterion), sent[unit]
+        lines = submission.facts.lines if submission else ()
+        line = next((one for one in lines if one.criterion == criterion), None)
+        explained = [at for at, c in _unanswered(card).items() if c == criterion]
+        yield UnitOnCriterion(
+            unit=unit,
+            stage=card.stage,
+            scored_by=leaf.scored_by if leaf else None,
+            figure=row.figures.get(unit, ReviewedFigure(None, None)),
+            measured=card.entered.get(criterion) or (line.measured if line else None),
+            note=next((n.note for n in notes.get(unit, ()) if n.criterion == criterion), None),
+            evidence=line.evidence if line else (),
+            handed=tuple(_handed(handed[Evidence.stream_id(season, unit)], criterion)),
+            explained=max(explained, default=None),
+        )
+
+
+def _submission(card: Scorecard) -> AnyRecorded | None:
+    """Return the self-score that counts."""
+    sent = (r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
+    return next(sent, None)
+
+
+def _handed(history: Sequence[AnyRecorded], criterion: str) -> Iterator[DocumentRef]:
+    for recorded in standing(history):
+        facts = recorded.facts
+        if isinstance(facts, EvidenceProvided) and facts.criterion == criterion:
+            yield facts.document

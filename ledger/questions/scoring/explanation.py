@@ -1,0 +1,361 @@
+"""Query: why does a scorecard have these points? Every figure is traced to its events.
+
+Each line lists the steps that changed it, in order. A step names the layer, the old and new points,
+who acted in what role, the document, the clause, and the event that caused it. The steps of the
+total are the same steps, added up.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from typing import Any
+
+from ledger.aggregates.dispute import CouncilDecisionIssued
+from ledger.aggregates.evidence import EvidenceProvided
+from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocumentWithdrawn
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    LineRecomputed,
+    RecomputationFlagged,
+    ReprimandApplied,
+    ReprimandReversed,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import LineMovement, movements
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef, Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    view_fields,
+    voiders,
+)
+from ledger.questions.inspecting.proof import ProofView, proof_view
+from ledger.questions.scoring.scorecard import (
+    CardHistory,
+    LayerPoints,
+    LineView,
+    ScaleCut,
+    TotalParts,
+    card,
+    scorecard_view,
+    with_scale,
+)
+from ledger.rulebook.formulas import Computed
+from ledger.rulebook.scale import NOTHING, Scale, Summing
+
+MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
+"""The events by which another unit's result changes a card."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class StepCause:
+    """Another event that caused a step."""
+
+    position: int
+    stream: str
+    says: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class FigureStep(EventView):
+    """One step of a line: what an event made of it."""
+
+    layer: str
+    criterion: str
+    before: Points | None = None
+    after: Points
+    computed: Computed | None = None
+    """How the points were computed, where the criterion has a rule: the exact value and leader."""
+    causes: tuple[StepCause, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class LineExplained(LineView):
+    """A line with the steps that made it, in the order they were recorded."""
+
+    steps: tuple[FigureStep, ...] = ()
+    papers: tuple[DocumentRef, ...] = ()
+    """The documents that the unit named for this criterion in its self-score."""
+    note: str | None = None
+    """What the unit wrote on it there."""
+    evidence: tuple[EventView, ...] = ()
+    """What other offices handed over on this criterion (C.3-1), in order."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class TotalStep:
+    """A step of the total: which event moved it, by how much, to what."""
+
+    position: int
+    criterion: str | None = None
+    layer: str
+    says: str
+    delta: Points
+    total: Points
+
+
+class Explanation(Answer):
+    """A card with the steps of every line and of the total."""
+
+    season: str
+    unit: str
+    cluster: str | None = None
+    stage: str
+    version: int
+    figure: Points | None = None
+    layer: str | None = None
+    lacking: tuple[str, ...] = ()
+    totals: LayerPoints
+    reach: Points | None = None
+    sums: LayerPoints | None = None
+    uncut: LayerPoints | None = None
+    scale: ScaleCut | None = None
+    card_scale: Scale | None = None
+    parts: TotalParts | None = None
+    lines: tuple[LineExplained, ...]
+    way: tuple[TotalStep, ...]
+    other: tuple[EventView, ...] = ()
+    """The card's events that changed no points, in order."""
+    proof: ProofView
+
+
+def explanation(
+    ledger: Ledger,
+    season: str,
+    unit: str,
+    criterion: str | None = None,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> Explanation:
+    """Return the steps behind the points of a card, or of one criterion.
+
+    Unknown: there is no such card or criterion.
+    """
+    of = card(ledger, season, unit, as_of, valid_on, whole=True)
+    return explained(ledger, of, season, unit, criterion, valid_on=valid_on)
+
+
+def explained(
+    ledger: Ledger,
+    of: CardHistory,
+    season: str,
+    unit: str,
+    criterion: str | None = None,
+    *,
+    valid_on: date | None = None,
+    around: Mapping[str, Sequence[AnyRecorded]] | None = None,
+) -> Explanation:
+    """Return the explanation of a card that was read whole.
+
+    `around` are the histories of the season's disagreements and batches of reprimands, where they
+    were read already. Unknown: the card has no such criterion.
+    """
+    plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
+    by = voiders(of.history)
+    causes = _causes(ledger, of, around or {})
+    handed = _evidence(of.evidence)
+    papers, notes = _named_by_unit(of.history)
+    steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
+    other: list[EventView] = []
+    counted: list[_Counted] = []
+    for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
+        position = recorded.position
+        shown = view_fields(recorded, by.get(position))
+        if not moves:
+            other.append(EventView(**shown))
+            continue
+        if position not in by:
+            counted.append((recorded.facts, shown, moves))
+        caused = causes.get(position, ())
+        for layer, code, before, after, how in moves:
+            if criterion is None or code == criterion:
+                step = FigureStep(
+                    layer=layer, criterion=code, before=before, after=after, computed=how,
+                    causes=caused, **shown,
+                )  # fmt: skip
+                steps[code].append(step)
+    lines = tuple(
+        LineExplained(
+            **vars(line),
+            steps=tuple(steps.get(line.criterion, ())),
+            papers=papers.get(line.criterion, ()),
+            note=notes.get(line.criterion),
+            evidence=tuple(handed.get(line.criterion, ())),
+        )
+        for line in plain.lines
+        if criterion is None or line.criterion == criterion
+    )
+    if criterion is not None and not lines:
+        raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
+    return Explanation(
+        as_of=cut_view(of.at),
+        valid_on=valid_on,
+        **{name: getattr(plain, name) for name in _SHARED},
+        lines=lines,
+        way=tuple(_way(counted)),
+        other=tuple(other),
+        proof=proof_view(ledger, of.cut.position),
+    )
+
+
+_SHARED = (
+    "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
+    "reach", "sums", "uncut", "scale", "card_scale", "parts",
+)  # fmt: skip
+
+
+def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
+    """Return the documents that the unit named for most criteria, which are shown once."""
+    named = Counter(document for line in lines for document in line.papers)
+    most = sum(not line.heading for line in lines) / 2
+    return tuple(document for document, times in named.items() if times > most)
+
+
+_Counted = tuple[Event, Mapping[str, Any], Sequence[LineMovement]]
+"""A valid event, the fields of its view, and the lines that it sets."""
+
+
+def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
+    """Return how the total came about: the self-score, then each move of a line that counts.
+
+    Until a line has the figure of its scorer, the unit's own figure counts. Without a valid
+    self-score there is no total.
+    """
+    lines: dict[str, Decimal] = {}
+    exact = shown = NOTHING
+    summing = Summing()
+    for facts, event, moves in counted:
+        if isinstance(facts, SelfScoreSubmitted):
+            summing = facts.totalling()
+            plain, cut = summing.is_plain, summing.scale.cut
+            lines = {m.criterion: m.after for m in moves}
+            exact = sum(lines.values(), NOTHING)
+            was, shown = shown, summing.total(lines)
+            yield _step(event, None, "SELF", was, shown)
+            continue
+        if not lines:
+            continue
+        for layer, criterion, _, after, _ in moves:
+            exact += after - lines.get(criterion, NOTHING)
+            lines[criterion] = after
+            was, shown = shown, cut(exact) if plain else summing.total(lines)
+            yield _step(event, criterion, layer, was, shown)
+
+
+def _step(
+    of: Mapping[str, Any], criterion: str | None, layer: str, was: Decimal, now: Decimal
+) -> TotalStep:
+    return TotalStep(
+        position=of["position"], criterion=criterion, layer=layer, says=of["says"],
+        delta=now - was, total=now,
+    )  # fmt: skip
+
+
+def _evidence(history: Sequence[AnyRecorded]) -> dict[str, list[EventView]]:
+    """Return by criterion what other offices handed over on the unit; it moves no figure."""
+    by = voiders(history)
+    found: dict[str, list[EventView]] = {}
+    for recorded in history:
+        facts = recorded.facts
+        if isinstance(facts, EvidenceProvided) and facts.criterion:
+            shown = event_view(recorded, by.get(recorded.position))
+            found.setdefault(facts.criterion, []).append(shown)
+    return found
+
+
+def _named_by_unit(
+    history: Sequence[AnyRecorded],
+) -> tuple[Mapping[str, tuple[DocumentRef, ...]], Mapping[str, str]]:
+    """Return the documents and the notes of the last valid self-score, by criterion."""
+    for recorded in reversed(standing(history)):
+        if isinstance(facts := recorded.facts, SelfScoreSubmitted):
+            papers = {line.criterion: line.evidence for line in facts.lines if line.evidence}
+            return papers, {note.criterion: note.note for note in facts.notes}
+    return {}, {}
+
+
+def _causes(
+    ledger: Ledger, of: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
+) -> dict[int, tuple[StepCause, ...]]:
+    """Return, by position, the events of other streams and of this one that a step goes back to."""
+    moved = [r for r in of.history if _goes_back(r.facts)]
+    if not moved:
+        return {}
+    determined = [r.facts for r in moved if isinstance(r.facts, CouncilScoreDetermined)]
+    disputes = {facts.dispute for facts in determined if facts.dispute}
+    batches = {r.facts.reprimand for r in moved if isinstance(r.facts, ReprimandApplied)}
+    batches |= {cited.batch for facts in determined for cited in facts.reprimands}
+    streams = sorted(disputes | batches)
+    unread = [stream for stream in streams if stream not in around]
+    read = ledger.journal.histories(unread, Cut(of.cut.position)) if unread else {}
+    elsewhere = {**around, **read}
+    here = {r.position: r for r in of.history}
+    movers = [r.facts.because_of for r in moved if isinstance(r.facts, MOVED_BY_OTHERS)]
+    moving = {r.position: r for r in ledger.journal.chosen(movers)} if movers else {}
+    answered = {p for facts in determined for p in facts.relies_on}
+    answered |= {r.facts.withdrawal for r in moved if isinstance(r.facts, ReprimandReversed)}
+    withdrawn = {
+        r.position: r
+        for r in (ledger.journal.chosen(sorted(answered)) if answered else ())
+        if isinstance(r.facts, ReprimandDocumentWithdrawn) and r.position <= of.cut.position
+    }
+    found: dict[int, tuple[StepCause, ...]] = {}
+    for recorded in moved:
+        caused: list[AnyRecorded] = []
+        facts = recorded.facts
+        if isinstance(facts, CouncilScoreDetermined) and facts.dispute:
+            decided = [
+                r
+                for r in elsewhere[facts.dispute]
+                if isinstance(r.facts, CouncilDecisionIssued) and r.position < recorded.position
+            ]
+            caused += decided[-1:]
+        if isinstance(facts, ReprimandApplied):
+            caused += [
+                r
+                for r in elsewhere[facts.reprimand]
+                if isinstance(r.facts, ReprimandBatchForwarded)
+            ]
+        if isinstance(facts, MOVED_BY_OTHERS) and facts.because_of in moving:
+            caused.append(moving[facts.because_of])
+        if isinstance(facts, CouncilScoreDetermined):
+            cited = dict.fromkeys(c.batch for c in facts.reprimands)
+            caused += [
+                r
+                for batch in cited
+                for r in elsewhere[batch]
+                if isinstance(r.facts, ReprimandBatchForwarded)
+            ]
+            caused += [withdrawn[p] for p in facts.relies_on if p in withdrawn]
+        if isinstance(facts, ReprimandReversed) and facts.withdrawal in withdrawn:
+            caused.append(withdrawn[facts.withdrawal])
+        if isinstance(facts, CriterionAdjusted) and facts.explanation in here:
+            caused.append(here[facts.explanation])
+        if caused:
+            found[recorded.position] = tuple(
+                StepCause(position=r.position, stream=r.stream, says=r.facts.words())
+                for r in caused
+            )
+    return found
+
+
+def _goes_back(facts: Event) -> bool:
+    """Return whether an event can have causes in other events."""
+    if isinstance(facts, CriterionAdjusted):
+        return facts.explanation is not None
+    return type(facts) in _GO_BACK
+
+
+_GO_BACK = (CouncilScoreDetermined, ReprimandApplied, ReprimandReversed, *MOVED_BY_OTHERS)

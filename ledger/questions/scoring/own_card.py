@@ -1,0 +1,199 @@
+"""Query: a unit's own card (phiếu của đơn vị), as the unit reads it after the review.
+
+Which points differ from its self-score, who changed them and why, what it was asked to explain, and
+what became of its disagreements.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_HEAD,
+    Layer,
+    Scorecard,
+)
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.inspecting.history import history
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.working_year.calendar import clusters_of
+from ledger.rulebook.steps import stages_under
+
+_LATEST = 12
+"""How many events of the unit's history the page has."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class OwnLine:
+    """A criterion of the unit: its own points, those that stand now, and the event that set them.
+
+    `dispute` is the unit's open disagreement about it.
+    """
+
+    criterion: str
+    name: str
+    own: Points | None = None
+    now: Points | None = None
+    changed: EventView | None = None
+    dispute: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class AskedToExplain:
+    """An explanation that the unit was asked for and has not given."""
+
+    criterion: str
+    position: int
+    reason: str | None = None
+
+
+class OwnCard(Answer):
+    """What a unit sees of its card, and what it can still do about it."""
+
+    season: str
+    unit: str
+    cluster: str | None
+    stage_name: str
+    sent: bool
+    """Whether the unit has sent a self-score."""
+    explains: bool
+    """Whether explanations are taken: the review is open and nothing is agreed yet."""
+    own: Points | None = None
+    total: Points | None = None
+    lacking: tuple[str, ...] = ()
+    changed: tuple[OwnLine, ...] = ()
+    same: tuple[OwnLine, ...] = ()
+    unscored: tuple[OwnLine, ...] = ()
+    """Those on which somebody else has still to give the points."""
+    asked: tuple[AskedToExplain, ...] = ()
+    disputes: tuple[DisputeRow, ...] = ()
+    """Those that the unit raised, and those about its points."""
+    latest: tuple[EventView, ...] = ()
+    """The latest events about the unit, the last one first."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class OwnDisagreement:
+    """A disagreement as its unit is told of it: what it is `about`, and what `became` of it."""
+
+    row: DisputeRow
+    about: str
+    became: str
+
+
+def own_disagreements(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> tuple[OwnDisagreement, ...]:
+    """Return the disagreements that a unit raised or that are about it, those that wait first."""
+    return tuple(
+        OwnDisagreement(row=row, about=_about(row), became=_became(row))
+        for row in disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes
+        if unit in {row.raised_by, row.unit}
+    )
+
+
+def _about(row: DisputeRow) -> str:
+    if not row.criterion:
+        return row.says[:1].upper() + row.says[1:]
+    claim = f": đề nghị {viet(row.claimed)} điểm" if row.claimed is not None else ""
+    instead = f" thay cho {viet(row.figure)}" if claim and row.figure is not None else ""
+    return f"Tiêu chí {row.criterion}{claim}{instead}"
+
+
+def _became(row: DisputeRow) -> str:
+    if row.decided_on:
+        outcome = row.outcome_name if row.decided is None else f"{viet(row.decided)} điểm"
+        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}"
+    if row.stage == DisputeStage.ESCALATED:
+        return "Đang chờ Hội đồng quyết định"
+    return f"Đang chờ {row.head} xem xét" if row.turn else "Các bên đã thống nhất"
+
+
+def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
+    """Return a unit's own card as it is now. Unknown: there is no such season."""
+    cut, at = ledger.cut(None)
+    own, of_season = Scorecard.stream_id(season, unit), Season.stream_id(season)
+    histories = ledger.journal.histories([own, of_season], cut, whole=True)
+    if not histories[of_season]:
+        raise unknown_season(ledger, season)
+    card = Scorecard.folded(own, histories[own])
+    about = [one.row for one in own_disagreements(ledger, season, unit)]
+    cluster = next(iter(clusters_of(ledger, season, unit)), None)
+    lines = own_lines(card, about, _names(ledger, card))
+    total, lacking = card.sum(Layer.COUNCIL)
+    return OwnCard(
+        as_of=cut_view(at),
+        season=season,
+        unit=unit,
+        cluster=cluster,
+        stage_name=stages_under(rules_at_hand(ledger, season))[card.stage],
+        sent=bool(card.leaves),
+        explains=card.stage in OPEN_FOR_HEAD,
+        own=card.sum(Layer.SELF)[0],
+        total=total,
+        lacking=tuple(lacking),
+        changed=tuple(line for line in lines if line.now is not None and line.now != line.own),
+        same=tuple(line for line in lines if line.now is not None and line.now == line.own),
+        unscored=tuple(line for line in lines if line.now is None),
+        asked=tuple(asked_to_explain(card)),
+        disputes=tuple(about),
+        latest=_latest(ledger, season, unit),
+    )
+
+
+def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
+    """Return the names of the criteria, in the issue under which a card was sent."""
+    if not card.criteria:
+        return {}
+    issued = CriteriaSet.folded(card.criteria, ledger.journal.history(card.criteria))
+    return {code: leaf.name for code, leaf in issued.leaves(version=card.criteria_version).items()}
+
+
+def own_lines(
+    card: Scorecard, about: Sequence[DisputeRow], names: Mapping[str, str]
+) -> list[OwnLine]:
+    """Return a card's lines as its unit reads them; `about` are the unit's disagreements."""
+    unit = card.code(2)
+    open_now = {row.criterion: row.dispute for row in about if row.turn and row.raised_by == unit}
+    figures = card.figures(Layer.COUNCIL)
+    setting = card.past if figures != card.own else ()
+    last = {move.criterion: r for r in setting for move in lines_set(r.facts)}
+    found = []
+    for criterion in card.leaves:
+        own, now = card.own.get(criterion), figures.get(criterion)
+        found.append(
+            OwnLine(
+                criterion=criterion,
+                name=names.get(criterion, ""),
+                own=own,
+                now=now,
+                changed=event_view(last[criterion]) if now != own and criterion in last else None,
+                dispute=open_now.get(criterion),
+            )
+        )
+    return found
+
+
+def asked_to_explain(card: Scorecard) -> list[AskedToExplain]:
+    """Return the explanations that a unit still owes."""
+    owed = card.open_requests if card.stage in OPEN_FOR_HEAD else {}
+    return [
+        AskedToExplain(criterion=owed[r.position], position=r.position, reason=event_view(r).reason)
+        for r in card.past
+        if r.position in owed
+    ]
+
+
+def _latest(ledger: Ledger, season: str, unit: str) -> tuple[EventView, ...]:
+    try:
+        return tuple(reversed(history(ledger, season, unit).entries[-_LATEST:]))
+    except Unknown:
+        return ()

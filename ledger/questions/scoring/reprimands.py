@@ -1,0 +1,158 @@
+"""Query: the state of each reprimand of a season, and who has to act on it (C.3-2, R-28).
+
+A document belongs to the season of its own date, whatever batch brought it. It is listed once for
+each unit that it names. If two batches bring it, the later ones are duplicates.
+"""
+
+from collections.abc import Collection, Mapping, Sequence
+from datetime import date
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.conduct import Conduct, ShortcomingFound
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.scoring.reprimand_costs import already_cost, batch_known
+from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
+from ledger.questions.scoring.standings import places
+
+
+class Reprimands(Answer):
+    """The documents that belong to a season or came in its batches, in the order of their dates."""
+
+    season: str
+    cluster: str | None = None
+    unit: str | None = None
+    papers: tuple[ReprimandView, ...]
+
+
+def reprimands(
+    ledger: Ledger,
+    season: str,
+    *,
+    cluster: str | None = None,
+    unit: str | None = None,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> Reprimands:
+    """Return the reprimands of a season, a cluster or a unit.
+
+    Unknown: there is no such season, cluster or unit by that cut.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    journal, known = ledger.journal, Cut(cut.position)
+    of_seasons = journal.below(Season.stream_prefix(), until=known)
+    seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in of_seasons.items()}
+    if season not in seasons or seasons[season].starts_on is None:
+        raise unknown_season(ledger, season, "season")
+    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
+    among = _among(ledger, seasons[season], cluster, unit, cut)
+    batches = journal.below(*(ReprimandBatch.stream_prefix(c) for c in here), until=cut)
+    named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
+    units = named if among is None else named & among
+    cards = journal.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)], cut)
+    states = reprimand_states(batches, cards, here)
+    return Reprimands(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        cluster=cluster,
+        unit=unit,
+        papers=tuple(r for r in states if r.unit in units and season in {r.belongs_to, r.season}),
+    )
+
+
+def reprimands_of_card(
+    ledger: Ledger,
+    season: str,
+    unit: str,
+    card: Sequence[AnyRecorded],
+    around: Mapping[str, Sequence[AnyRecorded]],
+    cut: Cut,
+) -> tuple[ReprimandView, ...]:
+    """Return the same as `reprimands` for one unit, from histories that were read already.
+
+    `card` is the unit's in this season up to the cut; `around` are all seasons, and the batches of
+    this season, as they were known then. Another read is needed only if the council has had other
+    seasons, because a document may come in a batch of the next one.
+    """
+    seasons = {
+        s.partition("/")[2]: Season.folded(s, h) for s, h in around.items() if _is(s, "season")
+    }
+    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
+    batches: dict[str, Sequence[AnyRecorded]] = {
+        s: [r for r in h if cut.keeps(r)] for s, h in around.items() if _is(s, "reprimand")
+    }
+    others = sorted(here.keys() - {season})
+    if others:
+        batches |= ledger.journal.below(
+            *(ReprimandBatch.stream_prefix(c) for c in others), until=cut
+        )
+    if not any(unit in r.facts.concerns() for history in batches.values() for r in history):
+        return ()
+    cards: dict[str, Sequence[AnyRecorded]] = {Scorecard.stream_id(season, unit): card}
+    if others:
+        cards |= ledger.journal.histories([Scorecard.stream_id(c, unit) for c in others], cut)
+    states = reprimand_states(batches, cards, here)
+    return tuple(r for r in states if r.unit == unit and season in {r.belongs_to, r.season})
+
+
+def _is(stream: str, kind: str) -> bool:
+    return stream.startswith(f"{kind}/")
+
+
+def _among(
+    ledger: Ledger, season: Season, cluster: str | None, unit: str | None, cut: Cut
+) -> set[str] | None:
+    """Return the units that are asked for; None: all."""
+    known = Cut(cut.position)
+    among: set[str] | None = None
+    if cluster is not None:
+        state = ledger.state(Cluster, cluster, until=known)
+        if state.from_day is None:
+            raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+        among = {p.unit for p in places(state, season, cut.valid_on)}
+    if unit is not None:
+        if not ledger.journal.histories([Unit.stream_id(unit)], known)[Unit.stream_id(unit)]:
+            raise Unknown(f"không có đơn vị {unit}", field="unit")
+        among = {unit} if among is None else among & {unit}
+    return among
+
+
+def double_effects(
+    ledger: Ledger, season: str, unit: str, cut: Cut, among: Collection[int] | None = None
+) -> Mapping[int, tuple[int, ...]]:
+    """Return, by the position of each finding, where its reprimands had cost the unit points.
+
+    `among`: of these findings only.
+    """
+    journal, known = ledger.journal, Cut(cut.position)
+    conduct, at = Conduct.stream_id(season, unit), Scorecard.stream_id(season, unit)
+    own = journal.histories([conduct, at], cut)
+    findings = [
+        r
+        for r in own[conduct]
+        if isinstance(r.facts, ShortcomingFound) and (among is None or r.position in among)
+    ]
+    if not findings:
+        return {}
+    card = Scorecard.folded(at, own[at])
+    seasons = journal.below(Season.stream_prefix(), until=known)
+    states = [Season.folded(s, h) for s, h in seasons.items()]
+    council = next((s.council for s in states if s.code(1) == season), "")
+    of_council = [ReprimandBatch.stream_prefix(s.code(1)) for s in states if s.council == council]
+    batches = [batch_known(s, h) for s, h in journal.below(*of_council, until=cut).items()]
+    named = sorted({p for r in findings for p in r.facts.relies_on})
+    grounds = {r.position: r for r in journal.chosen(named)}
+    return {
+        r.position: already_cost(
+            [grounds[p] for p in r.facts.relies_on if p in grounds], r.facts.document, batches, card
+        )
+        for r in findings
+    }

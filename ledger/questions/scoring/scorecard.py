@@ -1,0 +1,365 @@
+"""Query: a unit's scorecard with its points in each layer."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import VIET_REWARDED, CriteriaSetIssued, RewardedFact
+from ledger.aggregates.evidence import Evidence
+from ledger.aggregates.scorecard import (
+    LOCKED,
+    Layer,
+    RecomputationFlagged,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points, Value, viet, viet_day, viet_moment
+from ledger.ledger import AsOf, Ledger
+from ledger.projections.projection import in_memory
+from ledger.projections.scores import CardDraft
+from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.scale import NOTHING, Rescaling, Scale, Summing, Tally
+
+LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
+"""The field of an answer that holds a layer's points, by the code of the layer."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class LayerPoints:
+    """Points in the four layers; None where a layer is not reached or lacks its figure."""
+
+    own: Points | None = None
+    review: Points | None = None
+    agreed: Points | None = None
+    council: Points | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class LineView(LayerPoints):
+    """One criterion of a card; headings of the criteria tree come without points."""
+
+    criterion: str
+    name: str = ""
+    parent: str | None = None
+    heading: bool = False
+    type: str | None = None
+    max: Points | None = None
+    scored_by: str | None = None
+    position: int | None = None
+    due: Points | None = None
+    """What a line of a locked card would be computed as now, where the council has not decided."""
+    rewards: RewardedFact | None = None
+    """The recorded fact that the criterion gives points for, if it names one."""
+
+    @property
+    def rewarded(self) -> str:
+        """Return that fact in Vietnamese; nothing if it names none."""
+        return VIET_REWARDED[self.rewards] if self.rewards else ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class TotalParts:
+    """What the total of the last complete layer is made of, each part as it counts.
+
+    `limits` says in Vietnamese what a limit cut, the limit on the total aside.
+    """
+
+    layer: str
+    base: Points
+    bonus: Points
+    penalty: Points
+    limits: tuple[str, ...] = ()
+    says: str
+
+
+class ScaleCut(Value):
+    """By which clause totals were cut to the scale, and by what units are ranked then."""
+
+    clause: str
+    regulation: str
+    says: str
+
+
+def scale_cut(rules: Regulation, of_card: Scale | None = None) -> ScaleCut:
+    """Return how totals are limited: those of one card, or else all under a regulation."""
+    scale = of_card or rules.scale
+    if scale.highest is not None:
+        within = f"khoảng từ 0 đến {viet(scale.highest)} điểm"
+    elif scale.total == "CRITERIA":
+        within = "thang điểm của từng phiếu"
+    else:
+        within = f"thang {viet(scale.total)} điểm"
+    by = "tổng đã giới hạn" if rules.scale.ranked == "CAPPED" else "tổng trước khi giới hạn"
+    says = f"Tổng điểm được giới hạn trong {within}; đơn vị được xếp hạng theo {by}"
+    return ScaleCut(clause=rules.scale.clause, regulation=rules.id, says=says)
+
+
+class ScorecardView(Answer):
+    """A card: its lines in the order of the criteria, its totals, and the figure that stands."""
+
+    season: str
+    unit: str
+    cluster: str | None = None
+    stage: str
+    version: int
+    criteria: str | None = None
+    criteria_version: int | None = None
+    lines: tuple[LineView, ...]
+    totals: LayerPoints
+    reach: Points | None = None
+    """What the lines within the scale can give together, where the totals are rescaled."""
+    sums: LayerPoints | None = None
+    """The plain sums of the lines, where the totals are rescaled or a limit cut a part."""
+    uncut: LayerPoints | None = None
+    """The totals before they were cut to the scale, where one was."""
+    scale: ScaleCut | None = None
+    """By which clause they were cut."""
+    figure: Points | None = None
+    layer: str | None = None
+    lacking: tuple[str, ...] = ()
+    card_scale: Scale | None = None
+    """The card's scale with its limits; None before there is a self-score."""
+    parts: TotalParts | None = None
+    """Given where the scale is not the shipped one."""
+
+
+class CardHistory(NamedTuple):
+    """A card's history as of a cut, and the criteria set it was scored under.
+
+    `evidence` is that of the stream of what other offices handed over, of a card read whole.
+    """
+
+    history: tuple[AnyRecorded, ...]
+    at: AsOf
+    cut: Cut
+    criteria: str
+    issued: CriteriaSetIssued | None
+    rescaling: Rescaling | None = None
+    evidence: tuple[AnyRecorded, ...] = ()
+    sent: SelfScoreSubmitted | None = None
+    """The last valid self-score."""
+
+    @property
+    def summing(self) -> Summing:
+        """Return how the card's lines become its total."""
+        return self.sent.summing() if self.sent else Summing()
+
+
+def card(
+    ledger: Ledger, season: str, unit: str, as_of: Moment, valid_on: date | None, *, whole: bool
+) -> CardHistory:
+    """Return a card at a point in time. Unknown: nothing was recorded of it by then."""
+    stream, evidence = Scorecard.stream_id(season, unit), Evidence.stream_id(season, unit)
+    streams = [stream, evidence] if whole else [stream]
+    histories, cut, at = ledger.histories(streams, as_of, valid_on, whole=whole)
+    history, handed = histories[stream], histories.get(evidence, ())
+    if not history:
+        raise _no_card(ledger, season, unit)
+    return _with_criteria(ledger, CardHistory(history, at, cut, "", None, evidence=handed))
+
+
+def cards(
+    ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
+) -> dict[str, CardHistory]:
+    """Return the cards of those units that had one by then, all read at one point in time."""
+    streams = {Scorecard.stream_id(season, unit): unit for unit in units}
+    histories, cut, at = ledger.histories([*streams], as_of, valid_on, whole=True)
+    return {
+        streams[stream]: _with_criteria(ledger, CardHistory(history, at, cut, "", None))
+        for stream, history in histories.items()
+        if history
+    }
+
+
+def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
+    """Return a card with the criteria set of its last valid self-score; unchanged without one."""
+    gone = voided(of.history)
+    for recorded in reversed(of.history):
+        facts = recorded.facts
+        if isinstance(facts, SelfScoreSubmitted) and recorded.position not in gone:
+            issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
+            return of._replace(
+                criteria=facts.criteria, issued=issued, rescaling=facts.rescaling, sent=facts
+            )
+    return of
+
+
+def _no_card(ledger: Ledger, season: str, unit: str) -> Unknown:
+    """Return that there is no such season, unit or card, or was no card at the cut asked for."""
+    if not ledger.journal.history(Season.stream_id(season)):
+        return Unknown(f"không có năm thi đua {season}")
+    registered = ledger.journal.history(Unit.stream_id(unit))
+    if not registered:
+        return Unknown(f"không có đơn vị {unit}")
+    name = Unit.folded(Unit.stream_id(unit), registered).names.last
+    says = f"chưa có phiếu chấm điểm của đơn vị {unit} ({name}) trong năm thi đua {season}"
+    entered = ledger.journal.history(Scorecard.stream_id(season, unit))
+    if not entered:
+        return Unknown(says)
+    first = entered[0]
+    return Unknown(
+        f"ở mốc được hỏi {says}; phiếu bắt đầu ngày {viet_day(first.on)}, được ghi vào sổ lúc "
+        f"{viet_moment(first.recorded_at)} (sự kiện số {first.position}); muốn xem đến một ngày "
+        "của việc thì ghi ngày đó vào «Tính đến hết ngày»"
+    )
+
+
+def scorecard(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> ScorecardView:
+    """Return a unit's card. Unknown: there was none by then."""
+    of = card(ledger, season, unit, as_of, valid_on, whole=False)
+    return with_scale(ledger, scorecard_view(of, season, unit, valid_on))
+
+
+def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
+    """Return a card's answer with the clause by which totals were cut to the scale, if one was."""
+    if of.uncut is None:
+        return of
+    season = ledger.state(Season, of.season, until=Cut(of.as_of.position))
+    rules = ledger.regulations.of(season, season.within(of.valid_on or date.max))
+    return of.model_copy(update={"scale": scale_cut(rules, of.card_scale)})
+
+
+_NO_CARD = ("EMPTY", None, None, None, None, None, None)
+
+
+def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | None) -> ScorecardView:
+    """Return the view of a card."""
+    stream = Scorecard.stream_id(season, unit)
+    rows = in_memory(CardDraft, stream, of.history)
+    stage, *sums, figure, layer = (rows["score"][season, unit] if rows["score"] else _NO_CARD)[:7]
+    due = _due(of.history) if stage in LOCKED else {}
+    criteria = of.issued.criteria if of.issued else ()
+    names = {criterion.code: (criterion.name, criterion.parent) for criterion in criteria}
+    lines: dict[str, LineView] = {}
+    for (_, _, code), row in rows["score_line"].items():
+        _, kind, most, scored_by, own, review, agreed, council, position = row
+        if kind is None:  # the card no longer has it
+            continue
+        name, parent = names.get(code, ("", None))
+        lines[code] = LineView(
+            criterion=code, type=kind, max=most, scored_by=scored_by, own=own, review=review,
+            agreed=agreed, council=council, position=position, name=name, parent=parent,
+            heading=False, due=due.get(code),
+        )  # fmt: skip
+    summing = of.sent.totalling() if of.sent else Summing()
+    limited = summing.scale.limits_parts and any(
+        _limits(summing.tally(figures)) for figures in _whole_layers(lines).values()
+    )
+    return ScorecardView(
+        season=season,
+        unit=unit,
+        cluster=of.criteria.split("/")[2] if of.criteria.count("/") > 1 else None,
+        stage=stage,
+        version=len(of.history),
+        criteria=of.criteria or None,
+        criteria_version=of.issued.version if of.issued else None,
+        lines=_in_tree(lines, of),
+        totals=LayerPoints(own=sums[0], review=sums[1], agreed=sums[2], council=sums[3]),
+        reach=of.rescaling.reach if of.rescaling else None,
+        sums=_sums(lines, Summing()) if of.rescaling or limited else None,
+        uncut=_uncut(lines, summing, sums),
+        figure=figure,
+        layer=layer,
+        lacking=_lacking(lines, layer),
+        card_scale=summing.scale if lines else None,
+        parts=_parts(lines, of.sent) if of.sent else None,
+        as_of=cut_view(of.at),
+        valid_on=valid_on,
+    )
+
+
+def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
+    """Return, by criterion, the new points of a locked card that await the council's decision."""
+    if not any(type(r.facts) is RecomputationFlagged for r in history):
+        return {}
+    card = Scorecard.folded(history[0].stream, history)
+    return {c: points for c, points in card.due.items() if points != card.figure(c, Layer.COUNCIL)}
+
+
+def _whole_layers(lines: dict[str, LineView]) -> dict[str, dict[str, Decimal]]:
+    """Return the figures of each layer that lacks none, the lowest layer first."""
+    layers = {
+        layer: {code: getattr(line, name) for code, line in lines.items()}
+        for layer, name in LAYER_FIELDS.items()
+    }
+    return {layer: of for layer, of in layers.items() if of and None not in of.values()}
+
+
+def _sums(lines: dict[str, LineView], summing: Summing) -> LayerPoints:
+    """Return the sum of each complete layer, before it is limited to the scale."""
+    whole = _whole_layers(lines).items()
+    return LayerPoints(**{LAYER_FIELDS[layer]: summing.uncut(figures) for layer, figures in whole})
+
+
+def _limits(tally: Tally) -> tuple[str, ...]:
+    return tuple(limit.says for limit in tally.limits if limit.of != "TOTAL")
+
+
+def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts | None:
+    """Return the parts of the last complete layer's total; None on the shipped scale."""
+    if sent.scale is None and not sent.gives_surplus:
+        return None
+    if not (whole := _whole_layers(lines)):
+        return None
+    layer, figures = whole.popitem()
+    tally = sent.summing().tally(figures)
+    counted = (
+        f"Điểm các tiêu chí {viet(tally.base)}, điểm thưởng {viet(tally.bonus)}, "
+        f"điểm trừ {viet(abs(tally.penalty))}"
+    )
+    return TotalParts(
+        layer=layer, base=tally.base, bonus=tally.bonus, penalty=tally.penalty,
+        limits=_limits(tally), says=". ".join((counted, *_limits(tally))),
+    )  # fmt: skip
+
+
+def _uncut(
+    lines: dict[str, LineView], summing: Summing, totals: Sequence[Decimal | None]
+) -> LayerPoints | None:
+    """Return the sums before they were limited to the scale; None if no limit applied."""
+    whole = (NOTHING, summing.scale.top)
+    if not any(total in whole for total in totals):
+        return None  # only a total at an end of the scale may have been cut
+    sums = _sums(lines, summing)
+    found = (sums.own, sums.review, sums.agreed, sums.council)
+    cut = any(t is not None and t != s for t, s in zip(totals, found, strict=True))
+    return sums if cut else None
+
+
+def _lacking(lines: dict[str, LineView], layer: str | None) -> tuple[str, ...]:
+    if layer is None:
+        return ()
+    return tuple(c for c, line in lines.items() if getattr(line, LAYER_FIELDS[layer]) is None)
+
+
+def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...]:
+    """Return the lines in the order and under the headings of their criteria set."""
+    issued = of.issued
+    if issued is None:
+        return tuple(lines.values())
+    ordered: list[LineView] = []
+    for criterion in issued.criteria:
+        line = lines.get(criterion.code)
+        if line is not None:
+            ordered.append(replace(line, rewards=criterion.rewards) if criterion.rewards else line)
+        elif criterion.type is None:
+            ordered.append(
+                LineView(
+                    criterion=criterion.code,
+                    name=criterion.name,
+                    parent=criterion.parent,
+                    heading=True,
+                    max=criterion.cap or criterion.max,
+                )
+            )
+    return tuple(ordered)

@@ -1,0 +1,119 @@
+"""Query: the standings of all clusters of a season at once, and how far each has come."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.scoring.standings import Standing, placed, places, ranked, scores_at
+from ledger.rulebook.placing import has_places
+
+_PAST = {
+    "SELF": {"SUBMITTED", "REVIEW", "REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
+    "REVIEW": {"REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
+    "AGREED": {"AGREED", "VERIFIED", "CLOSED"},
+    "COUNCIL": {"VERIFIED", "CLOSED"},
+}
+"""The stages in which a card has a layer of scoring behind it."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClusterOverview:
+    """A cluster's standings, without names and grades, and who led it last."""
+
+    cluster: str
+    kind: str
+    head: str | None = None
+    deputy: str | None = None
+    rows: tuple[Standing, ...]
+
+
+class SeasonOverview(Answer):
+    """A season with the clusters that had members in it, by code.
+
+    `regulation` is the one in force on the day asked for, else at the season's end; `chosen` is
+    False while the season has none of its own.
+    """
+
+    season: str
+    name: str
+    starts_on: date
+    ends_on: date
+    council: str
+    closed: bool
+    chosen: bool
+    regulation: str
+    regulation_status: str
+    clusters: tuple[ClusterOverview, ...]
+
+
+def season_overview(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> SeasonOverview:
+    """Return the standings of every cluster. Unknown: there was no such season by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    known, stream = Cut(cut.position), Season.stream_id(season)
+    year = Season.folded(stream, ledger.journal.history(stream, known))
+    if year.starts_on is None or year.ends_on is None:
+        raise unknown_season(ledger, season)
+    day = year.within(valid_on or date.max)
+    rules = ledger.regulations.of(year, day)
+    clusters = {
+        stream.partition("/")[2]: (cluster, members)
+        for stream, history in sorted(
+            ledger.journal.below(Cluster.stream_prefix(), until=known).items()
+        )
+        if (cluster := Cluster.folded(stream, history)).council == year.council
+        and (members := places(cluster, year, valid_on))
+    }
+    units = sorted({unit for _, members in clusters.values() for unit, _ in members})
+    scores = scores_at(ledger, season, units, cut)
+    found = []
+    for code, (cluster, members) in clusters.items():
+        staying = [unit for unit, left_on in members if left_on is None]
+        by_place = has_places(rules) and any(unit in scores for unit in staying)
+        placing = placed(ledger, (season, code), staying, scores, rules, cut) if by_place else None
+        found.append(
+            ClusterOverview(
+                cluster=code,
+                kind=str(cluster.kind),
+                head=cluster.holder("HEAD", day, season),
+                deputy=cluster.holder("DEPUTY", day, season),
+                rows=ranked(members, scores, {}, rules, placing),
+            )
+        )
+    return SeasonOverview(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        name=year.name,
+        starts_on=year.starts_on,
+        ends_on=year.ends_on,
+        council=year.council,
+        closed=year.closed and Season.folded(stream, ledger.journal.history(stream, cut)).closed,
+        chosen=year.regulation is not None,
+        regulation=rules.id,
+        regulation_status=ledger.regulations.status(rules, year, day, cut),
+        clusters=tuple(found),
+    )
+
+
+def is_past(row: Standing, layer: str) -> bool:
+    """Tell whether a unit's card has a layer of scoring behind it."""
+    return row.stage in _PAST[layer] and (row.figure is not None or row.own is not None)
+
+
+def is_left_out(row: Standing) -> bool:
+    """Tell whether a unit gets no rank: it left its cluster, or was found to have sent nothing."""
+    ended = row.stage == "MISSING" or row.stage in _PAST["COUNCIL"]
+    return row.left_on is not None or (ended and row.figure is None)
+
+
+def progress(rows: Sequence[Standing], layer: str) -> tuple[int, int]:
+    """Return how many units have a layer of scoring behind them, and of how many it is awaited."""
+    awaited = [row for row in rows if not is_left_out(row)]
+    return sum(is_past(row, layer) for row in awaited), len(awaited)

@@ -1,0 +1,130 @@
+"""Query: what a unit should have before its eyes when it scores itself (tự chấm điểm).
+
+Last year's figures, what others already recorded about the unit, and until when the card is due.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from ledger.aggregates.evidence import Evidence, EvidenceProvided
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import DocumentRef, Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, cut_view, unknown_season
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.working_year.calendar import DutyView, calendar, clusters_of
+
+_OWN_DUTY = "SELF_SCORE"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Handed:
+    """A document that another office handed over on a criterion, and the event that says so."""
+
+    source: str
+    subject: str
+    document: DocumentRef
+    position: int
+
+
+class SelfScoring(Answer):
+    """What the ledger knows for a unit's self-score, by criterion where it names one."""
+
+    season: str
+    unit: str
+    cluster: str | None
+    due: date | None = None
+    days: int = 0
+    """How many days late it is."""
+    sent_on: date | None = None
+    """When the unit sent its self-score; None if it has not, or has to send another."""
+    taken: bool = False
+    """Whether the card has gone so far that the unit can no longer send it."""
+    before: str | None = None
+    """The season before, whose figures are in `last`."""
+    last: Mapping[str, Points]
+    handed: Mapping[str, tuple[Handed, ...]]
+    met: tuple[DutyView, ...]
+    """The unit's duties that are met, and when."""
+    owed: tuple[DutyView, ...]
+    """Those that are overdue."""
+    reprimands: tuple[ReprimandView, ...]
+
+
+def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
+    """Return what is known for a unit's self-score now. Unknown: there is no such season."""
+    cut, at = ledger.cut(None)
+    seasons = ledger.states(Season, until=cut)
+    if season not in seasons or seasons[season].starts_on is None:
+        raise unknown_season(ledger, season, "season")
+    before = season_before(seasons, season, timedelta(days=366))
+    cluster, duties = _duties(ledger, season, unit)
+    own = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
+    others = [d for d in duties if d is not own]
+    evidence = Evidence.stream_id(season, unit)
+    return SelfScoring(
+        as_of=cut_view(at),
+        season=season,
+        unit=unit,
+        cluster=cluster,
+        due=own.due if own else None,
+        days=own.days if own and own.done_on is None else 0,
+        sent_on=own.done_on if own else None,
+        taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
+        before=before,
+        last=_card(ledger, before, unit, cut).figures(Layer.COUNCIL) if before else {},
+        handed=_handed(ledger.journal.histories([evidence], cut)[evidence]),
+        met=tuple(d for d in others if d.done_on is not None),
+        owed=tuple(d for d in others if d.done_on is None and d.state == "MISSING"),
+        reprimands=reprimands(ledger, season, unit=unit).papers,
+    )
+
+
+def season_before(
+    seasons: Mapping[str, Season], season: str, gap: timedelta = timedelta.max
+) -> str | None:
+    """Return the last season of the same council and kind that ended before this one began.
+
+    None if there is none, or it ended longer before than `gap`.
+    """
+    this = seasons[season]
+    earlier = [
+        (other.ends_on, code)
+        for code, other in seasons.items()
+        if other.ends_on and this.starts_on and other.ends_on < this.starts_on
+        if other.council == this.council and other.kind == this.kind
+    ]
+    last, code = max(earlier, default=(None, None))
+    near = last is not None and this.starts_on and this.starts_on - last <= gap
+    return code if near else None
+
+
+def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[DutyView]]:
+    """Return the unit's cluster, and its own duties of the season."""
+    for cluster in clusters_of(ledger, season, unit)[-1:]:
+        of = calendar(ledger, season, cluster)
+        return cluster, [duty for duty in of.duties if duty.unit == unit]
+    return None, []
+
+
+def _card(ledger: Ledger, season: str, unit: str, cut: Cut) -> Scorecard:
+    return ledger.state(Scorecard, season, unit, until=cut)
+
+
+def _handed(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:
+    found: dict[str, tuple[Handed, ...]] = {}
+    for recorded in standing(history):
+        facts = recorded.facts
+        if isinstance(facts, EvidenceProvided) and facts.criterion:
+            one = Handed(
+                source=facts.source, subject=facts.subject, document=facts.document,
+                position=recorded.position,
+            )  # fmt: skip
+            found[facts.criterion] = (*found.get(facts.criterion, ()), one)
+    return found

@@ -1,0 +1,114 @@
+"""Query: two scorecards side by side on the criteria, with what changed each figure.
+
+They are those of two units in a season, or of one unit in two seasons. Criteria are matched by
+their codes.
+"""
+
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment
+from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
+from ledger.questions.scoring.scorecard import LAYER_FIELDS
+
+
+@dataclass(frozen=True, kw_only=True)
+class FigureBeside:
+    """One card's figure on a criterion, and the valid steps that changed it after the self-score.
+
+    `name` and `max` are those of the card's own criteria; `points` is None where it has no figure,
+    and `on_card` is False where it has no such criterion.
+    """
+
+    on_card: bool = False
+    name: str = ""
+    max: Points | None = None
+    points: Points | None = None
+    steps: tuple[FigureStep, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class CriterionBeside:
+    """A criterion on both cards; `difference` is the second figure less the first."""
+
+    criterion: str
+    name: str
+    first: FigureBeside
+    second: FigureBeside
+    difference: Points | None = None
+
+
+class SideBySide(Answer):
+    """Two cards: their totals, and each criterion that either of them has."""
+
+    first: tuple[str, str]
+    """The season and the unit."""
+    second: tuple[str, str]
+    totals: tuple[Points | None, Points | None]
+    rows: tuple[CriterionBeside, ...]
+
+
+def side_by_side(
+    ledger: Ledger,
+    first: tuple[str, str],
+    second: tuple[str, str],
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> SideBySide:
+    """Return two cards side by side. Unknown: one of them does not exist at the point in time."""
+    one = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
+    other = explanation(ledger, *second, as_of=one.as_of.position, valid_on=valid_on)
+    mine, theirs = _figures(one), _figures(other)
+    return SideBySide(
+        as_of=one.as_of,
+        valid_on=valid_on,
+        first=first,
+        second=second,
+        totals=(one.figure, other.figure),
+        rows=tuple(
+            _beside(code, mine.get(code, _ABSENT), theirs.get(code, _ABSENT))
+            for code in dict.fromkeys([*mine, *theirs])
+        ),
+    )
+
+
+_ABSENT = FigureBeside()
+
+
+def _beside(code: str, first: FigureBeside, second: FigureBeside) -> CriterionBeside:
+    known = first.points is not None and second.points is not None
+    return CriterionBeside(
+        criterion=code,
+        name=first.name or second.name,
+        first=first,
+        second=second,
+        difference=second.points - first.points if known else None,  # type: ignore[operator]
+    )
+
+
+def _figures(card: Explanation) -> dict[str, FigureBeside]:
+    return {
+        line.criterion: FigureBeside(
+            on_card=True,
+            name=line.name,
+            max=line.max,
+            points=_last(line),
+            steps=tuple(
+                step
+                for step in line.steps
+                if step.layer != "SELF" and step.before != step.after and not step.voided_by
+            ),
+        )
+        for line in card.lines
+        if not line.heading
+    }
+
+
+def _last(line: LineExplained) -> Decimal | None:
+    """Return the figure of the last layer that has one."""
+    figures: list[Decimal | None] = [getattr(line, name) for name in LAYER_FIELDS.values()]
+    return next((figure for figure in reversed(figures) if figure is not None), None)

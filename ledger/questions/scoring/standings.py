@@ -1,0 +1,321 @@
+"""Query: the ranking of the units of a cluster.
+
+Units are ranked by the last complete layer of their scorecards, so that the start of a review
+changes no rank. The figure is the sum of the lines before it is limited to the scale (B.I), unless
+the season's regulation ranks by the limited total. Units with equal figures share a rank and are
+listed by code. A unit without a complete layer has no rank, and neither has one that left the
+cluster. Cards with different scales are ranked in per cent of their own scale.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from decimal import Decimal
+from operator import attrgetter
+from typing import Any, NamedTuple
+
+from psycopg import Connection
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points, total
+from ledger.ledger import AsOf, Ledger, head_of
+from ledger.projections.projection import in_memory
+from ledger.projections.scores import CardDraft
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.awarding.entrants import RankedCase, facts_at, place_cases, streams_on_places
+from ledger.questions.awarding.place_views import (
+    IN_PER_CENT,
+    GradeOfUnit,
+    PlaceOfUnit,
+    PlacesOfAward,
+    grades_of_units,
+    places_of_awards,
+    places_of_units,
+)
+from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints, ScaleCut, scale_cut
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import per_cent
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
+from ledger.rulebook.regulation import Regulation
+
+
+@dataclass(frozen=True, kw_only=True)
+class Standing(LayerPoints):
+    """One unit's place; `rank` is None without a whole layer, or when the unit left.
+
+    `figure` is the total of `layer`, the last one that lacks no figure; `lacking` is how many the
+    card's present layer lacks. `uncut`: the sum of the lines, where the total was cut to the scale.
+    """
+
+    rank: int | None = None
+    unit: str
+    name: str = ""
+    stage: str
+    figure: Points | None = None
+    layer: str | None = None
+    uncut: Points | None = None
+    lacking: int = 0
+    left_on: date | None = None
+    position: int | None = None
+    out_of: Points | None = None
+    """The points in all of the unit's card."""
+    percent: Points | None = None
+    """What it is ranked by, rounded down, where the cards have different scales."""
+    grade: GradeOfUnit | None = None
+    place: PlaceOfUnit | None = None
+
+
+class Standings(Answer):
+    """The units of a cluster in a season, the first first.
+
+    `regulation` is the one in force on the day asked for, else at the season's end; so are the
+    names. `scale` says by which clause a total was cut, where one was, and by what units are ranked
+    then. `places` says who gets each award, where awards go by place or number. `compared` says
+    that units are compared in per cent, where they are.
+    """
+
+    season: str
+    cluster: str
+    name: str = ""
+    regulation: str = ""
+    regulation_status: str = ""
+    scale: ScaleCut | None = None
+    rows: tuple[Standing, ...]
+    places: tuple[PlacesOfAward, ...] = ()
+    compared: str | None = None
+
+
+class Score(NamedTuple):
+    """A card's totals, and the last layer that lacks no figure with the sum of its lines."""
+
+    stage: str
+    own: Decimal | None
+    review: Decimal | None
+    agreed: Decimal | None
+    council: Decimal | None
+    lacking: int
+    whole_layer: str | None
+    whole_sum: Decimal | None
+    position: int | None
+    scale: Decimal | None = None
+    """The card's points in all."""
+
+    @property
+    def figure(self) -> Decimal | None:
+        """Return the total of the last complete layer."""
+        if self.whole_sum is None or self.whole_layer is None:
+            return None
+        if self.scale is None:  # on the shipped scale
+            return total([self.whole_sum])
+        found: Decimal = getattr(self, LAYER_FIELDS[self.whole_layer])
+        return found
+
+    @property
+    def uncut(self) -> Decimal | None:
+        """Return the sum of the lines if the total was limited to the scale; else None."""
+        return None if self.whole_sum == self.figure else self.whole_sum
+
+    def ranks_by(self, rules: Regulation) -> Decimal | None:
+        """Return the points by which a regulation ranks the unit; None: no layer is complete."""
+        return self.figure if rules.scale.ranked == "CAPPED" else self.whole_sum
+
+
+NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
+
+
+class MemberPlace(NamedTuple):
+    """A unit of the cluster in the season, and the last day of its membership when it left."""
+
+    unit: str
+    left_on: date | None
+
+
+def places(cluster: Cluster, season: Season, on: date | None = None) -> list[MemberPlace]:
+    """Return the units that were members on any day of the season, and who left before its end.
+
+    With a day within the season: members up to that day, and who had left by then.
+    """
+    if season.starts_on is None or season.ends_on is None:
+        return []
+    ends_on = season.ends_on if on is None else min(max(on, season.starts_on), season.ends_on)
+    last: dict[str, date | None] = {}
+    for binding in sorted(cluster.memberships, key=attrgetter("from_day")):
+        if binding.overlaps(season.starts_on, ends_on):
+            last[binding.what] = binding.to_day
+    return [
+        MemberPlace(unit, to_day if to_day is not None and to_day < ends_on else None)
+        for unit, to_day in last.items()
+    ]
+
+
+def standings(
+    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> Standings:
+    """Return a cluster's standings. Unknown: there was no such season or cluster by then."""
+    streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    histories, cut, at = ledger.histories(streams, as_of)
+    of_season, of_cluster = histories.values()
+    if not of_season:
+        raise unknown_season(ledger, season)
+    if not of_cluster:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    state = Cluster.folded(streams[1], of_cluster)
+    year = Season.folded(streams[0], of_season)
+    members = places(state, year, valid_on)
+    day = year.within(valid_on or date.max)
+    rules = ledger.regulations.of(year, day)
+    if as_of is None and valid_on is None:
+        scores, names, at = _now(ledger, season, members, day)
+    else:
+        then = Cut(cut.position, valid_on)
+        scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
+    placing = None
+    if depends_on_cluster(rules):
+        units = [unit for unit, left_on in members if left_on is None]
+        placing = placed(
+            ledger, (season, cluster), units, scores, rules, Cut(at.position, valid_on)
+        )
+    rows = ranked(members, scores, names, rules, placing)
+    return Standings(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        cluster=cluster,
+        name=state.names.on(day),
+        regulation=rules.id,
+        regulation_status=ledger.regulations.status(rules, year, day, Cut(at.position, valid_on)),
+        scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
+        rows=rows,
+        places=places_of_awards(placing, rules) if placing else (),
+        compared=IN_PER_CENT if any(row.percent is not None for row in rows) else None,
+    )
+
+
+def placed(
+    ledger: Ledger,
+    where: tuple[str, str],
+    units: Sequence[str],
+    scores: Mapping[str, Score],
+    rules: Regulation,
+    cut: Cut,
+) -> Placing:
+    """Return the grades and awards of a cluster's units; `where` is the season and the cluster."""
+    season, cluster = where
+    cases = ranked_cases(facts_at(ledger, season, units, cut), scores, rules)
+    histories = ledger.journal.histories(streams_on_places(season, units), cut)
+    return place_cases(season, cluster, cases, histories, rules)
+
+
+def ranked_cases(
+    facts: Mapping[str, Facts], scores: Mapping[str, Score], rules: Regulation
+) -> dict[str, RankedCase]:
+    """Return each unit's facts with the figures by which it is ranked."""
+    return {
+        unit: RankedCase(one, (score := scores.get(unit, NO_SCORE)).figure, score.ranks_by(rules))
+        for unit, one in facts.items()
+    }
+
+
+def ranked(
+    members: Sequence[MemberPlace],
+    scores: Mapping[str, Score],
+    names: Mapping[str, str],
+    rules: Regulation,
+    placing: Placing | None = None,
+) -> tuple[Standing, ...]:
+    """Return members in order, as a regulation ranks them, with what a placing gives them."""
+    staying = {unit: scores.get(unit, NO_SCORE) for unit, left_on in members if left_on is None}
+    figures, in_per_cent = comparable({u: (s.ranks_by(rules), s.scale) for u, s in staying.items()})
+    place = places_of_units(placing, rules) if placing else {}
+    grades = grades_of_units(placing, rules) if placing else {}
+    found: list[tuple[Decimal | None, Standing]] = []
+    for unit, left_on in members:
+        score = scores.get(unit, NO_SCORE)
+        row = Standing(
+            rank=None, unit=unit, name=names.get(unit) or f"{unit} (đăng ký đã bị bỏ)",
+            stage=score.stage, own=score.own,
+            review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
+            layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
+            position=score.position, out_of=score.scale,
+            grade=grades.get(unit), place=place.get(unit),
+        )  # fmt: skip
+        points = score.ranks_by(rules)
+        if in_per_cent and points is not None and score.scale:
+            row = replace(row, percent=per_cent(points, score.scale))
+        found.append((figures.get(unit, points), row))
+    found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
+    rank, last = 0, None
+    rows: list[Standing] = []
+    for n, (points, row) in enumerate(found, start=1):
+        if points is None or row.left_on is not None:
+            rows.append(row)
+            continue
+        if points != last:
+            rank, last = n, points
+        rows.append(replace(row, rank=rank))
+    return tuple(rows)
+
+
+def _now(
+    ledger: Ledger, season: str, members: Sequence[MemberPlace], day: date
+) -> tuple[dict[str, Score], dict[str, str], AsOf]:
+    units = [unit for unit, _ in members]
+    with ledger.reading() as connection:
+        at = head_of(connection)
+        scores = _stored(connection, season, units)
+        names = connection.execute(
+            "select unit, coalesce((select n.name from reading.name n where n.code = u.unit"
+            " order by n.from_day > %s, abs(n.from_day - %s) limit 1), u.name)"
+            " from reading.unit u where unit = any(%s)",
+            (day, day, units),
+        ).fetchall()
+    return scores, dict(names), at
+
+
+def _stored(connection: Connection[Any], season: str, units: Sequence[str]) -> dict[str, Score]:
+    rows = connection.execute(
+        "select unit, stage, self, review, agreed, council, lacking, whole_layer, whole_sum,"
+        " position, scale from reading.score where season = %s and unit = any(%s)",
+        (season, list(units)),
+    )
+    return {row[0]: Score(*row[1:]) for row in rows}
+
+
+def scores_at(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> dict[str, Score]:
+    """Return the scores of units, from the read models if those stand at the cut."""
+    if cut.valid_on is None:
+        with ledger.reading() as connection:
+            if head_of(connection).position == cut.position:
+                return _stored(connection, season, units)
+    return _then(ledger, season, [MemberPlace(unit, None) for unit in units], cut)
+
+
+def _then(
+    ledger: Ledger, season: str, members: Sequence[MemberPlace], cut: Cut
+) -> dict[str, Score]:
+    streams = [Scorecard.stream_id(season, unit) for unit, _ in members]
+    return scores_of(ledger.journal.each(streams, cut))
+
+
+def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut, day: date) -> dict[str, str]:
+    streams = [Unit.stream_id(unit) for unit, _ in members]
+    histories = ledger.journal.each(streams, cut)
+    return {s.partition("/")[2]: Unit.folded(s, events).names.on(day) for s, events in histories}
+
+
+def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:
+    """Return the scores of each card that these histories give, by unit."""
+    found: dict[str, Score] = {}
+    for stream, history in histories:
+        for (_, unit), row in in_memory(CardDraft, stream, history)["score"].items():
+            stage, own, review, agreed, council, _, _, lacking, layer, whole, scale, *_ = row
+            found[unit] = Score(
+                stage, own, review, agreed, council, lacking, layer, whole, row[-1], scale
+            )
+    return found

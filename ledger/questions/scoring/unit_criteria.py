@@ -1,0 +1,45 @@
+"""Query: the criteria by which a unit is to score itself, as they are issued now."""
+
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.season import Season
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import CutView, cut_view, unknown_season
+
+_LAST_CLUSTER = (
+    "select m.cluster from reading.season s"
+    " join reading.cluster c on c.council = s.council"
+    " join reading.member m on m.cluster = c.cluster"
+    " where s.season = %s and m.unit = %s"
+    " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
+    " order by m.from_day desc limit 1"
+)
+
+
+class UnitCriteria(NamedTuple):
+    """The criteria set that covers a unit, the unit's cluster, and the point in time."""
+
+    season: str
+    unit: str
+    cluster: str
+    issued: CriteriaSet
+    as_of: CutView
+
+
+def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
+    """Return a unit's criteria. Unknown: no such season or unit, or no criteria issued for it."""
+    cut, at = ledger.cut(None)
+    if not ledger.journal.history(Season.stream_id(season), cut):
+        raise unknown_season(ledger, season)
+    with ledger.reading() as connection:
+        found = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
+    if found is None:
+        raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
+    (cluster,) = found
+    sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
+    covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
+    if not covering:
+        raise Unknown(f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}")
+    return UnitCriteria(season, unit, cluster, covering[0], cut_view(at))

@@ -1,0 +1,1 @@
+"""Queries on what would follow from other events."""

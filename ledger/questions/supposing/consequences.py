@@ -1,0 +1,165 @@
+"""Which other events would be missing if some events had not happened?
+
+Causes come before their effects in the journal, so one pass in order finds them all. An event drops
+out if it needs something that only a dropped event provides (`causes`). A later decision stays,
+even if it was based on figures that change; `resting` lists those.
+"""
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import NamedTuple
+
+from ledger.aggregates.conduct import ConductAttributed
+from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
+from ledger.kernel.events import AnyRecorded, voided
+from ledger.questions.inspecting.entry import positions_named
+from ledger.questions.supposing.causes import Key, gives, leanings, needs
+
+Paper = tuple[str, str]
+"""A reprimand document: its batch's stream and its code."""
+
+WITHDRAWN = "văn bản phê bình, nhắc nhở được giả định là không có hiệu lực"
+
+
+class ExclusionCause(NamedTuple):
+    """Why an event drops out: the event it depends on, None for a supposed decision, and words."""
+
+    because_of: int | None
+    why: str
+
+
+class Outcome(NamedTuple):
+    """The events that drop out, and those that stay although they cite one; by position."""
+
+    left: Mapping[int, ExclusionCause]
+    leaning: Mapping[int, ExclusionCause]
+
+
+def consequences(
+    events: Sequence[AnyRecorded], gone: Collection[int], withdrawn: Collection[Paper] = ()
+) -> Outcome:
+    """Return what follows from leaving out the events at `gone` and withdrawing documents.
+
+    `events` are in the journal's order, from the first one left out on. What was entered in error
+    does not count anyway: it gives nothing and is not told.
+    """
+    void = voided(events, gone) - set(gone)
+    counted = [r for r in events if r.position not in void]
+    found = _read(counted, gone, withdrawn, {})
+    spared = _attributed_again(counted, gone, found.left)
+    return _read(counted, gone, withdrawn, spared) if spared else found
+
+
+def _read(
+    events: Sequence[AnyRecorded],
+    gone: Collection[int],
+    withdrawn: Collection[Paper],
+    spared: Mapping[int, ExclusionCause],
+) -> Outcome:
+    """Return the result of one pass in order; events in `spared` stay, with the reason there."""
+    givers: dict[Key, int] = {}
+    out = set(gone)
+    left: dict[int, ExclusionCause] = {}
+    leaning: dict[int, ExclusionCause] = {}
+    for recorded in events:
+        position = recorded.position
+        if position in spared:
+            leaning[position] = spared[position]
+        elif position not in out:
+            if cause := _cause(recorded, givers, out, withdrawn):
+                left[position] = cause
+                out.add(position)
+            elif leans := _leans(recorded, givers, out):
+                leaning[position] = leans
+        for key in gives(recorded):
+            if key[0] != "act" or key not in givers:  # an act is known by its first event
+                givers[key] = position
+    return Outcome(left, leaning)
+
+
+def _cause(
+    recorded: AnyRecorded,
+    givers: Mapping[Key, int],
+    out: Collection[int],
+    withdrawn: Collection[Paper],
+) -> ExclusionCause | None:
+    """Return why an event drops out; None if it stays."""
+    facts = recorded.facts
+    if isinstance(facts, ReprimandApplied) and _paper(facts) in withdrawn:
+        return ExclusionCause(None, WITHDRAWN)
+    for key, why in needs(recorded, givers):
+        giver = givers.get(key)
+        if giver in out:
+            return ExclusionCause(giver, why.format(giver))
+    return _groundless(recorded, givers, out, withdrawn)
+
+
+def _groundless(
+    recorded: AnyRecorded,
+    givers: Mapping[Key, int],
+    out: Collection[int],
+    withdrawn: Collection[Paper],
+) -> ExclusionCause | None:
+    """Return why an event drops out that was based on several others, if none of them is left."""
+    facts = recorded.facts
+    grounds: list[int | None] = [*getattr(facts, "relies_on", ())]
+    gone = [p for p in grounds if p in out]
+    if isinstance(facts, CouncilScoreDetermined):
+        for cited in facts.reprimands:
+            giver = givers.get(("papers", cited.batch))
+            grounds.append(giver)
+            if giver in out:
+                gone.append(giver)
+            elif (cited.batch, cited.code) in withdrawn:
+                gone.append(None)
+    if not grounds or len(gone) < len(grounds):
+        return None
+    known = [p for p in gone if p is not None]
+    if not known:
+        return ExclusionCause(None, WITHDRAWN)
+    return ExclusionCause(known[0], f"chỉ căn cứ sự kiện số {', '.join(map(str, known))}")
+
+
+def _attributed_again(
+    events: Sequence[AnyRecorded], gone: Collection[int], left: Mapping[int, ExclusionCause]
+) -> dict[int, ExclusionCause]:
+    """Return the copies of a case that a later attribution, which stays, would have brought.
+
+    The case was copied to the unit's record by the first attribution to it, so later ones did not
+    copy it again; without the first, the next one would have.
+    """
+    again: dict[tuple[str, str], int] = {}
+    for recorded in events:
+        facts, position = recorded.facts, recorded.position
+        stays = position not in left and position not in gone
+        to_it = isinstance(facts, ConductAttributed) and recorded.stream.endswith(f"/{facts.after}")
+        if stays and to_it:
+            again[recorded.stream, facts.code] = position
+    spared: dict[int, ExclusionCause] = {}
+    for recorded in events:
+        cause, position = left.get(recorded.position), recorded.position
+        code = getattr(recorded.facts, "code", "")
+        later = again.get((recorded.stream, code), 0)
+        if cause and later > position and not isinstance(recorded.facts, ConductAttributed):
+            why = f"ghi theo sự kiện số {cause.because_of}, nhưng sự kiện số {later} cũng tính cho "
+            spared[position] = ExclusionCause(cause.because_of, why + "đơn vị này")
+    return spared
+
+
+def _leans(
+    recorded: AnyRecorded, givers: Mapping[Key, int], out: Collection[int]
+) -> ExclusionCause | None:
+    """Return the dropped event that an event cites although it stays; None if there is none."""
+    for key, why in leanings(recorded):
+        giver = givers.get(key)
+        if giver in out:
+            return ExclusionCause(giver, why.format(giver))
+    named = sorted(p for p in positions_named(recorded.facts) if p in out)
+    if not named:
+        return None
+    return ExclusionCause(
+        named[0], f"dựa vào sự kiện số {', '.join(map(str, dict.fromkeys(named)))}"
+    )
+
+
+def _paper(applied: ReprimandApplied) -> Paper:
+    return applied.reprimand, applied.reprimand_code

@@ -1,0 +1,142 @@
+"""The events that a scenario leaves out: those it names, and all that depend on them.
+
+The whole season is read from the first such event on, because any stream may depend on it.
+"""
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
+from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
+from ledger.journal.journal import Cut, Journal
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import Position, Value
+from ledger.questions.scoring.reprimand_deductions import deductions
+from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
+from ledger.questions.supposing.resting import resting
+from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
+
+_KINDS = (
+    "award", "conduct", "criteria", "dispute", "matter", "meeting", "party-rating", "reprimand",
+    "scorecard", "year", "grade",
+)  # fmt: skip
+"""The streams of a season in which an event may follow from another."""
+
+_ACT = 3
+"""How many events of one attribution may stand up to the one left out: read from its first."""
+
+
+class Affected(Value):
+    """An event affected by leaving out another: its words, the other event, and the reason.
+
+    `because_of` is None if a supposed decision affects it.
+    """
+
+    position: Position
+    stream: str
+    topic: str
+    says: str
+    because_of: Position | None = None
+    why: str
+
+
+class LeftOut(NamedTuple):
+    """The positions that do not count, with their events and their descriptions."""
+
+    gone: frozenset[int] = frozenset()
+    events: tuple[AnyRecorded, ...] = ()
+    consequences: tuple[Affected, ...] = ()
+    resting: tuple[Affected, ...] = ()
+
+
+def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
+    """Return the events that do not count under a scenario.
+
+    Refused: an event to leave out is not there, or was not known yet. Unknown: nor is a document.
+    """
+    named = journal.chosen(scenario.without)
+    there = {r.position for r in named}
+    if missing := sorted(set(scenario.without) - there):
+        raise Refused(f"không có sự kiện số {missing[0]} để bỏ ra", field="without")
+    if later := sorted(p for p in there if p > cut.position):
+        says = f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra"
+        raise Refused(says, field="without")
+    papers = _papers(journal, scenario, cut)
+    citing = {*_citing(journal, scenario.season, papers, cut)} - there
+    begins = [*there, *papers.values(), *citing]
+    if not begins:
+        return LeftOut()
+    kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
+    clusters = journal.streams(Cluster.stream_prefix(), cut)
+    streams = dict.fromkeys([*kinds, *clusters, *(r.stream for r in named)])
+    events = journal.later(list(streams), min(begins) - _ACT, Cut(cut.position))
+    outcome = consequences(events, there | citing, papers)
+    left = {**dict.fromkeys(citing, ExclusionCause(None, WITHDRAWN)), **outcome.left}
+    gone = there.union(left)
+    touched = {r.stream for r in events if r.position in gone}
+    found = resting(journal.histories(sorted(touched), cut), gone, events)
+    counted = {r.position: r for r in events if cut.keeps(r)}
+    return LeftOut(
+        gone=frozenset(gone),
+        events=tuple(r for r in events if r.position in gone),
+        consequences=_affected_events(counted, left),
+        resting=_affected_events(counted, {**outcome.leaning, **found}),
+    )
+
+
+def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
+    """Return the documents that the scenario withdraws, with the position of each one's batch."""
+    found: dict[Paper, int] = {}
+    for decision in scenario.decisions:
+        if not isinstance(decision, WithdrawReprimand):
+            continue
+        stream = ReprimandBatch.stream_id(scenario.season, decision.batch)
+        brought = [r for r in journal.history(stream, cut) if _brings(r, decision.document)]
+        if not brought:
+            raise Unknown(f"không có văn bản {decision.document} trong đợt {decision.batch}")
+        found[stream, decision.document] = brought[0].position
+    return found
+
+
+def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut) -> Iterator[int]:
+    """Yield the changes of points whose only ground is that they cite one of these documents."""
+    for (_, code), position in papers.items():
+        (paper,) = [one for one in journal.at(position).facts.documents if one.code == code]
+        cards = journal.histories([Scorecard.stream_id(season, unit) for unit in paper.units], cut)
+        for stream, history in cards.items():
+            facts = {recorded.position: recorded.facts for recorded in history}
+            for cost in deductions(Scorecard.folded(stream, history), paper.document, ()):
+                match facts[cost.position]:
+                    case CriterionAdjusted(documents=[_]):
+                        yield cost.position
+                    case CouncilScoreDetermined(reprimands=(), dispute=None) as e:
+                        if len(e.lines) == len(cost.lines):
+                            yield cost.position
+                    case _:
+                        pass
+
+
+def _brings(recorded: AnyRecorded, code: str) -> bool:
+    facts = recorded.facts
+    return isinstance(facts, ReprimandBatchForwarded) and any(
+        paper.code == code for paper in facts.documents
+    )
+
+
+def _affected_events(
+    counted: Mapping[int, AnyRecorded], causes: Mapping[int, ExclusionCause]
+) -> tuple[Affected, ...]:
+    return tuple(
+        Affected(
+            position=position,
+            stream=counted[position].stream,
+            topic=counted[position].topic,
+            says=counted[position].facts.words(),
+            because_of=causes[position].because_of,
+            why=causes[position].why,
+        )
+        for position in sorted(causes)
+        if position in counted
+    )

@@ -1,0 +1,1 @@
+"""Queries on a cluster's working year: meetings, duties and reports."""

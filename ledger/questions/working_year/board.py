@@ -1,0 +1,228 @@
+"""Query: the board (việc cần làm) of one role: what it still owes in a season, and who owes what.
+
+Everything comes from the clusters' calendars, read once for the whole season. Nothing here is a
+status that somebody has to set.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.working_year.calendar import dossiers_for_duties
+from ledger.questions.working_year.duties import Duty, duties
+from ledger.rulebook.leadership import Leads
+
+SOON = timedelta(days=45)
+"""How far ahead a duty is on the board."""
+
+ACTS: Mapping[str, str] = {
+    "ADOPT": "year.adopt-document",
+    "AGREED_REPORT": "year.report-agreed-scores",
+    "CONCURRENCE": "meeting.propose",
+    "CRITERIA": "criteria.issue",
+    "CRITERIA_REPORT": "criteria.report",
+    "LEADERSHIP": "cluster.assign-leadership",
+    "MIDYEAR": "meeting.hold",
+    "MODELS": "year.register-model",
+    "NEXT": "cluster.hold-conference",
+    "NOTICE": "cluster.notify-results",
+    "NOTICE_COUNCIL": "cluster.notify-results",
+    "PARTY_RATING": "party-rating.record-units",
+    "PLEDGE": "year.adopt-document",
+    "PREPARATORY": "cluster.hold-preparatory",
+    "REPORT": "year.report",
+    "REPRIMANDS": "reprimand.forward",
+    "SELF_SCORE": "scorecard.submit",
+    "SIGNING": "meeting.hold",
+    "VERIFICATION": "cluster.verify-scores",
+    "YEAREND": "cluster.hold-conference",
+}
+"""The act that meets a duty, by its code or the first part of that."""
+LEADS: Mapping[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
+
+
+@dataclass(frozen=True, kw_only=True)
+class WorkView:
+    """Equal duties of one cluster: `units` are those that they concern, `days` how late they are.
+
+    `act` meets the duty, and `urges` is the part of the calendar by which a reminder names it.
+    `batch` is the month whose documents the office forwards. `at_latest`: the day is counted from
+    the last lawful day of a conference whose own day nobody has named. `reminded_by` has the last
+    reminder of each duty, and is empty as long as one of them has none.
+    """
+
+    name: str
+    clause: str | None
+    cluster: str | None
+    units: tuple[str, ...]
+    owed_by: str
+    due: date | None
+    days: int
+    act: str | None
+    urges: str
+    batch: str | None = None
+    at_latest: bool = False
+    reminded_by: tuple[int, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnnamedConference:
+    """A cluster that has not named the day of its year-end conference, due by `latest`."""
+
+    cluster: str
+    latest: date
+
+
+class Board(Answer):
+    """What a role owes by now or soon, the most urgent first, and what others owe it.
+
+    `on` is the day for which that is worked out. `unnamed` are the conferences whose day should be
+    named by now. That is no duty, since no clause asks for it, but other days are counted from it.
+    """
+
+    season: str
+    on: date
+    own: tuple[WorkView, ...]
+    others: tuple[WorkView, ...]
+    unnamed: tuple[UnnamedConference, ...] = ()
+
+
+def board(
+    ledger: Ledger, season: str, by: Actor, *, as_of: Moment = None, valid_on: date | None = None
+) -> Board:
+    """Return the board of a role in a season. Unknown: there was no such season by then."""
+    return boards(ledger, season, [by], as_of=as_of, valid_on=valid_on)[0]
+
+
+def boards(
+    ledger: Ledger,
+    season: str,
+    roles: Sequence[Actor],
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> tuple[Board, ...]:
+    """Return the board of each role, with the season read once. Unknown: like `board`."""
+    on = valid_on or ledger.today()
+    known, upto, at = ledger.histories([Season.stream_id(season)], as_of)
+    if not known[Season.stream_id(season)]:
+        raise unknown_season(ledger, season)
+    cut = Cut(upto.position, valid_on)
+
+    def read() -> list[_Year]:
+        return [
+            _Year(
+                of.cluster.code(1),
+                of.unnamed_until if of.rules.leads else None,
+                [d for d in duties(of) if _is_near(d, on)],
+            )
+            for of in dossiers_for_duties(ledger, season, cut, on)
+        ]
+
+    key = ("near duties", season, valid_on, on)
+    years = ledger.kept.until_any_event(key, read, at=upto.position)
+    found = [_divided(ledger, season, by, years, on) for by in roles]
+    return tuple(
+        Board(
+            as_of=cut_view(at), valid_on=valid_on, season=season, on=on,
+            own=tuple(_together(part.own)), others=tuple(_together(part.others)),
+            unnamed=tuple(part.unnamed),
+        )
+        for part in found
+    )  # fmt: skip
+
+
+class _Year(NamedTuple):
+    """What a cluster still has to do, and until when its conference must be if it has no day."""
+
+    cluster: str
+    conference_latest: date | None
+    duties: list[Duty]
+
+
+class _Part(NamedTuple):
+    """What is on the board of one role, each duty with its cluster."""
+
+    own: list[tuple[str, Duty]]
+    others: list[tuple[str, Duty]]
+    unnamed: list[UnnamedConference]
+
+
+def _divided(ledger: Ledger, season: str, by: Actor, years: Iterable[_Year], on: date) -> _Part:
+    """Return what a role owes, and what others owe it."""
+    part = _Part([], [], [])
+    for cluster, latest, near in years:
+        leads = by.role in LEADS and _leads(ledger, season, cluster, by, on)
+        if latest and on >= _month_before(latest) and (leads or by.role is Role.STANDING_BODY):
+            part.unnamed.append(UnnamedConference(cluster=cluster, latest=latest))
+        for duty in near:
+            if leads if duty.owed.role is Role.HEAD else _is_owed_by(duty, by):
+                part.own.append((cluster, duty))
+            elif duty.state == "MISSING" and (leads or by.role is Role.STANDING_BODY):
+                part.others.append((cluster, duty))
+    return part
+
+
+def _month_before(day: date) -> date:
+    """Return the first day of the month before that of a day."""
+    return (day.replace(day=1) - timedelta(days=1)).replace(day=1)
+
+
+def _is_near(duty: Duty, on: date) -> bool:
+    """Tell whether a duty is still to be done, and is late or due soon."""
+    if duty.done_on is not None:
+        return False
+    return duty.state == "MISSING" or (duty.due is not None and on <= duty.last <= on + SOON)
+
+
+def _leads(ledger: Ledger, season: str, cluster: str, by: Actor, on: date) -> bool:
+    """Tell whether a body leads a cluster in a season; the Deputy shares what the Head owes."""
+    state = ledger.state(Cluster, cluster)
+    return state.holder(LEADS[by.role], on, season) == by.body
+
+
+def _is_owed_by(duty: Duty, by: Actor) -> bool:
+    """Tell whether a duty is a role's; the standing body works for the council that is named.
+
+    A party committee's organisation board works for the committee.
+    """
+    if (duty.owed.role, by.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
+        return True
+    ours = by.role is Role.STANDING_BODY or duty.owed.code in {None, by.body}
+    return duty.owed.role is by.role and ours
+
+
+def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
+    """Yield equal duties as one, the most overdue first."""
+    same: dict[tuple[object, ...], list[tuple[str, Duty]]] = defaultdict(list)
+    for cluster, duty in found:
+        own = cluster if duty.unit or duty.owed.code else None
+        same[duty.name, duty.last, duty.owed.role, own].append((cluster, duty))
+    for rows in sorted(same.values(), key=lambda rows: (rows[0][1].last, rows[0][1].name)):
+        first = rows[0][1]
+        of_cluster = first.unit is not None or first.owed.code is not None
+        reminders = [max(duty.reminded_by, default=0) for _, duty in rows]
+        yield WorkView(
+            name=first.name, clause=first.clause, cluster=rows[0][0] if of_cluster else None,
+            units=tuple(dict.fromkeys(d.unit for _, d in rows if d.unit)),
+            owed_by=first.owed.role.viet, due=first.due.last if first.due else None,
+            days=first.days, act=act_for(first.key), urges=first.code,
+            batch=first.part if first.code == "REPRIMANDS" else None, at_latest=first.at_latest,
+            reminded_by=tuple(sorted({*reminders})) if all(reminders) else (),
+        )  # fmt: skip
+
+
+def act_for(duty: str) -> str | None:
+    """Return the act that meets a duty of the calendar; None if no act of the ledger does."""
+    code, _, unit = duty.partition("/")
+    if unit and code.startswith("REPORT_"):
+        return "year.report-unit"
+    return ACTS.get(code) or ACTS.get(code.partition("_")[0])

@@ -1,0 +1,385 @@
+"""Queries: the duties of a cluster's working year, and the findings on what was not done properly.
+
+The rules are in `duties` and `findings`. Findings can be asked for a cluster, a unit or a season.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import lru_cache
+
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import counted
+from ledger.ledger import AsOf, Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.working_year.dossier import AtOnce, ByClass, Dossier, Upto, dossier
+from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
+from ledger.questions.working_year.duties.working_year import OF_SINGLE_LINES
+from ledger.questions.working_year.findings import Finding, findings
+from ledger.rulebook.validity import status_on
+
+
+@dataclass(frozen=True, kw_only=True)
+class OwedBy:
+    """Who owes a duty."""
+
+    role: str
+    role_name: str
+    code: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class DutyView:
+    """One duty on the day asked.
+
+    `due` is the last day in time, `boundary` the day on which an act is still not late, `opens` the
+    first day of a window. `days`: how many days late, too early or overdue. `done_by` are the
+    positions of the events that met it, `rests_on` that of the one that set its day, `reminded_by`
+    those of the reminders of it. `special` is the later day for special cases, and `note` says that
+    or that the days off are not official yet.
+    """
+
+    duty: str
+    name: str
+    clause: str | None
+    owed_by: OwedBy
+    unit: str | None = None
+    due: date | None = None
+    boundary: date | None = None
+    opens: date | None = None
+    state: str
+    state_name: str
+    days: int = 0
+    done_on: date | None = None
+    done_by: tuple[int, ...] = ()
+    rests_on: int | None = None
+    reminded_by: tuple[int, ...] = ()
+    special: date | None = None
+    note: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class FindingView:
+    """One finding: `arose_on` and `cured_on` are effective dates; it is open until it is cured.
+
+    `cluster` is None for one that is the same for every cluster of the season. `clause` is None
+    where the regulation is silent; `rule` is empty under a regulation that an office issued.
+    """
+
+    finding: str
+    clause: str | None
+    rule: str
+    says: str
+    cluster: str | None = None
+    unit: str | None = None
+    positions: tuple[int, ...] = ()
+    arose_on: date
+    cured_on: date | None = None
+    cured_by: tuple[int, ...] = ()
+
+
+class Calendar(Answer):
+    """The duties of a cluster's year as of a day, those due first first, then those without one.
+
+    `ended_on` is the last day of a cluster that was dissolved; it owes nothing that is due later.
+    `regulation` is the one in force on the day, `regulation_status` whether a document has it.
+    `conference_latest` is the last lawful day of the year-end conference while nobody has named its
+    day, and `at_latest` names the duties whose `due` is counted from it: each is due by then at the
+    latest.
+    """
+
+    season: str
+    cluster: str
+    name: str = ""
+    on: date
+    regulation: str
+    regulation_status: str
+    conference_on: date | None = None
+    conference_latest: date | None = None
+    at_latest: tuple[str, ...] = ()
+    ended_on: date | None = None
+    duties: tuple[DutyView, ...]
+
+
+class FindingsView(Answer):
+    """The findings of a season, a cluster or a unit as of a day, by the day they arose.
+
+    `regulation` is the one in force on the day, `regulation_status` whether a document has it.
+    """
+
+    season: str
+    cluster: str | None = None
+    unit: str | None = None
+    on: date
+    regulation: str
+    regulation_status: str
+    findings: tuple[FindingView, ...]
+
+
+def calendar(
+    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> Calendar:
+    """Return the duties of a cluster's year. Unknown: no such season or cluster by then.
+
+    `valid_on` is the day the states are worked out for, and up to which facts count: today, if none
+    is given.
+    """
+    return _calendar(*_seen(ledger, season, cluster, as_of, valid_on), valid_on)
+
+
+def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyView, ...]:
+    """Return the duties of a cluster's year now; none if it had no member in the season."""
+    try:
+        return calendar(ledger, season, cluster).duties
+    except Unknown:
+        return ()
+
+
+def calendars(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> list[Calendar]:
+    """Return the duties of every cluster of a season. Unknown: there is no such season by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    if not ledger.journal.histories([Season.stream_id(season)], cut)[Season.stream_id(season)]:
+        raise unknown_season(ledger, season)
+    years = dossiers_for_duties(ledger, season, cut, valid_on or ledger.today())
+    return [_calendar(at, of, valid_on) for of in years]
+
+
+def subscribed(ledger: Ledger, season: str, cluster: str) -> Calendar:
+    """Return today's duties as of the last event that they rest on.
+
+    What is recorded elsewhere in the ledger leaves the answer as it is, to the byte. Unknown: there
+    is no such season or cluster.
+    """
+    cut, _ = ledger.cut(None, None)
+    read = _Noting(Upto(ledger.journal, cut))
+    of = dossier(read, season, cluster, ledger.today(), regulations=ledger.regulations)
+    return _calendar(AsOf(read.last.position, read.last.recorded_at), of, None)
+
+
+class _Noting:
+    """Reads for a dossier, and keeps which event of all those read was recorded last."""
+
+    last: AnyRecorded
+
+    def __init__(self, read: Upto) -> None:
+        self._read = read
+        self.streams = read.streams
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        """Return the events of streams by stream."""
+        found = self._read.histories(streams)
+        known = [self.last] if hasattr(self, "last") else []
+        newest = [*known, *(history[-1] for history in found.values() if history)]
+        if newest:
+            self.last = max(newest, key=lambda event: event.position)
+        return found
+
+
+def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
+    found, successor = duties(of), of.successors.get(of.rules.id)
+    at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
+    return Calendar(
+        as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
+        name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
+        regulation_status=status_on(of.rules, of.season.within(of.on), successor),
+        conference_on=of.conference.day if of.conference else None,
+        conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
+        ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of) for one in found),
+    )  # fmt: skip
+
+
+def findings_of_cluster(
+    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> FindingsView:
+    """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
+    at, of = _seen(ledger, season, cluster, as_of, valid_on)
+    return _answer(ledger, at, valid_on, of.season, of.on, _finding_views(of), cluster=cluster)
+
+
+def findings_of_unit(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> FindingsView:
+    """Return the findings about a unit in every cluster it was in during the season.
+
+    Unknown: it was in none by then.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    known = list(_dossiers(ledger, season, cut, unit))
+    if not known:
+        raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
+    found = tuple(f for f in findings_in(known) if f.unit == unit)
+    last = known[-1]
+    return _answer(ledger, at, valid_on, last.season, last.on, found, unit=unit)
+
+
+def findings_of_season(
+    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> FindingsView:
+    """Return the findings of every cluster of a season. Unknown: there is no such season."""
+    cut, at = ledger.cut(as_of, valid_on)
+    stream = Season.stream_id(season)
+    history = ledger.journal.histories([stream], cut)[stream]
+    if not history:
+        raise unknown_season(ledger, season)
+    found = findings_in(_dossiers(ledger, season, cut))
+    of_season = Season.folded(stream, history)
+    return _answer(ledger, at, valid_on, of_season, valid_on or ledger.today(), found)
+
+
+def findings_in(dossiers: Iterable[Dossier], *, of_duties: bool = True) -> tuple[FindingView, ...]:
+    """Return the findings of several clusters without duplicates, by the day they arose.
+
+    One about a unit that changed its cluster is told of where the unit was on that day; one about
+    no unit that stands in several clusters, of none. Late and missing duties are among them only
+    with `of_duties`.
+    """
+    same: dict[tuple[object, ...], list[tuple[Dossier, FindingView]]] = {}
+    for of in dossiers:
+        for f in _finding_views(of, None if of_duties else ()):
+            # What rests on no event is the same thing only where it is no cluster's own.
+            own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
+            key = (f.finding, f.unit, f.positions, f.says, f.arose_on, own)
+            same.setdefault(key, []).append((of, f))
+    found = [_of_one(same_finding) for same_finding in same.values()]
+    found.sort(key=lambda f: (f.arose_on, f.cluster or "", f.finding, f.unit or "", f.positions))
+    return tuple(found)
+
+
+def _of_one(readings: Sequence[tuple[Dossier, FindingView]]) -> FindingView:
+    """Return one finding in the place of equal ones of several clusters."""
+    first = readings[0][1]
+    if len(readings) > 1 and first.unit is None:
+        return replace(first, cluster=None)
+    there = (f for of, f in readings if f.unit in of.members_on(f.arose_on))
+    return next(there, first)
+
+
+def _seen(
+    ledger: Ledger, season: str, cluster: str, as_of: Moment, valid_on: date | None
+) -> tuple[AsOf, Dossier]:
+    """Return the recorded events of a cluster's year, with the position and time read up to."""
+    cut, at = ledger.cut(as_of, valid_on)
+    if not ledger.journal.history(Season.stream_id(season), cut):
+        raise unknown_season(ledger, season)
+    read, on = Upto(ledger.journal, cut), valid_on or ledger.today()
+    return at, dossier(read, season, cluster, on, regulations=ledger.regulations)
+
+
+def _dossiers(
+    ledger: Ledger,
+    season: str,
+    cut: Cut,
+    unit: str | None = None,
+    on: date | None = None,
+    without: Sequence[str] = (),
+) -> Iterator[Dossier]:
+    """Yield the recorded events of each cluster of the season, or of those a unit was in."""
+    clusters = clusters_of(ledger, season, unit)
+    one = len(clusters) == 1
+    read = Upto(ledger.journal, cut) if one else AtOnce(ledger.journal, season, cut, without)
+    by_class: ByClass = {}
+    day = on or cut.valid_on or ledger.today()
+    for cluster in clusters:
+        try:
+            of = dossier(read, season, cluster, day, by_class, regulations=ledger.regulations)
+        except Unknown:
+            continue  # it was recorded after the point in time
+        if unit is None or any(m.unit == unit for m in of.members):
+            yield of
+
+
+def dossiers_of_season(
+    ledger: Ledger, season: str, cut: Cut, on: date, *, unit: str | None = None
+) -> Iterator[Dossier]:
+    """Yield the year of each cluster of the season, or of a unit's, as of a day, in one reading."""
+    return _dossiers(ledger, season, cut, unit, on)
+
+
+def dossiers_for_duties(ledger: Ledger, season: str, cut: Cut, on: date) -> Iterator[Dossier]:
+    """Yield the year of each cluster for its duties; it lacks events that findings need."""
+    return _dossiers(ledger, season, cut, on=on, without=OF_SINGLE_LINES)
+
+
+def duties_in(of: Dossier) -> tuple[DutyView, ...]:
+    """Return the duties of a cluster's year that was read already."""
+    return tuple(_duty_view(one, of) for one in duties(of))
+
+
+def duties_by_cluster(
+    ledger: Ledger, season: str, cut: Cut, on: date
+) -> Iterator[tuple[str, str, tuple[DutyView, ...]]]:
+    """Yield each cluster of the season with the regulation and the duties in force on a day."""
+    for of in dossiers_for_duties(ledger, season, cut, on):
+        yield of.cluster.code(1), of.rules.id, duties_in(of)
+
+
+def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
+    """Return the clusters that ever had a member, or a given one, in a season of its council."""
+    with ledger.glancing() as connection:
+        return tuple(
+            cluster
+            for (cluster,) in connection.execute(
+                "select distinct c.cluster from reading.season s"
+                " join reading.cluster c on c.council = s.council"
+                " join reading.member m on m.cluster = c.cluster"
+                " where s.season = %s and (%s::text is null or m.unit = %s)"
+                " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
+                " order by 1",
+                (season, unit, unit),
+            )
+        )
+
+
+def _answer(
+    ledger: Ledger,
+    at: AsOf,
+    valid_on: date | None,
+    season: Season,
+    on: date,
+    found: tuple[FindingView, ...],
+    *,
+    cluster: str | None = None,
+    unit: str | None = None,
+) -> FindingsView:
+    rules = ledger.regulations.of(season, on)
+    return FindingsView(
+        as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
+        on=on, regulation=rules.id, findings=found,
+        regulation_status=ledger.regulations.status(rules, season, on, Cut(at.position, valid_on)),
+    )  # fmt: skip
+
+
+def _finding_views(of: Dossier, owed: Sequence[Duty] | None = None) -> tuple[FindingView, ...]:
+    return tuple(_finding_view(f, of.cluster.code(1)) for f in findings(of, owed))
+
+
+def _finding_view(finding: Finding, cluster: str) -> FindingView:
+    return FindingView(
+        finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
+        cluster=cluster, unit=finding.unit, positions=finding.positions,
+        arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
+    )  # fmt: skip
+
+
+@lru_cache(maxsize=4_096)
+def _owed_by(role: Role, code: str | None, name: str) -> OwedBy:
+    return OwedBy(role=role.value, role_name=name, code=code)
+
+
+def _duty_view(duty: Duty, of: Dossier) -> DutyView:
+    due = duty.due
+    return DutyView(
+        duty=duty.key, name=duty.name, clause=duty.clause,
+        owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(of.rules.names)),
+        unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
+        opens=due.opens if due else None, state=duty.state,
+        state_name=VIET_STATE[duty.state].format(days=counted(duty.days)),
+        days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
+        reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
+    )  # fmt: skip

@@ -1,0 +1,188 @@
+"""Query: a meeting of a cluster, as its head prepares and records it.
+
+Who is invited, what each unit's card has come to, which disagreements are open, and for which award
+each unit may be nominated. For a meeting that was held: who came, what was agreed, what stays open.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from ledger.aggregates.award import Award, AwardNominated
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Points
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, cut_view
+from ledger.questions.awarding.eligibility import Eligibility, eligibilities
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.working_year.calendar import duties_of_cluster
+from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.sessions import AgendaItem, Part, lacking, untreated
+
+
+@dataclass(frozen=True, kw_only=True)
+class MemberThere:
+    """A member of the cluster: whom it sends, how far its card is, and its total now.
+
+    `award` is the highest award for which it may be proposed, `nominated` the one for which it was
+    nominated. `agreed` and `open` say what the last preparatory meeting did with its card.
+    """
+
+    unit: str
+    leads: str | None = None
+    sends: tuple[Part, ...] = ()
+    stage: CardStage
+    own: Points | None = None
+    total: Points | None = None
+    lacking: tuple[str, ...] = ()
+    award: str | None = None
+    nominated: str | None = None
+    agreed: bool = False
+    open: tuple[str, ...] = ()
+    by_place: tuple[str, ...] = ()
+    """The award and the titles that its place gives it."""
+
+    @property
+    def is_ready(self) -> bool:
+        """Tell whether the meeting can agree the card."""
+        return self.stage is CardStage.REVIEWED
+
+
+@dataclass(frozen=True, kw_only=True)
+class HeldThere:
+    """A meeting of the same kind that was held, and the event that says so."""
+
+    meeting: str
+    on: date
+    position: int
+    present: tuple[str, ...]
+    members: tuple[str, ...]
+    quorate: bool
+
+
+class ClusterMeeting(Answer):
+    """What a meeting of one kind needs to know; `held` are those held before in the season."""
+
+    season: str
+    cluster: str
+    kind: MeetingKind
+    members: tuple[MemberThere, ...]
+    disputes: tuple[DisputeRow, ...]
+    """Those that are open."""
+    agenda: tuple[AgendaItem, ...]
+    """What such a meeting usually covers; the shipped regulations ask for it."""
+    held: tuple[HeldThere, ...]
+    planned: str | None = None
+    """The code of a meeting that was reported to the council and is not held yet."""
+    planned_for: date | None = None
+    agreed_for: date | None = None
+    """The day to which the council agreed."""
+    guests: tuple[str, ...] = ()
+    due: date | None = None
+    """The last day on which such a meeting is in time."""
+
+    @property
+    def head(self) -> str | None:
+        """Return the unit that leads the cluster."""
+        return next((m.unit for m in self.members if m.leads == VIET_LEADS["HEAD"]), None)
+
+
+def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind) -> ClusterMeeting:
+    """Return what is known for the next meeting of a kind. Unknown: there is no such cluster."""
+    cut, at = ledger.cut(None)
+    today = ledger.today()
+    own = Cluster.stream_id(cluster)
+    history = ledger.journal.histories([own], cut)[own]
+    if not history:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    state = Cluster.folded(own, history)
+    meetings = {
+        stream: (Meeting.folded(stream, events), events)
+        for stream, events in ledger.journal.below(Meeting.stream_prefix(season), until=cut).items()
+    }
+    ours = {s: m for s, m in meetings.items() if (m[0].kind, m[0].cluster) == (kind, cluster)}
+    planned = next((m for m, _ in reversed(ours.values()) if m.held_on is None), None)
+    yearend = kind is MeetingKind.YEAREND
+    duties = duties_of_cluster(ledger, season, cluster)
+    return ClusterMeeting(
+        as_of=cut_view(at),
+        season=season,
+        cluster=cluster,
+        kind=kind,
+        members=tuple(_members(ledger, state, season, today, kind, awards=yearend)),
+        disputes=disputes(ledger, season, state="OPEN", cluster=cluster).disputes,
+        agenda=untreated(kind.value, ()),
+        held=tuple(
+            HeldThere(
+                meeting=recorded.stream.rpartition("/")[2],
+                on=recorded.facts.held_on,
+                position=recorded.position,
+                present=recorded.facts.present,
+                members=recorded.facts.members,
+                quorate=recorded.facts.quorate,
+            )
+            for _, events in ours.values()
+            for recorded in standing(events)
+            if isinstance(recorded.facts, MeetingHeld)
+        ),
+        planned=planned.code(2) if planned else None,
+        planned_for=planned.proposed_for if planned else None,
+        agreed_for=planned.agreed_for if planned else None,
+        guests=planned.invited if planned else (),
+        due=next((duty.due for duty in duties if duty.duty == kind.value), None),
+    )
+
+
+def _members(
+    ledger: Ledger, cluster: Cluster, season: str, on: date, kind: MeetingKind, *, awards: bool
+) -> list[MemberThere]:
+    units = cluster.roster(on)
+    streams = {unit: Scorecard.stream_id(season, unit) for unit in units}
+    known = ledger.journal.histories(
+        [*streams.values(), *(Award.stream_id(season, u) for u in units)]
+    )
+    judged = {one.unit: one for one in eligibilities(ledger, season, units)} if awards else {}
+    head, rules = cluster.holder("HEAD", on, season), rules_at_hand(ledger, season)
+    leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
+    found = []
+    for unit, stream in streams.items():
+        card = Scorecard.folded(stream, known[stream])
+        agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
+        total, missing = card.sum(Layer.COUNCIL)
+        basis = judged.get(unit)
+        found.append(
+            MemberThere(
+                unit=unit,
+                leads=leads.get(unit),
+                sends=lacking(kind.value, unit, (), head=head, host=None, rules=rules),
+                stage=card.stage,
+                own=card.sum(Layer.SELF)[0],
+                total=total,
+                lacking=tuple(missing),
+                award=_best(basis, rules) if basis else None,
+                by_place=basis.place.awards if basis and basis.place else (),
+                nominated=_nominated(known[Award.stream_id(season, unit)]),
+                agreed=agreed is not None,
+                open=agreed.facts.unsettled if agreed else (),
+            )
+        )
+    return found
+
+
+def _best(one: Eligibility, rules: Regulation) -> str | None:
+    """Return the highest award for which a unit may be proposed, if there is one."""
+    ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
+    may = one.place.awards if one.place else [verdict.award for verdict in one.verdicts]
+    return next((level for level in ladder if level in may), None)
+
+
+def _nominated(history: Sequence[AnyRecorded]) -> str | None:
+    """Return the award for which a unit was nominated last, or else a title beside the awards."""
+    made = [r.facts for r in reversed(standing(history)) if isinstance(r.facts, AwardNominated)]
+    return min(made, key=lambda one: bool(one.beside)).level if made else None

@@ -1,0 +1,460 @@
+"""The recorded events of a cluster's year, from which its calendar and findings are computed.
+
+These are the streams of the season, of the cluster, of its members in the season, and of what
+concerned the cluster in the season. Batches of reprimands of later seasons are included, because
+they may bring documents of this one (R-28). Events declared entered in error are left out.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from functools import cache, cached_property, lru_cache
+from typing import Any, NamedTuple, Protocol, TypeVar, cast
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.meeting import (
+    CouncilConcurrenceGiven,
+    Meeting,
+    MeetingHeld,
+    MeetingKind,
+    MeetingProposed,
+)
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import ScorecardClosed, SelfScoreMissing, SelfScoreSubmitted
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.aggregates.year import ClusterYear
+from ledger.journal.journal import Cut, Journal
+from ledger.journal.regulations import Regulations
+from ledger.kernel.events import STREAMS, AnyRecorded, Event, Recorded, standing, voided
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.topics import clause_about
+from ledger.questions.scoring.standings import MemberPlace, places
+from ledger.rulebook.deadlines import Due, due_in_season
+from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
+
+E = TypeVar("E", bound=Event)
+
+_BEGINS_OR_ENDS = (SelfScoreSubmitted, SelfScoreMissing, ScorecardClosed)
+_OF_UNITS = ("scorecard", "award", "conduct", "grade")
+_OF_SEASON = ("meeting", "dispute", "party-rating")
+_OF_DAYS = (
+    Season.stream_prefix(),
+    Cluster.stream_prefix(),
+    Council.stream_prefix(),
+    Meeting.stream_prefix(),
+    REGULATIONS,
+)
+
+
+ByClass = dict[str, dict[type, list[Any]]]
+"""Events by stream and by the class of their facts."""
+
+
+class DossierSources(Protocol):
+    """What a dossier is read from: stream ids by prefix, and the events of streams, up to a cut."""
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return the ids of streams that begin with a prefix, in order."""
+        ...
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        """Return the events of streams by stream."""
+        ...
+
+
+class Upto(NamedTuple):
+    """The journal up to a cut."""
+
+    journal: Journal
+    cut: Cut
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return the ids of streams that begin with a prefix, in order."""
+        return self.journal.streams(prefix, self.cut)
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        """Return the events of streams by stream, without their erasable parts."""
+        return self.journal.histories(streams, self.cut)
+
+
+class MeetingDays(Upto):
+    """The journal up to a cut, for a dossier that is only asked for its meetings and due days."""
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return the ids of streams that begin with a prefix, if they bear on those days."""
+        return super().streams(prefix) if prefix.startswith(_OF_DAYS) else ()
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        """Return the events of streams by stream; none of those that do not bear on the days."""
+        found = super().histories([s for s in streams if s.startswith(_OF_DAYS)])
+        return {stream: found.get(stream, ()) for stream in streams}
+
+
+class AtOnce:
+    """The journal up to a cut, with all that concerns a season read in one go.
+
+    For the dossiers of all its clusters: each alone would read the season's streams again.
+    """
+
+    def __init__(
+        self, journal: Journal, season: str, cut: Cut, without: Sequence[str] = ()
+    ) -> None:
+        """Read everything that any dossier of the season asks for, but for some topics."""
+        of_season = (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter", "inquiry")
+        self._known = journal.below(
+            *(kind.stream_prefix() for kind in (Season, Cluster, Unit, ReprimandBatch, Council)),
+            *(STREAMS[kind].stream_prefix(season) for kind in of_season),
+            REGULATIONS, Guidance.stream_id(season), until=cut, without=without,
+        )  # fmt: skip
+        self._by_kind: dict[str, list[str]] = defaultdict(list)
+        for stream in self._known:
+            self._by_kind[stream.partition("/")[0]].append(stream)
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return the ids of streams that begin with a prefix, in order."""
+        of_kind = self._by_kind[prefix.partition("/")[0]]
+        return [stream for stream in of_kind if stream.startswith(prefix)]
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        """Return the events of streams by stream, without their erasable parts."""
+        return {stream: self._known.get(stream, ()) for stream in streams}
+
+
+@dataclass(frozen=True)
+class Sitting:
+    """One meeting: what was reported and agreed beforehand, and how it was held."""
+
+    stream: str
+    kind: MeetingKind
+    proposed: tuple[Recorded[MeetingProposed], ...]
+    agreed: tuple[Recorded[CouncilConcurrenceGiven], ...]
+    held: Recorded[MeetingHeld] | None
+
+    @property
+    def valid(self) -> Recorded[MeetingHeld] | None:
+        """Return how the meeting was held, if it had a quorum (A.I.3); else None."""
+        return self.held if self.held and self.held.facts.quorate else None
+
+    @property
+    def day(self) -> date | None:
+        """Return the day on which the meeting was held, or else the latest planned day."""
+        if self.held:
+            return self.held.facts.held_on
+        word = self.word
+        return word.facts.on_day if word else None
+
+    @property
+    def word(self) -> AnyRecorded | None:
+        """Return the event that gives the day of the meeting."""
+        if self.held:
+            return self.held
+        words: list[AnyRecorded] = [*self.proposed, *self.agreed]
+        return max(words, key=lambda r: r.position, default=None)
+
+
+@dataclass(frozen=True)
+class Dossier:
+    """The counting events of a cluster's year by stream, and who its members were.
+
+    `seasons` are all those of the council, by code; `elsewhere` the events of the other clusters,
+    known only where this one ended within the season.
+    """
+
+    season: Season
+    seasons: Mapping[str, Season]
+    cluster: Cluster
+    members: tuple[MemberPlace, ...]
+    on: date
+    streams: Mapping[str, Sequence[AnyRecorded]]
+    elsewhere: Sequence[AnyRecorded] = ()
+    void: frozenset[int] = frozenset()
+    """The positions of events that were declared entered in error."""
+    by_class: ByClass = field(default_factory=dict)
+    """The events of each stream that was asked for, by their class."""
+    by_id: Callable[[str], Regulation] = regulation
+    """Finds the regulations that the season adopted."""
+    successors: Mapping[str, Regulation] = field(default_factory=dict)
+    """What replaces issued regulations, by their ids."""
+    kept_from: date | None = None
+    """The day from which the council keeps the ledger, if it has said so."""
+
+    @property
+    def starts_on(self) -> date:
+        """Return the first day of the season."""
+        return _day(self.season.starts_on)
+
+    @property
+    def ends_on(self) -> date:
+        """Return the last day of the season."""
+        return _day(self.season.ends_on)
+
+    @cached_property
+    def code(self) -> str:
+        """Return the season's code."""
+        return self.season.code(1)
+
+    @cached_property
+    def rules(self) -> Regulation:
+        """Return the season's regulation on the day."""
+        adopted = self.season.regulation(self.on)
+        return self.by_id(adopted.regulation) if adopted else regulation()
+
+    def asked(self, *topics: str) -> str | None:
+        """Return the clause that names the first of these topics; None: no clause names any."""
+        for topic in topics:
+            if self.rules.asks_for(topic):
+                return self.rules.cite(clause_about(topic))
+        return None
+
+    def deadline(self, duty: Duty) -> Deadline | None:
+        """Return the regulation's day of the year for this kind of season; None: it sets none."""
+        return self.rules.deadline(duty, school=self.season.kind == "SCHOOL")
+
+    @property
+    def notice_clause(self) -> str | None:
+        """Return the clause by which reviewed scores are made known; None: they need not be."""
+        lead = self.rules.lead("NOTICE")
+        clause = lead.clause if lead else self.asked("score.notice")
+        return clause if self.rules.scoring.review else None
+
+    @property
+    def agreement_clause(self) -> str | None:
+        """Return the clause by which the cluster meets to agree scores; None: it need not."""
+        lead = self.rules.lead("PREPARATORY")
+        clause = lead.clause if lead else self.asked("score.agree")
+        return clause if self.rules.scoring.agreed else None
+
+    @property
+    def self_score_clause(self) -> str | None:
+        """Return the clause by which units score themselves; None: they need not."""
+        named = self.deadline("SELF_SCORE")
+        clause = named.clause if named else self.asked("score.self")
+        return clause if self.rules.scoring.self else None
+
+    def due(self, duty: Duty) -> Due | None:
+        """Return the due date in the season; None if the season has no such day."""
+        return _due(duty, self.starts_on, self.ends_on, self.season.kind == "SCHOOL", self.rules)
+
+    def of(self, kind: type[E] | tuple[type[E], ...], *streams: str) -> Iterator[Recorded[E]]:
+        """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
+        for stream, history in self._chosen(streams):
+            by_class = self.by_class.get(stream)
+            if by_class is None:
+                by_class = self.by_class[stream] = _classed(history)
+            found = [recorded for cls, recorded in by_class.items() if _is_of(cls, kind)]
+            if len(found) == 1:
+                yield from found[0]
+            elif found:  # of several classes: in the order of the stream
+                yield from (r for r in history if isinstance(r.facts, kind))
+
+    def members_on(self, day: date) -> tuple[str, ...]:
+        """Return the cluster's members on a day of the season, or on its nearest one."""
+        return self.cluster.roster(min(max(day, self.starts_on), self.ends_on))
+
+    def head_on(self, day: date) -> str | None:
+        """Return the unit that led the season's matters as Head on a day."""
+        if day not in self._heads:
+            self._heads[day] = self.cluster.holder("HEAD", day, self.code)
+        return self._heads[day]
+
+    @cached_property
+    def _heads(self) -> dict[date, str | None]:
+        return {}
+
+    @cached_property
+    def without_card(self) -> frozenset[str]:
+        """Return the units that left, or are recorded as having sent no self-score."""
+        gone = set()
+        for stream, history in self._chosen(("scorecard",)):
+            last = [r.facts for r in history if isinstance(r.facts, _BEGINS_OR_ENDS)]
+            if last and not isinstance(last[-1], SelfScoreSubmitted):
+                gone.add(stream.split("/")[2])
+        return frozenset(gone)
+
+    @cached_property
+    def sittings(self) -> tuple[Sitting, ...]:
+        """Return the cluster's meetings of the season, by code."""
+        found = []
+        for stream, history in self._chosen(("meeting",)):
+            proposed = tuple(r for r in history if isinstance(r.facts, MeetingProposed))
+            held = next((r for r in history if isinstance(r.facts, MeetingHeld)), None)
+            said = held or (proposed[-1] if proposed else None)
+            if said is None or said.facts.cluster != self.cluster.code(1):
+                continue
+            agreed = tuple(r for r in history if isinstance(r.facts, CouncilConcurrenceGiven))
+            found.append(Sitting(stream, said.facts.kind, proposed, agreed, held))
+        return tuple(found)
+
+    def sitting(self, kind: MeetingKind) -> Sitting | None:
+        """Return the first meeting of a kind that was held, or else the one mentioned last.
+
+        One that had no quorum (A.I.3) gives way to the next that is spoken of, and to one that had.
+        """
+        of_kind = [s for s in self.sittings if s.kind is kind]
+        if whole := [s for s in of_kind if s.valid]:
+            of_kind = whole
+        elif failed := [s.held.position for s in of_kind if s.held]:
+            coming = [s for s in of_kind if not s.held and s.word]
+            of_kind = [s for s in coming if s.word and s.word.position > max(failed)] or of_kind
+        return _leading(of_kind)
+
+    @cached_property
+    def conference(self) -> Sitting | None:
+        """Return the year-end conference, on whose date other due dates depend."""
+        return self.sitting(MeetingKind.YEAREND)
+
+    @property
+    def unnamed_until(self) -> date | None:
+        """Return the last lawful day of the year-end conference while nobody has named its day.
+
+        None: its day is named, or the season has no such conference.
+        """
+        due = None if self.conference else self.due("YEAREND")
+        return due.last if due else None
+
+    def day_of(self, duty: Duty, sitting: Sitting | None) -> date | None:
+        """Return the day of a conference from which other due days are counted.
+
+        It is the day it was held on; before that the planned one, but no later than the conference
+        itself is due, which also counts where nobody has planned any (A.II.3.1.a, A.II.3.2.a,
+        A.II.3.3.a).
+        """
+        planned = sitting.day if sitting else None
+        if sitting and sitting.held:
+            return planned
+        due = self.due(duty)
+        return min((day for day in (planned, due.last if due else None) if day), default=None)
+
+    def _chosen(self, streams: Sequence[str]) -> Iterator[tuple[str, Sequence[AnyRecorded]]]:
+        for name in streams or self._by_kind:
+            if "/" in name:
+                yield name, self.streams.get(name, ())
+            else:
+                yield from self._by_kind.get(name, ())
+
+    @cached_property
+    def _by_kind(self) -> Mapping[str, list[tuple[str, Sequence[AnyRecorded]]]]:
+        kinds: dict[str, list[tuple[str, Sequence[AnyRecorded]]]] = defaultdict(list)
+        for stream, history in self.streams.items():
+            kinds[stream.partition("/")[0]].append((stream, history))
+        return kinds
+
+
+@lru_cache(maxsize=1_024)
+def _due(duty: Duty, first: date, last: date, school: bool, rules: Regulation) -> Due | None:  # noqa: FBT001
+    """Return the same, worked out once for all clusters of a season."""
+    return due_in_season(duty, first, last, school=school, regulation=rules)
+
+
+@cache
+def _is_of(cls: type, kind: type | tuple[type, ...]) -> bool:
+    """Tell whether a class is of a kind; for pydantic's classes that is slow to work out."""
+    return issubclass(cls, kind)
+
+
+def _classed(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
+    found: dict[type, list[Any]] = {}
+    for recorded in history:
+        found.setdefault(type(recorded.facts), []).append(recorded)
+    return found
+
+
+def dossier(
+    read: DossierSources,
+    season: str,
+    cluster: str,
+    on: date,
+    by_class: ByClass | None = None,
+    *,
+    regulations: Regulations | None = None,
+) -> Dossier:
+    """Return the recorded events of a cluster's year, as of a day.
+
+    Dossiers of one season may share `by_class`, since most of what they look at is the season's.
+    Without `regulations`, an issued regulation is read from the same sources.
+    Unknown: there is no such season or cluster at the point in time.
+    """
+    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    every = read.streams(Season.stream_prefix())
+    histories = read.histories(list(dict.fromkeys((*own, *every))))
+    of_season, of_cluster = (histories[stream] for stream in own)
+    if not of_season:
+        raise Unknown(f"không có năm thi đua {season}")
+    if not of_cluster:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    year = Season.folded(own[0], of_season)
+    state = Cluster.folded(own[1], of_cluster)
+    members = places(state, year)
+    seasons = _of_council(year, [Season.folded(s, h) for s, h in histories.items() if s in every])
+    # Matters concern only places, which no shipped regulation has.
+    issued = any(adopted.regulation not in SHIPPED for adopted in year.regulations)
+    of_units = (*_OF_UNITS, "matter") if issued else _OF_UNITS
+    streams = [
+        *own,
+        ClusterYear.stream_id(season, cluster),
+        Guidance.stream_id(season),
+        *(Unit.stream_id(m.unit) for m in members),
+        *(f"{kind}/{season}/{m.unit}" for m in members for kind in of_units),
+        *read.streams(CriteriaSet.stream_prefix(season, cluster)),
+        *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
+        *_batches(read.streams(ReprimandBatch.stream_prefix()), year, seasons),
+    ]
+    ended = state.to_day is not None and state.to_day < _day(year.ends_on)
+    others = [s for s in read.streams(Cluster.stream_prefix()) if s != own[1]] if ended else []
+    council = Council.stream_id(year.council)
+    found = dict(read.histories([*streams, *others, council]))
+    kept_from = Council.folded(council, found.pop(council, ())).kept_from
+    elsewhere = [r for s in others for r in standing(found[s])]
+    regulations = regulations or regulations_in(read)
+    texts = read.histories(read.streams(REGULATIONS)) if issued else {}
+    return Dossier(
+        season=year,
+        seasons=seasons,
+        cluster=state,
+        members=tuple(members),
+        on=on,
+        streams={s: standing(h) for s, h in found.items() if h and s not in others},
+        elsewhere=elsewhere,
+        void=frozenset().union(*map(voided, found.values())),
+        by_class={} if by_class is None else by_class,
+        by_id=regulations.by_id,
+        successors=regulations.successors(texts, year.council),
+        kept_from=kept_from,
+    )
+
+
+def regulations_in(read: DossierSources) -> Regulations:
+    """Return a look-up of regulations by id, for those who have sources but no ledger."""
+    return Regulations(cast("Journal", read))  # finding by id needs only `histories`
+
+
+def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
+    """Return the first of these meetings that was held, or else the one mentioned last."""
+    if held := [s for s in of_kind if s.held]:
+        return min(held, key=lambda s: (s.day or date.max, s.stream))
+    return max(of_kind, key=lambda s: s.word.position if s.word else 0, default=None)
+
+
+def _of_council(year: Season, known: Iterable[Season]) -> dict[str, Season]:
+    """Return the seasons of the same council, by code."""
+    return {s.code(1): s for s in known if s.council == year.council and s.starts_on is not None}
+
+
+def _batches(streams: Iterable[str], year: Season, seasons: Mapping[str, Season]) -> Iterator[str]:
+    """Yield the batches that may bring documents of a year; those of earlier years cannot."""
+    for stream in streams:
+        of = seasons.get(stream.split("/")[1])
+        if of is not None and _day(of.ends_on) >= _day(year.starts_on):
+            yield stream
+
+
+def _day(known: date | None) -> date:
+    if known is None:
+        raise Unknown("năm thi đua chưa mở")
+    return known

@@ -1,0 +1,11 @@
+"""Duties (nghĩa vụ) of a working year: what is due from whom by when, and how it was met."""
+
+from ledger.questions.working_year.duties.duty import VIET_STATE, Duty
+from ledger.questions.working_year.duties.working_year import (
+    CONFERENCES,
+    UNDATED,
+    duties,
+    must_be_named,
+)
+
+__all__ = ["CONFERENCES", "UNDATED", "VIET_STATE", "Duty", "duties", "must_be_named"]

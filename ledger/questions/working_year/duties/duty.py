@@ -1,0 +1,165 @@
+"""Duty (nghĩa vụ): what the guidance requires by a due date, and whether it was done."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, Literal
+
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import viet_day
+from ledger.questions.working_year.dossier import Dossier
+from ledger.rulebook.deadlines import Due, timeliness
+
+State = Literal[
+    "NOT_YET_DUE", "IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "AFTER_CUTOFF", "MISSING",
+    "OPEN", "DONE", "SPECIAL", "BEFORE_LEDGER",
+]  # fmt: skip
+"""How a duty stands. OPEN and DONE: no day is set for it, and it is not done, or is.
+
+AFTER_CUTOFF: information that came later than the day up to which it was to tell (R-19: the
+guidance names no day for sending it, so it is not late). MISSING: the day has passed, and it is not
+done. SPECIAL: done by the later day that special cases have. BEFORE_LEDGER: the day passed before
+the council began to keep the ledger, and nothing is recorded of it.
+"""
+VIET_STATE: dict[State, str] = {
+    "NOT_YET_DUE": "chưa đến hạn",
+    "IN_TIME": "đã làm, đúng hạn",
+    "ON_BOUNDARY_DAY": "đã làm đúng vào ngày mốc",
+    "TOO_EARLY": "đã làm, sớm {days} ngày",
+    "LATE": "đã làm, muộn {days} ngày",
+    "SPECIAL": "đã làm, muộn {days} ngày, còn trong hạn của trường hợp đặc biệt",
+    "AFTER_CUTOFF": "đã có, sau mốc tính thông tin {days} ngày",
+    "MISSING": "quá hạn {days} ngày, chưa làm",
+    "BEFORE_LEDGER": "trước khi dùng sổ",
+    "OPEN": "chưa làm, không quy định thời hạn",
+    "DONE": "đã làm, không quy định thời hạn",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Owed:
+    """Who owes a duty: in which role, and which unit or council, where that is known."""
+
+    role: Role
+    code: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Duty:
+    """One duty of the year, seen on a day.
+
+    `unit` is the unit it concerns where that is not the whole cluster; `part` tells duties of one
+    kind apart (a month, a version). `days` says how many days late, too early or overdue.
+    `rests_on` is the event that set the due day: the word on the conference's day, the cluster's
+    own regulation; `reminded_by` are the reminders (đôn đốc) that named it. `at_latest`: the due
+    day is counted from the last lawful day of a conference whose own day nobody has named.
+    """
+
+    code: str
+    part: str = ""
+    name: str
+    clause: str | None
+    owed: Owed
+    unit: str | None = None
+    due: Due | None = None
+    rests_on: int | None = None
+    state: State
+    days: int = 0
+    done_on: date | None = None
+    done_by: tuple[int, ...] = ()
+    reminded_by: tuple[int, ...] = ()
+    at_latest: bool = False
+
+    @property
+    def key(self) -> str:
+        """Return what identifies the duty in the cluster's year, in any state."""
+        return "/".join(part for part in (self.code, self.part, self.unit) if part)
+
+    @property
+    def names(self) -> frozenset[str]:
+        """Return the names that a reminder may use: the duty's kind, its part, or its own key."""
+        return frozenset(
+            {self.code, self.key, *([f"{self.code}/{self.part}"] if self.part else ())}
+        )
+
+    @property
+    def last(self) -> date:
+        """Return the last day in time; the latest possible date if none is set."""
+        return self.due.last if self.due else date.max
+
+    @property
+    def note(self) -> str | None:
+        """Return in Vietnamese what else there is to know of the due day."""
+        if self.due and self.due.special:
+            return f"trường hợp đặc biệt: đến hết ngày {viet_day(self.due.special)}"
+        if self.due and not self.due.certain:
+            return "tính theo ngày làm việc khi chưa có lịch nghỉ chính thức"
+        return None
+
+
+@dataclass(frozen=True)
+class Fulfilment:
+    """How a duty was met: on which day, by which events."""
+
+    on: date
+    by: tuple[int, ...]
+
+
+def duty(  # noqa: PLR0913 — each is a fact of the duty
+    of: Dossier,
+    code: str,
+    name: str,
+    clause: str | None,
+    owed: Owed,
+    when: Due | None,
+    done: Fulfilment | None,
+    *,
+    cutoff: bool = False,
+    begun: bool = False,
+    **more: Any,  # noqa: ANN401 — fields of the duty
+) -> Duty:
+    """Return a duty with its state on the dossier's day; `more` are further fields of it.
+
+    `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
+    """
+    state, days = _state(of.on, when, done, cutoff=cutoff)
+    if state == "MISSING" and not begun and when and of.kept_from and when.boundary < of.kept_from:
+        state, days = "BEFORE_LEDGER", 0
+    return Duty(
+        code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
+        done_on=done.on if done else None, done_by=done.by if done else (), **more,
+    )  # fmt: skip
+
+
+def _state(
+    on: date, when: Due | None, done: Fulfilment | None, *, cutoff: bool
+) -> tuple[State, int]:
+    if when is None:
+        return ("DONE" if done else "OPEN"), 0
+    if done is not None:
+        timing, days = timeliness(done.on, when)
+        return ("AFTER_CUTOFF" if cutoff and timing == "LATE" else timing), days
+    if on <= when.boundary:
+        return "NOT_YET_DUE", 0
+    return "MISSING", (on - when.last).days
+
+
+def done_by(
+    events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
+) -> Fulfilment | None:
+    """Return the fulfilment by the earliest of these events, on its date or the date it names."""
+    when = [(day(e.facts) if day else e.on, e.position) for e in events]
+    if not when:
+        return None
+    first, position = min(when)
+    return Fulfilment(first, (position,))
+
+
+def done_by_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
+    """Return the fulfilment of a duty with several parts by the last part; None: one is missing."""
+    known = list(parts)
+    whole = [d for d in known if d is not None]
+    if not known or len(whole) < len(known):
+        return None
+    return Fulfilment(max(d.on for d in whole), tuple(sorted({p for d in whole for p in d.by})))

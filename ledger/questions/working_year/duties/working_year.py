@@ -1,0 +1,519 @@
+"""The duties of the working year: who has them, and how each was met as of a day.
+
+Duties are computed, never stored: the due date from the regulation, the fulfilment from the events.
+So a due date moves with the date of the conference, and a duty is overdue until the ledger has the
+event that meets it. Duties without a date in the guidance are listed without one. A cluster has no
+duties that fell due before it was established or after it was dissolved, unless they were done. A
+duty never prevents an act. There is a duty only where the regulation sets a day for it or has a
+clause on its topic.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Any
+
+from ledger.aggregates.award import Award, AwardNominated, AwardProposed, FileReceived
+from ledger.aggregates.cluster import LeadershipAssigned, LeadershipIntroduced
+from ledger.aggregates.criteria import CriteriaSetIssued, CriteriaSetReported
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.party_rating import (
+    PartyRatingCoverageCertified,
+    PartyRatingRecorded,
+    PartyRatingRevised,
+)
+from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    ExplanationAnswered,
+    ExplanationGiven,
+    ExplanationRequested,
+    ResultNotified,
+    Scorecard,
+    ScoresAgreed,
+    ScoreVerified,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.year import (
+    VIET_ADOPTED,
+    Adoptable,
+    AgreedScoresReported,
+    DocumentAdopted,
+    ModelRegistered,
+    Reminded,
+    ReportSubmitted,
+)
+from ledger.aggregates.year.terms import VIET_PERIOD, Period
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Event, Recorded
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.questions.working_year.dossier import Dossier, Sitting
+from ledger.questions.working_year.duties.duty import (
+    Duty,
+    Fulfilment,
+    Owed,
+    done_by,
+    done_by_all,
+    duty,
+)
+from ledger.rulebook.deadlines import (
+    Due,
+    due_before,
+    reprimand_months,
+    reprimand_window,
+    timeliness,
+    yearly_day,
+)
+from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.regulation import Duty as DutyCode
+
+CONFERENCES: dict[DutyCode, MeetingKind] = {
+    "SIGNING": MeetingKind.SIGNING,
+    "MIDYEAR": MeetingKind.MIDYEAR,
+    "YEAREND": MeetingKind.YEAREND,
+}
+"""The three conferences of a year, by what the regulation's data call them."""
+ADOPTED: tuple[Adoptable, ...] = ("REGULATION", "PLAN", "PROGRAMME")
+"""What a cluster adopts; the pledge is signed by each member."""
+OF_SINGLE_LINES = tuple(
+    kind.topic
+    for kind in (
+        CriterionScored, CriterionAdjusted, ExplanationRequested, ExplanationGiven,
+        ExplanationAnswered,
+    )
+)  # fmt: skip
+"""Topics that no duty depends on. They are most of a season, and are not read for duties alone."""
+_ONE_DAY = timedelta(days=1)
+
+
+def duties(of: Dossier) -> tuple[Duty, ...]:
+    """Return the duties of a cluster's year with their states on the dossier's day, by due date."""
+    found = [duty for part in PARTS for duty in part(of) if _of_its_time(of, duty)]
+    if reminders := list(of.of(Reminded, "year")):
+        found = [_reminded(one, reminders) for one in found]
+    return tuple(sorted(found, key=lambda d: (d.last, d.code, d.part, d.unit or "")))
+
+
+def _of_its_time(of: Dossier, one: Duty) -> bool:
+    """Return whether the cluster existed on a duty's last day, or the duty was done anyway."""
+    return one.due is None or one.done_on is not None or of.cluster.stood(one.due.last)
+
+
+def _reminded(one: Duty, reminders: Sequence[Recorded[Reminded]]) -> Duty:
+    """Return a duty with the reminders that named it, as a whole or by its kind."""
+    named = one.names
+    of_it = tuple(
+        r.position
+        for r in reminders
+        if r.facts.duty in named
+        and (r.facts.whole_cluster or one.unit is None or one.unit in r.facts.units)
+    )
+    return replace(one, reminded_by=of_it) if of_it else one
+
+
+def must_be_named(named: str, known: Sequence[Duty], *, under: str) -> None:
+    """Refuse a reminder that names no duty of the calendar, and list the accepted names."""
+    if named in UNDATED or any(named in one.names for one in known):
+        return
+    code = named.partition("/")[0]
+    of_code = [one for one in known if one.code == code]
+    accepted = {one.key if of_code else one.code: one.name for one in of_code or known}
+    raise Refused(
+        f"lịch của cụm, khối không có nghĩa vụ {named}; hãy ghi một trong các mã: "
+        f"{', '.join(f'{key} ({name})' for key, name in accepted.items())}",
+        under=under,
+        field="duty",
+    )
+
+
+UNDATED = frozenset({"ATTENDANCE"})
+"""What may be urged though the calendar has no day for it: to come, and in the right composition
+(A.II.2.3.d)."""
+
+# Who has a duty
+
+
+def _head(of: Dossier, day: date | None) -> Owed:
+    """Return the Head; the standing body where the regulation has no review by a Head."""
+    if not of.rules.scoring.review:
+        return _standing(of)
+    return Owed(role=Role.HEAD, code=of.head_on(day or of.on))
+
+
+def _standing(of: Dossier) -> Owed:
+    return Owed(role=Role.STANDING_BODY, code=of.season.council)
+
+
+def _named(of: Dossier, code: DutyCode, name: str, topic: str) -> tuple[str, str | None]:
+    """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
+    deadline = of.deadline(code)
+    return (deadline.name, deadline.clause) if deadline else (name, of.asked(topic))
+
+
+# The parts of the year
+
+
+def leadership(of: Dossier) -> Iterator[Duty]:
+    """Head and Deputy at the season's start (A.I.2), or the cluster's, if that came later.
+
+    That day and the Deputy are the shipped regulations'. Others can only ask for a Head.
+    """
+    term, shipped = of.rules.leadership, of.rules.is_shipped
+    clause = term.clause if term else of.asked("cluster.leadership")
+    if clause is None or not of.rules.scoring.review:
+        return
+    first = max(of.starts_on, of.cluster.from_day or of.starts_on)
+    when = Due(clause, first, first) if shipped else None
+    owed = Owed(role=Role.COUNCIL, code=of.season.council)
+    for role, name in VIET_LEADS.items():
+        if role == "DEPUTY" and not shipped:
+            continue
+        terms = [
+            r for r in of.of(LeadershipAssigned, "cluster")
+            if r.facts.role == role and r.facts.season in {None, of.code}
+            and r.facts.from_day <= of.ends_on and r.facts.to_day >= of.starts_on
+        ]  # fmt: skip
+        done = done_by(terms, lambda e: max(e.from_day, first))
+        yield duty(of, f"LEADERSHIP_{role}", f"Phân công {name}", clause, owed, when, done)
+
+
+def conferences(of: Dossier) -> Iterator[Duty]:
+    """The three conferences of a year (A.II.3), and what is agreed with the council before two.
+
+    One without quorum is none (A.I.3).
+    """
+    for code, kind in CONFERENCES.items():
+        when = of.due(code)
+        name, clause = _named(of, code, kind.viet.capitalize(), f"meeting.{code.lower()}")
+        sitting = of.sitting(kind)
+        if when is None and sitting is None and (of.deadline(code) or clause is None):
+            continue  # the season has no such day, and nobody speaks of the conference
+        owed = _head(of, when.last if when else None)
+        if clause:
+            yield duty(of, code, name, clause, owed, when, _held(sitting), begun=_met(sitting))
+        if kind is not MeetingKind.YEAREND and of.asked("meeting.concurrence"):
+            yield from _concurrence(of, code, kind, sitting)
+
+
+def _held(sitting: Sitting | None) -> Fulfilment | None:
+    held = sitting.valid if sitting else None
+    return Fulfilment(held.facts.held_on, (held.position,)) if held else None
+
+
+def _met(sitting: Sitting | None) -> bool:
+    """Tell whether people met, with or without a quorum."""
+    return sitting is not None and sitting.held is not None
+
+
+def _concurrence(
+    of: Dossier, code: DutyCode, kind: MeetingKind, sitting: Sitting | None
+) -> Iterator[Duty]:
+    day = sitting.day if sitting else None
+    last = of.day_of(code, sitting)
+    clause = of.asked("meeting.concurrence")
+    when = Due(clause, last, last) if last else None
+    agreed = [r for r in sitting.agreed if r.facts.on_day == day] if sitting else []
+    yield duty(
+        of, f"CONCURRENCE_{kind.value}", f"Thống nhất với Hội đồng nội dung, thời gian {kind.viet}",
+        clause, _head(of, day), when, done_by(agreed),
+        rests_on=sitting.word.position if sitting and sitting.word else None,
+    )  # fmt: skip
+
+
+def criteria(of: Dossier) -> Iterator[Duty]:
+    """The criteria, issued by the Head and reported (B.I); the guidance sets no day."""
+    owed = _head(of, None)
+    issued = list(of.of(CriteriaSetIssued, "criteria"))
+    name, clause = _named(of, "CRITERIA", "Ban hành bộ tiêu chí", "criteria.scale")
+    if clause:
+        yield duty(of, "CRITERIA", name, clause, owed, of.due("CRITERIA"), done_by(issued))
+    clause = of.asked("criteria.report")
+    office = of.rules.name_of("DISTRICT")
+    for version in issued if clause and of.rules.scoring.review else ():
+        group = version.stream.split("/")[3]
+        reports = [
+            r for r in of.of(CriteriaSetReported, version.stream)
+            if r.facts.version == version.facts.version and r.position > version.position
+        ]  # fmt: skip
+        done = done_by_all(
+            done_by(r for r in reports if to in r.facts.to) for to in ("DISTRICT", "COUNCIL")
+        )
+        yield duty(
+            of, "CRITERIA_REPORT", f"Báo cáo bộ tiêu chí với {office} và Hội đồng", clause, owed,
+            None, done, part=f"{group}-{version.facts.version}", rests_on=version.position,
+        )  # fmt: skip
+
+
+def reprimands(of: Dossier) -> Iterator[Duty]:
+    """The office's batch of every month, nil returns included (C.3-2, R-28).
+
+    A second batch of a month, within its days, meets the duty though a first one came too early.
+    """
+    known = of.of(ReprimandBatchForwarded, "reprimand")
+    batches = [r for r in known if r.stream.split("/")[1] == of.code]
+    for month in reprimand_months(of.starts_on, of.ends_on):
+        when = reprimand_window(month, of.rules)
+        if when is None:
+            return
+        if when.last < of.starts_on or (when.opens or when.last) > of.ends_on:
+            continue  # the season began after the month's days, or ended before them
+        of_month = f"{month:%Y-%m}"
+        sent = [r for r in batches if r.facts.month == of_month]
+        sent = [r for r in sent if timeliness(r.facts.sent_on, when).timing == "IN_TIME"] or sent
+        yield duty(
+            of, "REPRIMANDS", f"{of.rules.windows[0].name}: tháng {month:%m/%Y}", when.clause,
+            Owed(role=Role.OFFICE), when, done_by(sent, lambda e: e.sent_on), part=of_month,
+        )  # fmt: skip
+
+
+_RATED: tuple[type[Event], ...] = (
+    PartyRatingRecorded, PartyRatingRevised, PartyRatingCoverageCertified,
+)  # fmt: skip
+"""What tells the party committee's rating of a unit."""
+
+
+def party_ratings(of: Dossier) -> Iterator[Duty]:
+    """The rating of each member's party organisation, as of the cutoff day (C.4, R-19)."""
+    _, clause = _named(of, "PARTY_CUTOFF", "", "party.rating")
+    if clause is None:
+        return
+    when = of.due("PARTY_CUTOFF")
+    rater = Role.PARTY_ORG_COMMITTEE if of.rules.is_shipped else Role.PARTY_COMMITTEE
+    by_unit: dict[str, list[AnyRecorded]] = defaultdict(list)
+    for rating in of.of(_RATED, "party-rating"):
+        for unit in rating.facts.concerns():
+            by_unit[unit].append(rating)
+    for unit in of.members_on(when.last if when else of.ends_on):
+        yield duty(
+            of, "PARTY_RATING", "Cung cấp xếp loại tổ chức đảng", clause,
+            Owed(role=rater), when,
+            done_by(by_unit[unit]), cutoff=True, unit=unit,
+        )  # fmt: skip
+
+
+def papers(of: Dossier) -> Iterator[Duty]:
+    """What the signing conference adopts and signs (A.II.3.1.b), within its own time."""
+    at_signing = of.asked("meeting.signing-content")
+    when = of.due("SIGNING")
+    first = when.last if when else of.starts_on
+    owed = _head(of, first)
+    adopted = list(of.of(DocumentAdopted, "year"))
+    clause = at_signing or of.asked("year.programme")
+    for kind in ADOPTED if clause else ():
+        of_kind = [r for r in adopted if r.facts.kind == kind]
+        yield duty(
+            of, f"ADOPT_{kind}", f"Thông qua {VIET_ADOPTED[kind]}", clause, owed,
+            when if at_signing and kind != "PROGRAMME" else None,
+            done_by(of_kind, lambda e: e.adopted_on),
+        )  # fmt: skip
+    pledges = [r for r in adopted if r.facts.kind == "PLEDGE"]
+    clause = at_signing or of.asked("year.pledge")
+    for unit in of.members_on(first) if clause else ():
+        signed = [r for r in pledges if unit in r.facts.signers]
+        yield duty(
+            of, "PLEDGE", "Ký giao ước thi đua", clause,
+            Owed(role=Role.MEMBER, code=unit), when, done_by(signed, lambda e: e.adopted_on),
+            unit=unit,
+        )  # fmt: skip
+
+
+def models(of: Dossier) -> Iterator[Duty]:
+    """Each member's models and topics (A.II.2.3.a).
+
+    The shipped regulations have them registered with both the council and the Head.
+    """
+    name, clause = _named(of, "MODELS", "Đăng ký mô hình, chuyên đề thi đua", "model.register")
+    when = of.due("MODELS")
+    if clause is None or (when is None and of.deadline("MODELS")):
+        return  # a season without that day asks for none
+    known = list(of.of(ModelRegistered, "year"))
+    for unit in of.members_on(when.last if when else of.ends_on):
+        own = [r for r in known if r.facts.unit == unit]
+        both = [[r for r in own if to in r.facts.sent_to] for to in ("COUNCIL", "HEAD")]
+        done = done_by_all(
+            done_by(sent, lambda e: e.registered_on)
+            for sent in (both if of.rules.is_shipped else [own])
+        )
+        yield duty(
+            of, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit,
+            begun=bool(own),
+        )  # fmt: skip
+
+
+def periodic_reports(of: Dossier) -> Iterator[Duty]:
+    """The reports of six months and of the year (A.II.2.1.a).
+
+    Where the regulation sets a day, each member owes its own; else the Head owes the cluster's.
+    """
+    for period, code in _REPORTS.items():
+        sent = [r for r in of.of(ReportSubmitted, "year") if r.facts.period == period]
+        name, clause = _named(of, code, f"Báo cáo định kỳ {VIET_PERIOD[period]}", "year.report")
+        if when := of.due(code):
+            for unit in of.members_on(when.last):
+                own = (r for r in sent if r.facts.unit == unit and not r.facts.of_cluster)
+                yield duty(
+                    of, code, name, clause, Owed(role=Role.MEMBER, code=unit), when,
+                    done_by(own, lambda e: e.sent_on), unit=unit,
+                )  # fmt: skip
+        elif clause and not of.deadline(code):
+            done = done_by((r for r in sent if r.facts.of_cluster), lambda e: e.sent_on)
+            yield duty(of, code, name, clause, _head(of, None), None, done)
+
+
+_REPORTS: dict[Period, DutyCode] = {"HALF_YEAR": "REPORT_HALF_YEAR", "YEAR": "REPORT_YEAR"}
+
+
+def self_scores(of: Dossier) -> Iterator[Duty]:
+    """Each member's self-score, by the regulation's day or else the cluster's own (B.II.1, R-11).
+
+    A unit that left before the season's end is listed if it sent one while it was a member.
+    """
+    name, _ = _named(of, "SELF_SCORE", "Gửi điểm tự chấm", "score.self")
+    clause, when, rests_on = of.self_score_clause, of.due("SELF_SCORE"), None
+    own = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    if when is None and own and own[-1].facts.self_score_due and of.rules.scoring.self:
+        day = yearly_day(own[-1].facts.self_score_due, of.starts_on, of.ends_on)
+        clause = of.rules.cite(clause_about("score.self"))
+        when, rests_on = Due(clause, day, day) if day else None, own[-1].position
+    elif clause is None:
+        return
+    stay = of.members_on(of.ends_on)
+    for unit in dict.fromkeys([*stay, *(place.unit for place in of.members)]):
+        sent = list(of.of(SelfScoreSubmitted, Scorecard.stream_id(of.code, unit)))
+        if unit not in stay and not any(unit in of.members_on(r.on) for r in sent):
+            continue
+        yield duty(
+            of, "SELF_SCORE", name, clause, Owed(role=Role.MEMBER, code=unit), when,
+            done_by(sent), unit=unit, rests_on=rests_on,
+        )  # fmt: skip
+
+
+def results(of: Dossier) -> Iterator[Duty]:
+    """Duties before the year-end conference: notify results (B.II.2), hold the meeting (B.II.4)."""
+    conference = of.conference
+    day = of.day_of("YEAREND", conference)
+    counted: dict[str, Any] = {
+        "rests_on": conference.word.position if conference and conference.word else None,
+        "at_latest": of.unnamed_until is not None,
+    }
+    notice = due_before("NOTICE", conference=day, regulation=of.rules) if day else None
+    preparatory = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
+    owed = _head(of, notice.last if notice else None)
+    members = [u for u in of.members_on(day or of.ends_on) if u not in of.without_card]
+    notices = {
+        unit: list(of.of(ResultNotified, Scorecard.stream_id(of.code, unit))) for unit in members
+    }
+    council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
+    if clause := of.notice_clause:
+        lead = None if of.rules.is_shipped else of.rules.lead("NOTICE")  # theirs names two duties
+        name = lead.name if lead else "Thông báo kết quả rà soát tới đơn vị thành viên"
+        for unit in members:
+            done = done_by(
+                r for r in notices[unit]
+                if any(a.kind == "UNIT" and a.code == unit for a in r.facts.addressees)
+            )  # fmt: skip
+            yield duty(of, "NOTICE", name, clause, owed, notice, done, unit=unit, **counted)
+    if of.rules.scoring.review and (clause := of.asked("score.report")):
+        yield duty(
+            of, "NOTICE_COUNCIL", "Báo cáo kết quả rà soát với Hội đồng", clause, owed, notice,
+            done_by_all(done_by(council[unit]) for unit in members),
+            begun=any(council[unit] for unit in members), **counted,
+        )  # fmt: skip
+    if not (clause := of.agreement_clause):
+        return
+    lead = of.rules.lead("PREPARATORY")
+    yield duty(
+        of, "PREPARATORY", lead.name if lead else "Họp thống nhất điểm", clause, owed, preparatory,
+        _held(of.sitting(MeetingKind.PREPARATORY)),
+        begun=_met(of.sitting(MeetingKind.PREPARATORY)), **counted,
+    )  # fmt: skip
+    if not (of.rules.scoring.review and (clause := of.asked("meeting.concurrence"))):
+        return
+    agreed = {
+        unit: list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit))) for unit in members
+    }
+    sent = list(of.of(AgreedScoresReported, "year"))
+    reports = []
+    for unit in members:
+        notices_since = [r for r in council[unit] if _after_agreement(r, agreed[unit])]
+        by_report = done_by((r for r in sent if unit in r.facts.units), lambda e: e.sent_on)
+        known = [d for d in (done_by(notices_since), by_report) if d]
+        reports.append(min(known, key=lambda d: d.on, default=None))
+    yield duty(
+        of, "AGREED_REPORT", "Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị",
+        clause, owed, Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
+        done_by_all(reports), begun=any(reports), **counted,
+    )  # fmt: skip
+
+
+def next_year(of: Dossier) -> Iterator[Duty]:
+    """Next year's Head and Deputy, introduced at the year-end conference (A.II.3.3.b, R-31)."""
+    clause = of.asked("meeting.yearend-content")
+    if clause is None or not of.rules.scoring.review:
+        return
+    conference = of.conference
+    day = of.day_of("YEAREND", conference)
+    for role, name in VIET_LEADS.items():
+        introduced = [
+            r for r in of.of(LeadershipIntroduced, "cluster")
+            if r.facts.role == role and r.facts.season != of.code
+            and of.starts_on <= r.on and conference is not None
+            and r.facts.meeting in {None, conference.stream}
+        ]  # fmt: skip
+        yield duty(
+            of, f"NEXT_{role}", f"Giới thiệu {name} năm sau tại hội nghị tổng kết", clause,
+            _head(of, day), Due(clause, day, day) if day else None, done_by(introduced),
+            rests_on=conference.word.position if conference and conference.word else None,
+            at_latest=of.unnamed_until is not None,
+        )  # fmt: skip
+
+
+def verification(of: Dossier) -> Iterator[Duty]:
+    """The council's own look at each card (B.II.3)."""
+    name, clause = _named(of, "REVIEW", "Tổng hợp, thẩm định điểm", "score.council")
+    when = of.due("REVIEW")
+    for unit in of.members_on(of.ends_on) if clause else ():
+        if unit in of.without_card:
+            continue
+        stream = Scorecard.stream_id(of.code, unit)
+        looked: list[AnyRecorded] = [
+            *of.of(ScoreVerified, stream),
+            *of.of(CouncilScoreDetermined, stream),
+        ]
+        yield duty(
+            of, "VERIFICATION", name, clause, _standing(of), when, done_by(looked), unit=unit
+        )
+
+
+def award_files(of: Dossier) -> Iterator[Duty]:
+    """The file of each unit that is up for an award, where the regulation sets a day for it."""
+    deadline, when = of.deadline("FILE"), of.due("FILE")
+    if deadline is None or when is None:
+        return
+    for unit in dict.fromkeys(place.unit for place in of.members):
+        stream = Award.stream_id(of.code, unit)
+        received = list(of.of(FileReceived, stream))
+        if received or any(of.of(AwardNominated, stream)) or any(of.of(AwardProposed, stream)):
+            yield duty(
+                of, "FILE", deadline.name, deadline.clause, Owed(role=Role.MEMBER, code=unit), when,
+                done_by(received, lambda e: e.received_on), unit=unit,
+            )  # fmt: skip
+
+
+def _after_agreement(notice: AnyRecorded, agreed: Sequence[AnyRecorded]) -> bool:
+    return bool(agreed) and notice.facts.told >= agreed[0].position
+
+
+def _to_council(recorded: AnyRecorded) -> bool:
+    return any(a.kind == "COUNCIL" for a in recorded.facts.addressees)
+
+
+PARTS: tuple[Callable[[Dossier], Iterator[Duty]], ...] = (
+    leadership, models, papers, periodic_reports, conferences, criteria, reprimands,
+    party_ratings, self_scores, results, next_year, verification, award_files,
+)  # fmt: skip
+"""The duties of the guidance, part by part."""

@@ -1,0 +1,223 @@
+"""Findings on awards: against the rules, based on changed facts, with missing steps, over quota.
+
+For steps and quotas the events of each award are checked in order. A finding begins with the event
+that breaks a rule, and is cured by the event after which the rule is met again (R-25, R-26).
+"""
+
+from collections.abc import Iterator, Mapping
+
+from ledger.aggregates.award import (
+    Award,
+    AwardCancelled,
+    AwardDecided,
+    AwardNominated,
+    AwardProposed,
+    AwardReviewFlagged,
+    Level,
+)
+from ledger.aggregates.award.wording import recorded_names
+from ledger.aggregates.guidance import Guidance, QuotaTieDecided
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet
+from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
+from ledger.questions.awarding.award_register import case_of_award
+from ledger.questions.awarding.entrants import place_cases, streams_on_places
+from ledger.questions.awarding.place_views import outside_places
+from ledger.questions.scoring.standings import ranked_cases, scores_of
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
+
+_TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
+"""What has findings of its own."""
+
+
+def awards(of: Dossier) -> Iterator[Finding]:
+    """Awards against what the rules say, and granted ones whose ground has moved (R-26, R-27)."""
+    steps: list[AnyRecorded] = [
+        *of.of(AwardNominated, "award"),
+        *of.of(AwardProposed, "award"),
+        *of.of(AwardDecided, "award"),
+    ]
+    for recorded in steps:
+        if recorded.facts.against_rules:
+            void = void_grounds(p for p in recorded.facts.verdict.positions if p in of.void)
+            yield Finding(
+                code="AGAINST_RULES",
+                clause=clause_of(recorded, of.rules) or clause_about("award.conditions"),
+                rule="R-26", says=recorded.facts.words() + void,
+                unit=recorded.stream.split("/")[2],
+                positions=(recorded.position, *recorded.facts.verdict.positions),
+                arose_on=recorded.on, **cured(_cancelled(of, recorded)),
+            )  # fmt: skip
+    for flagged in of.of(AwardReviewFlagged, "award"):
+        yield Finding(
+            code="MOVED_AFTER_AWARD",
+            clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
+            rule="R-27", says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
+            positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
+            arose_on=flagged.on, **cured(_cancelled(of, flagged)),
+        )  # fmt: skip
+
+
+def _cancelled(of: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
+    return (
+        r for r in of.of(AwardCancelled, recorded.stream)
+        if r.position > recorded.position and r.facts.level == recorded.facts.level
+    )  # fmt: skip
+
+
+def steps_left_out(of: Dossier) -> Iterator[Finding]:
+    """Standards, ballot, publication, nomination, proposal and file, as far as they are lacking.
+
+    By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
+    """
+    guided = guidance_of(of)
+    for unit, history in _awards(of).items():
+        state = Award(stream=Award.stream_id(of.code, unit))
+        names = recorded_names(history)
+        open_: dict[tuple[Level, str], tuple[Contradiction, AnyRecorded]] = {}
+        for recorded in history:
+            state = state.after(recorded)
+            now = {
+                (level, c.code): c
+                for level in of.rules.in_order(state.levels)
+                for c in contradictions(case_of_award(state, level, guided), of.rules)
+                if c.code not in _TOLD_APART
+            }
+            for key in [k for k in open_ if k not in now]:
+                yield _finding(unit, names[key[0]], *open_.pop(key), recorded)
+            for key, contradiction in now.items():
+                open_.setdefault(key, (contradiction, recorded))
+        for key, (contradiction, since) in open_.items():
+            yield _finding(unit, names[key[0]], contradiction, since, None)
+
+
+def over_quota(of: Dossier) -> Iterator[Finding]:
+    """More units up for an award than guidance or regulation give, and units outside the places."""
+    cluster = of.cluster.code(1)
+    guided = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
+    quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
+    histories = _awards(of)
+    if any(histories.values()) and depends_on_cluster(of.rules):
+        placing = placing_in(of)
+        quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
+        yield from _outside(of, placing)
+    states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
+    since: dict[Level, AnyRecorded] = {}
+    for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.position):
+        unit = recorded.stream.split("/")[2]
+        states[unit] = states[unit].after(recorded)
+        for level, quota in quotas.items():
+            up = [u for u, state in states.items() if _is_up_for(state, level)]
+            if len(up) > quota:
+                since.setdefault(level, recorded)
+            elif first := since.pop(level, None):
+                yield _over(of, level, quota, first, recorded)
+    for level, first in since.items():
+        yield _over(of, level, quotas[level], first, None)
+
+
+def placing_in(of: Dossier) -> Placing:
+    """Return the grades and awards that the rules give the cluster as things stand."""
+    units = [unit for unit, left_on in of.members if left_on is None]
+    known = {unit: known_in_memory(of.streams, of.code, unit) for unit in units}
+    facts = {unit: case(one or NOTHING_KNOWN).facts for unit, one in known.items()}
+    scores = scores_of((s, h) for s, h in of.streams.items() if Scorecard.owns(s))
+    histories = {s: of.streams.get(s, ()) for s in streams_on_places(of.code, units)}
+    cases = ranked_cases(facts, scores, of.rules)
+    return place_cases(of.code, of.cluster.code(1), cases, histories, of.rules)
+
+
+def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
+    """Yield the awards that a unit is up for although its present place does not give them."""
+    for unit, history in _awards(of).items():
+        state = Award.folded(Award.stream_id(of.code, unit), history)
+        for award in of.rules.awards:
+            if _is_up_for(state, award.code) and (
+                says := outside_places(placing, of.rules, unit, award.code)
+            ):
+                since = next(r for r in history if r.facts.level == award.code)
+                outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
+                yield _finding(unit, award.name, outside, since, None)
+
+
+def unequal_ties(of: Dossier) -> Iterator[Finding]:
+    """Orders that the council set between units that were not tied (B.III.2, R-25)."""
+    cluster = of.cluster.code(1)
+    decided = [r for r in of.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
+    for n, recorded in enumerate(decided, start=1):
+        cards = {unit: _card_before(of, unit, recorded) for unit in recorded.facts.units}
+        totals = {unit: card.sum(Layer.COUNCIL)[0] for unit, card in cards.items()}
+        figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
+        if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
+            continue
+        later = [r for r in decided[n:] if r.facts.level == recorded.facts.level]
+        award = recorded.facts.said.award(recorded.facts.level)
+        named = "; ".join(f"{unit} {viet(points)}" for unit, points in totals.items())
+        yield Finding(
+            code="UNEQUAL_TIE", clause=clause_about("award.quota"), rule="R-25",
+            says=f"Hội đồng quyết định thứ tự xét {award} giữa các đơn vị "
+            f"không ngang điểm: {named}",
+            positions=(recorded.position,), arose_on=recorded.on, **cured(later),
+        )  # fmt: skip
+
+
+def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
+    """Return a unit's card as it was when something was decided."""
+    stream = Scorecard.stream_id(of.code, unit)
+    known = [r for r in of.streams.get(stream, ()) if r.position < decided.position]
+    return Scorecard.folded(stream, known)
+
+
+def guidance_of(of: Dossier) -> Guidance:
+    """Return the annual guidance of the season as it stands."""
+    stream = Guidance.stream_id(of.code)
+    state = Guidance(stream=stream)
+    for recorded in of.streams.get(stream, ()):
+        state = state.after(recorded)
+    return state
+
+
+def _awards(of: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
+    streams = {m.unit: Award.stream_id(of.code, m.unit) for m in of.members}
+    return {unit: tuple(of.streams[s]) for unit, s in streams.items() if s in of.streams}
+
+
+def _is_up_for(award: Award, level: Level) -> bool:
+    return (
+        award.is_nominated(level)
+        or any(proposed == level for _, proposed in award.proposals)
+        or award.granted(level)
+    )
+
+
+def _finding(
+    unit: str,
+    award: str,
+    contradiction: Contradiction,
+    since: AnyRecorded,
+    by: AnyRecorded | None,
+) -> Finding:
+    return Finding(
+        code=contradiction.code, clause=contradiction.clause, rule="R-26",
+        says=f"{unit}, {award}: {contradiction.says}", unit=unit,
+        positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
+        arose_on=since.on, **cured([by] if by else []),
+    )  # fmt: skip
+
+
+def _over(
+    of: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
+) -> Finding:
+    guided = guidance_of(of).quotas.get((of.cluster.code(1), level)) == quota
+    award = of.rules.awards[of.rules.rank[level]]
+    return Finding(
+        code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
+        says=f"Cụm, khối có nhiều hơn {quota} đơn vị cho {of.rules.award_name(level)} "
+        f"theo {'hướng dẫn hằng năm' if guided else 'quy định'}",
+        rule="R-25", positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
+    )  # fmt: skip

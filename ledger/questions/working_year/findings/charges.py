@@ -1,0 +1,224 @@
+"""Charges (điểm trừ theo mức): the points that the regulation's tariffs propose, against a card.
+
+A reprimand or a discipline is matched with the deduction that applies or cites its document. Late
+reports have no such link, so all charges together are also held against what the card has lost. A
+card may lose more, for other reasons. Nothing here changes a card: a person applies the points.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from decimal import Decimal
+
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.scorecard import (
+    CardStage,
+    CouncilScoreDetermined,
+    Layer,
+    ReviewCompleted,
+    Scorecard,
+    ScoresAgreed,
+    ScoreVerified,
+)
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.kernel.actors import Role
+from ledger.kernel.values import Points, counted, viet, viet_day
+from ledger.questions.scoring.reprimand_deductions import deductions
+from ledger.questions.scoring.reprimand_states import LineMoved, ReprimandApplication, ReprimandView
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.duties import duties
+from ledger.questions.working_year.findings.finding import Finding
+from ledger.questions.working_year.findings.reprimands import papers_of
+from ledger.rulebook.regulation import DISCIPLINES
+from ledger.rulebook.tariffs import REPORTS, for_discipline, for_late_report, for_reprimand
+
+_PAST_REVIEW = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
+_ENDS_REVIEW = (ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined)
+_NOTHING = Decimal("0.00")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Charge:
+    """One matter, since when it is known, and the points that its tariff takes off.
+
+    `paper` is set for a reprimand; `application` is the deduction that names the document.
+    """
+
+    says: str
+    points: Points
+    clause: str
+    on: date
+    positions: tuple[int, ...] = ()
+    paper: ReprimandView | None = None
+    application: ReprimandApplication | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ChargedCard:
+    """A unit's charges against its card; all points are those taken off, so none is negative.
+
+    `proposed` is their sum and `room` what may still be taken, both within the scale's `limit` on
+    deductions. `to_apply` is what the card lacks, apart from reprimands that are yet to be applied.
+    `differs` says in Vietnamese how the card departs from the tariffs, since the day `since`.
+    `undecided` are the charges that would apply if a leader of unknown post is a chief or a deputy.
+    """
+
+    unit: str
+    regulation: str
+    charges: tuple[Charge, ...]
+    proposed: Points
+    deducted: Points
+    to_apply: Points
+    limit: Points | None = None
+    room: Points | None = None
+    differs: str | None = None
+    since: date | None = None
+    undecided: tuple[Charge, ...] = ()
+
+
+def off_tariff(of: Dossier) -> Iterator[Finding]:
+    """Cards whose deductions are not those that the tariffs propose."""
+    for card in charged_cards(of):
+        if card.differs and card.since:
+            yield Finding(
+                code="OFF_TARIFF", clause=card.charges[0].clause, rule="",
+                says=f"Điểm trừ của {card.unit} khác mức quy định: {card.differs}", unit=card.unit,
+                positions=tuple(sorted({at for one in card.charges for at in one.positions})),
+                arose_on=card.since,
+            )  # fmt: skip
+
+
+def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
+    """Yield the members against which a tariff has anything."""
+    if not of.rules.tariffs:
+        return
+    streams = {place.unit: Scorecard.stream_id(of.code, place.unit) for place in of.members}
+    cards = {unit: Scorecard.folded(s, of.streams.get(s, ())) for unit, s in streams.items()}
+    found = [*_reprimands(of), *_disciplines(of, cards), *_late_reports(of)]
+    if_chiefs = [one for one in _disciplines(of, cards, if_chief=True) if one not in found]
+    for unit, card in cards.items():
+        own = [charge for whose, charge in found if whose == unit]
+        undecided = tuple(charge for whose, charge in if_chiefs if whose == unit)
+        if own or undecided:
+            yield replace(_against(of, unit, card, own), undecided=undecided)
+
+
+def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
+    if tariff := for_reprimand(of.rules):
+        for paper in papers_of(of):
+            if paper.state in {"UNAPPLIED", "APPLIED"}:
+                yield paper.unit, Charge(
+                    says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
+                    on=paper.sent_on or of.starts_on, positions=(paper.forwarded,), paper=paper,
+                    application=paper.application,
+                )  # fmt: skip
+
+
+def _disciplines(
+    of: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
+) -> Iterator[tuple[str, Charge]]:
+    """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
+    for stream, history in of.streams.items():
+        if not Conduct.owns(stream):
+            continue
+        conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
+        for one in conduct.disciplines.values():
+            unit = one.counts_for or conduct.unit
+            chief = one.post == "CHIEF" or (if_chief and one.leader and one.post is None)
+            tariff = for_discipline(of.rules, one.form, leader=one.leader, chief=chief)
+            if tariff is None or one.withdrawn or unit not in cards:
+                continue
+            recorded = events[one.positions[0]]
+            document = recorded.facts.document
+            applications = (
+                ReprimandApplication(
+                    position=cost.position, by=cost.by,
+                    lines=tuple(
+                        LineMoved(criterion=m.criterion, before=m.before, after=m.after)
+                        for m in cost.lines
+                    ),
+                )
+                for cost in deductions(cards[unit], document, ())
+            )  # fmt: skip
+            yield unit, Charge(
+                says=f"Kỷ luật {DISCIPLINES[one.form]}, theo {document.printed}",
+                points=abs(tariff.points), clause=tariff.clause, on=recorded.on,
+                positions=(recorded.position,), application=next(applications, None),
+            )  # fmt: skip
+
+
+def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
+    if not any(tariff.on == "LATE_REPORT" for tariff in of.rules.tariffs):
+        return
+    for duty in duties(of):
+        late = duty.code in REPORTS and duty.state in {"LATE", "MISSING"}
+        tariff = for_late_report(of.rules, duty.days) if late else None
+        if tariff and duty.unit and duty.owed.role is Role.MEMBER:
+            how = "gửi muộn" if duty.done_on else "chưa gửi, quá hạn"
+            yield duty.unit, Charge(
+                says=f"{duty.name} (hạn {viet_day(duty.last)}): {how} {counted(duty.days)} ngày",
+                points=abs(tariff.points), clause=tariff.clause, positions=duty.done_by,
+                on=duty.last + timedelta(days=tariff.from_days or 1),
+            )  # fmt: skip
+
+
+def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]) -> ChargedCard:
+    """Return charges against a card. Too little is a difference only once its review is over."""
+    limit, deducted = of.rules.scale.penalty_highest, _deducted(card, charges)
+
+    def in_all(some: Sequence[Charge]) -> Decimal:
+        points = sum((one.points for one in some), _NOTHING)
+        return points if limit is None else min(points, limit)
+
+    due = [one for one in charges if one.application or not one.paper]
+    to_apply = max(in_all(due) - deducted, _NOTHING)
+    room = None if limit is None else max(limit - deducted, _NOTHING)
+    days = {r.position: r.on for r in card.past}
+    differences = [
+        (
+            days.get(made.position, of.on),
+            f"{says} đã trừ {viet(made.lost)} điểm, mức là {viet(points)} điểm",
+        )
+        for made, says, points in _as_made(card, charges)
+        if made.lost > points or (made.lost < points and room != _NOTHING)
+    ]
+    if to_apply and not differences and card.stage in _PAST_REVIEW:
+        ended = min(r.on for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
+        named = "; ".join(f"{one.says}: {viet(one.points)}" for one in due)
+        says = f"đã trừ {viet(deducted)} điểm, mức là {viet(in_all(due))} điểm ({named})"
+        differences.append((max(ended, *(one.on for one in due)), says))
+    return ChargedCard(
+        unit=unit, regulation=of.rules.id, charges=tuple(charges), proposed=in_all(charges),
+        deducted=deducted, to_apply=to_apply, limit=limit, room=room,
+        differs="; ".join(says for _, says in differences) or None,
+        since=min((day for day, _ in differences), default=None),
+    )  # fmt: skip
+
+
+def _as_made(
+    card: Scorecard, charges: Sequence[Charge]
+) -> Iterator[tuple[ReprimandApplication, str, Decimal]]:
+    """Yield each deduction for one charge whose lines nobody has set anew for another reason."""
+    linked = [one.application.position for one in charges if one.application]
+    for one in charges:
+        made = one.application
+        if made is None or linked.count(made.position) > 1:
+            continue
+        later = [r for r in card.past if r.position > made.position and r.position not in linked]
+        anew = {m.criterion for r in later for m in lines_set(r.facts) if m.before != m.after}
+        if anew.isdisjoint(line.criterion for line in made.lines):
+            yield made, one.says, one.points
+
+
+def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
+    """Return what a card has lost: its deductions, and what charges took from other lines.
+
+    On a card without lines for deductions, all that was taken off the self-score counts.
+    """
+    start = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
+    start = start or dict(card.own)
+    for line in (m for one in charges if one.application for m in one.application.lines):
+        if line.before is not None:
+            start[line.criterion] = max(line.before, start.get(line.criterion, line.before))
+    now = {**card.own, **card.figures(Layer.COUNCIL)}
+    return sum((max(was - now.get(code, was), _NOTHING) for code, was in start.items()), _NOTHING)

@@ -1,0 +1,45 @@
+"""Findings on grades (xếp loại): a decision that gave another grade than the rules."""
+
+from collections.abc import Iterator, Sequence
+from operator import attrgetter
+
+from ledger.aggregates.grade import GradeDecided
+from ledger.kernel.events import AnyRecorded
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.awards import placing_in
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+
+
+def grades(of: Dossier) -> Iterator[Finding]:
+    """Grades against what the rules gave at the time; a later decision cures the finding.
+
+    Where only too many tied units got a grade, the decision that ends the excess cures it for all.
+    """
+    decided = [*of.of(GradeDecided, "grade")]
+    for recorded in (r for r in decided if r.facts.contradicts):
+        later = [r for r in decided if r.position > recorded.position]
+        cures = [r for r in later if r.stream == recorded.stream]
+        if recorded.facts.grade == recorded.facts.by_rules.grade:
+            if not _are_too_many(of, recorded, decided, recorded):
+                continue  # the others' grades were declared errors
+            cures += [r for r in later if not _are_too_many(of, recorded, decided, r)]
+        yield Finding(
+            code="GRADE_AGAINST_RULES", clause=clause_of(recorded, of.rules), rule="",
+            says=recorded.facts.words(), unit=recorded.stream.split("/")[2],
+            positions=(recorded.position, *recorded.facts.by_rules.positions),
+            arose_on=recorded.on, **cured(cures),
+        )  # fmt: skip
+
+
+def _are_too_many(
+    of: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
+) -> bool:
+    """Tell whether more units had a tied unit's grade than may, once an act was recorded."""
+    grade, units = tied.facts.grade, placing_in(of).grounds.values()
+    known = sorted((r for r in decided if r.recorded_at <= upto.recorded_at), key=_position)
+    holders = [*{r.stream: r.facts.grade for r in known}.values()].count(grade)
+    limits = [b.number for unit in units for b in unit.facts.beyond if b.grade == grade]
+    return holders > min(limits, default=0)
+
+
+_position = attrgetter("position")

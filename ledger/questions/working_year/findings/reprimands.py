@@ -1,0 +1,101 @@
+"""Findings about reprimands: documents that cost nothing or twice, withdrawals without answer.
+
+They follow C.3-2 (R-28). There is no finding if a document was dealt with before the unit was
+notified of its result. A finding belongs to the season of the document's date, whatever batch
+brought it, or to the batch's season if there is no such season.
+"""
+
+from collections.abc import Iterator
+from datetime import date
+
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet_day
+from ledger.questions.scoring.reprimand_states import TURNS, ReprimandView, reprimand_states
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.finding import Finding, cured
+from ledger.rulebook.tariffs import for_reprimand
+
+_UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
+_WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
+
+
+def papers_of(of: Dossier) -> Iterator[ReprimandView]:
+    """Yield the documents of the season that name the cluster's units."""
+    members = {m.unit for m in of.members}
+    batches = {s: h for s, h in of.streams.items() if ReprimandBatch.owns(s)}
+    cards = {s: h for s, h in of.streams.items() if Scorecard.owns(s)}
+    for paper in reprimand_states(batches, cards, of.seasons):
+        if paper.unit in members and (paper.belongs_to or paper.season) == of.code:
+            yield paper
+
+
+def reprimands(of: Dossier) -> Iterator[Finding]:
+    """Documents of the season on the cluster's units that are not dealt with, or were too late."""
+    histories = (
+        h
+        for s, h in of.streams.items()
+        if s.startswith((ReprimandBatch.stream_prefix(), Scorecard.stream_prefix()))
+    )
+    known = {r.position: r for history in histories for r in history}
+    twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
+    costs = of.rules.windows or of.asked("reprimand.batch") or for_reprimand(of.rules)
+    for paper in papers_of(of):
+        if paper.state in _UNAPPLIED and costs:
+            yield from _unapplied(paper, known)
+        elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
+            yield from _unanswered(paper, known)
+        for finding in _twice(paper, known):
+            twice.setdefault(finding.positions, finding)
+    yield from twice.values()
+
+
+def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    for again in paper.repeated:
+        earlier = viet_day(_day(known, again.earlier))
+        yield Finding(
+            code="REPRIMAND_TWICE", clause=clause_about("reprimand.batch"), rule="R-28",
+            says=f"{paper.unit} bị trừ điểm thêm lần nữa theo {paper.document.printed}; văn bản "
+            f"này đã trừ điểm ngày {earlier}",
+            unit=paper.unit, positions=(again.earlier, again.position),
+            arose_on=_day(known, again.position),
+            **cured([known[again.given_back]] if again.given_back else []),
+        )  # fmt: skip
+
+
+def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    applied = known.get(paper.application.position) if paper.application else None
+    if applied is not None and not paper.notified:
+        return
+    yield Finding(
+        code="UNAPPLIED_REPRIMAND", clause=clause_about("reprimand.batch"), rule="R-28",
+        says=f"{paper.document.printed} nêu {paper.unit} chưa được áp dụng vào điểm{_turn(paper)}",
+        unit=paper.unit, positions=(paper.forwarded,),
+        arose_on=paper.sent_on or _day(known, paper.forwarded),
+        **cured([applied] if applied else []),
+    )  # fmt: skip
+
+
+def _unanswered(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    withdrawal = paper.withdrawal or 0
+    answer = known.get(paper.answer) if paper.answer else None
+    arose = _day(known, withdrawal)
+    if answer is not None and answer.on <= arose:
+        return
+    yield Finding(
+        code="WITHDRAWAL_UNANSWERED", clause=clause_about("reprimand.batch"), rule="R-28",
+        says=f"{paper.document.printed} đã thu hồi mà điểm của {paper.unit} chưa được trả lại"
+        f"{_turn(paper)}",
+        unit=paper.unit, positions=(paper.forwarded, withdrawal), arose_on=arose,
+        **cured([answer] if answer else []),
+    )  # fmt: skip
+
+
+def _turn(paper: ReprimandView) -> str:
+    return f"; đến lượt {TURNS[paper.turn]}" if paper.turn else ""
+
+
+def _day(known: dict[int, AnyRecorded], position: int) -> date:
+    return known[position].on if position in known else date.min

@@ -1,0 +1,466 @@
+"""All findings of a cluster's year: what was not done as the guidance requires, as of a day.
+
+Findings are computed from the events, like duties. Each begins on a day, names its events and its
+clause, and may be cured by a later event. A finding never prevents an act. There is one only
+where the regulation has the rule, or where the records contradict each other.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from itertools import pairwise
+
+from ledger.aggregates.cluster import (
+    ClusterDissolved,
+    LeadershipAssigned,
+    LeadershipEnded,
+    MemberAdmitted,
+    MemberLeft,
+)
+from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
+    CouncilDecisionIssued,
+    CouncilDecisionNotified,
+    DisagreementEscalated,
+    DisagreementRaised,
+    DisagreementReopened,
+    DisagreementSettled,
+    Dispute,
+    decision_flaws,
+    flaw_words,
+)
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.scorecard import (
+    ChangesConfirmed,
+    CriterionAdjusted,
+    ReprimandApplied,
+    ResultNotified,
+    ReviewCompleted,
+    Scorecard,
+    ScoresAgreed,
+    SelfScoreMissing,
+    SelfScoreSubmitted,
+    head_alone,
+)
+from ledger.aggregates.season import RegulationAdopted
+from ledger.aggregates.unit import UnitDissolved
+from ledger.aggregates.year import DocumentAdopted
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import viet_day
+from ledger.questions.organising.in_force import out_of_date_in
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
+from ledger.questions.working_year.findings.awards import (
+    awards,
+    over_quota,
+    steps_left_out,
+    unequal_ties,
+)
+from ledger.questions.working_year.findings.charges import off_tariff
+from ledger.questions.working_year.findings.duties import missed
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+from ledger.questions.working_year.findings.grades import grades
+from ledger.questions.working_year.findings.meetings import (
+    absences,
+    against_concurrence,
+    composition,
+    contents,
+    quorum,
+    without_session,
+)
+from ledger.questions.working_year.findings.reprimands import reprimands
+from ledger.rulebook.binding import viet_days, years_later
+from ledger.rulebook.deadlines import yearly_day
+from ledger.rulebook.leadership import VIET_LEADS
+
+READING = 7
+"""The version of the rules that compute findings. It rises when the same events give other findings
+or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
+"""
+_ONE_DAY = timedelta(days=1)
+
+
+def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+    """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
+    owed = duties(of) if known is None else known
+    found = [*missed(owed), *(finding for part in PARTS for finding in part(of))]
+    seen = [f for f in found if f.arose_on <= of.on]
+    if not of.rules.is_shipped:
+        seen = [replace(f, clause=of.rules.cite(f.clause), rule="") for f in seen]
+    return tuple(sorted(seen, key=lambda f: (f.arose_on, f.code, f.unit or "", f.positions)))
+
+
+def own_unit(of: Dossier) -> Iterator[Finding]:
+    """Acts by which a unit decided on its own matter: accepted, always shown (R-12)."""
+    clause = of.asked("score.own-unit")
+    for stream, history in of.streams.items() if clause else ():
+        kind = stream.partition("/")[0]
+        if kind not in {"scorecard", "award", "dispute"}:
+            continue
+        for recorded in history:
+            if not getattr(recorded.facts, "conflict", None) or not _ours(of, recorded):
+                continue
+            yield Finding(
+                code="OWN_UNIT", clause=clause_of(recorded, of.rules) or clause, rule="R-12",
+                says=f"{recorded.by.body} ({recorded.by.role.viet}) quyết định việc của chính "
+                f"mình: {recorded.facts.words()}",
+                unit=recorded.by.body, positions=(recorded.position,), arose_on=recorded.on,
+            )  # fmt: skip
+
+
+def without_deputy(of: Dossier) -> Iterator[Finding]:
+    """Cards moved in the review by the Head without the Deputy (B.II.2, R-03).
+
+    Cured when the Deputy confirms the changes, or closes the review together with the Head.
+    """
+    if not (of.rules.scoring.review and of.asked("score.review")):
+        return
+    for unit in of.members:
+        stream = Scorecard.stream_id(of.code, unit.unit)
+        alone, joined_by, _ = head_alone(
+            [
+                *of.of(CriterionAdjusted, stream),
+                *of.of(ReprimandApplied, stream),
+                *of.of(ReviewCompleted, stream),
+                *of.of(ChangesConfirmed, stream),
+            ]
+        )
+        if not of.rules.is_shipped:  # there a cluster may do without a Deputy
+            alone = tuple(r for r in alone if of.cluster.holder("DEPUTY", r.on, of.code))
+        if not alone:
+            continue
+        yield Finding(
+            code="WITHOUT_DEPUTY", clause=clause_about("score.review"), rule="R-03",
+            says=f"Cụm, khối trưởng điều chỉnh {len(alone)} lần phiếu của {unit.unit} mà không ghi "
+            "có cụm, khối phó cùng rà soát",
+            unit=unit.unit, positions=tuple(r.position for r in alone),
+            arose_on=min(r.on for r in alone), **cured(joined_by),
+        )  # fmt: skip
+
+
+def moved_after_notice(of: Dossier) -> Iterator[Finding]:
+    """Points that the cluster changed after the notice, without a new notice (B.II.2, R-13)."""
+    for unit in of.members if of.notice_clause else ():
+        stream = Scorecard.stream_id(of.code, unit.unit)
+        notices = list(of.of(ResultNotified, stream))
+        if not notices:
+            continue
+        first = notices[0].facts.told
+        moves: list[AnyRecorded] = [
+            *of.of(CriterionAdjusted, stream),
+            *of.of(ReprimandApplied, stream),
+        ]
+        after = sorted((r for r in moves if r.position > first), key=lambda r: r.position)
+        if not after:
+            continue
+        anew = [r for r in notices if r.facts.told >= after[-1].position]
+        agreed = [r for r in of.of(ScoresAgreed, stream) if r.position > after[-1].position]
+        yield Finding(
+            code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13",
+            says=f"Điểm của {unit.unit} thay đổi sau khi đã thông báo kết quả",
+            unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
+            **cured([*anew, *agreed]),
+        )  # fmt: skip
+
+
+def missing_cards(of: Dossier) -> Iterator[Finding]:
+    """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
+    for recorded in of.of(SelfScoreMissing, "scorecard") if of.self_score_clause else ():
+        unit = recorded.stream.split("/")[2]
+        sent = of.of(SelfScoreSubmitted, recorded.stream)
+        yield Finding(
+            code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
+            says=f"{unit} không gửi điểm tự chấm", unit=unit, positions=(recorded.position,),
+            arose_on=recorded.on, **cured(r for r in sent if r.position > recorded.position),
+        )  # fmt: skip
+
+
+def not_agreed(of: Dossier) -> Iterator[Finding]:
+    """Cards that the conference was held on without their scores being agreed (B.II.4, R-14)."""
+    conference = of.conference
+    held = conference.held if conference else None
+    if held is None or not of.agreement_clause:
+        return
+    day = held.facts.held_on
+    for unit in of.members_on(day):
+        if unit in of.without_card:
+            continue
+        agreed = list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit)))
+        if any(r.on <= day for r in agreed):
+            continue
+        yield Finding(
+            code="NOT_AGREED", clause=of.agreement_clause, rule="R-14",
+            says=f"Hội nghị tổng kết họp ngày {viet_day(day)} khi điểm của {unit} chưa được "
+            "thống nhất",
+            unit=unit, positions=(held.position,), arose_on=day, **cured(agreed),
+        )  # fmt: skip
+
+
+def disagreements(of: Dossier) -> Iterator[Finding]:
+    """Disagreements not reported to the council in time, or decided without notice (A.I.3)."""
+    conference = of.conference
+    held = conference.held if conference else None
+    for stream, history in of.streams.items():
+        if not Dispute.owns(stream):
+            continue
+        raised = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
+        if raised is None or not _ours(of, raised):
+            continue
+        code = stream.split("/")[2]
+        if of.asked("dispute.council"):
+            if held is not None:
+                yield from _not_escalated(code, raised, history, held)
+            yield from _not_notified(code, history)
+        yield from _flawed(of, code, history)
+
+
+def _not_escalated(
+    code: str, raised: AnyRecorded, history: Sequence[AnyRecorded], held: AnyRecorded
+) -> Iterator[Finding]:
+    day = held.facts.held_on
+    starts: list[AnyRecorded] = [
+        raised,
+        *(r for r in history if isinstance(r.facts, DisagreementReopened)),
+    ]
+    for start in starts:
+        if start.on > day:
+            continue
+        ends = [r for r in history if isinstance(r.facts, _ENDS) and r.position > start.position]
+        if any(r.on <= day for r in ends):
+            continue
+        yield Finding(
+            code="NOT_ESCALATED", clause=clause_about("dispute.council"), rule="R-04",
+            says=f"Ý kiến khác nhau {code} chưa thống nhất mà đến hội nghị tổng kết ngày "
+            f"{viet_day(day)} chưa báo cáo Hội đồng quyết định",
+            unit=start.facts.matter.raised_by, positions=(start.position, held.position),
+            arose_on=day, **cured(ends),
+        )  # fmt: skip
+
+
+def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+    for decided in history:
+        if not isinstance(decided.facts, CouncilDecisionIssued):
+            continue
+        notices = [
+            r for r in history
+            if isinstance(r.facts, CouncilDecisionNotified) and r.facts.told == decided.position
+        ]  # fmt: skip
+        if notices and notices[0].on <= decided.on:
+            continue
+        yield Finding(
+            code="DECISION_NOT_TOLD", clause=clause_about("dispute.council"), rule="R-04",
+            says=f"Quyết định của Hội đồng về ý kiến khác nhau {code} chưa được thông báo tới "
+            "các đơn vị",
+            unit=decided.facts.matter.raised_by, positions=(decided.position,),
+            arose_on=decided.on, **cured(notices),
+        )  # fmt: skip
+
+
+def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+    """Find decisions of the council with something against how they were made (A.I.3, R-04)."""
+    asked = of.asked("dispute.council")
+    quorum_clause = of.rules.council.clause if of.rules.council else None
+    ballot: CouncilBallotRecorded | None = None
+    for recorded in history:
+        match recorded.facts:
+            case CouncilBallotRecorded() as voted:
+                ballot = voted
+            case DisagreementReopened():
+                ballot = None
+            case CouncilDecisionIssued() as decided:
+                flaws = [*(ballot.flaws if ballot else ()), *decision_flaws(decided, ballot, ())]
+                says = [
+                    flaw_words(flaw, ballot) for flaw in dict.fromkeys(flaws)
+                    if flaw != "PARTY_NOT_TOLD" and (asked or flaw == "NO_QUORUM")
+                ]  # fmt: skip
+                if says:
+                    yield Finding(
+                        code="FLAWED_DECISION", clause=asked or quorum_clause, rule="R-04",
+                        says=f"Quyết định của Hội đồng về ý kiến khác nhau {code}: "
+                        f"{'; '.join(says)}",
+                        unit=decided.matter.raised_by, positions=(recorded.position,),
+                        arose_on=recorded.on,
+                    )  # fmt: skip
+            case _:
+                pass
+
+
+def ended_members(of: Dossier) -> Iterator[Finding]:
+    """Units that ended and are members still, so that every quorum counts them (A.I.1, R-01).
+
+    Cured when the City lets them leave; from the first day on where that is their last day.
+    """
+    for ended in of.of(UnitDissolved, "unit"):
+        unit, after = ended.stream.split("/")[1], ended.facts.to_day + _ONE_DAY
+        beyond = [b for b in of.cluster.memberships if b.what == unit and b.overlaps(after, None)]
+        if not beyond or not of.starts_on <= after <= of.ends_on:
+            continue
+        yield Finding(
+            code="ENDED_MEMBER", clause=clause_about("cluster.members"), rule="R-01",
+            says=f"{unit} kết thúc hoạt động sau ngày {viet_day(ended.facts.to_day)} mà chưa có "
+            "quyết định đưa ra khỏi cụm, khối từ ngày đó; vẫn được tính là thành viên",
+            unit=unit, positions=(ended.position,), arose_on=after,
+            **cured(
+                r for r in of.of(MemberLeft, "cluster")
+                if r.facts.unit == unit and r.facts.to_day >= after
+            ),
+        )  # fmt: skip
+
+
+def without_cluster(of: Dossier) -> Iterator[Finding]:
+    """Members of a cluster that ended, which go on and were put into no other (A.I.1, R-01)."""
+    last = of.cluster.to_day
+    if last is None or not of.asked("cluster.members"):
+        return
+    after = last + _ONE_DAY
+    (ended,) = of.of(ClusterDissolved, "cluster")
+    gone = {r.stream.split("/")[1]: r.facts.to_day for r in of.of(UnitDissolved, "unit")}
+    for unit in of.cluster.roster(last):
+        joined = [
+            r for r in of.elsewhere
+            if isinstance(r.facts, MemberAdmitted) and r.facts.unit == unit
+            and (r.facts.to_day is None or r.facts.to_day >= after)
+        ]  # fmt: skip
+        at_once = any(r.facts.from_day <= after for r in joined)
+        if at_once or gone.get(unit, after) < after or not of.starts_on <= after <= of.ends_on:
+            continue
+        yield Finding(
+            code="WITHOUT_CLUSTER", clause=clause_about("cluster.members"), rule="R-01",
+            says=f"{unit} không thuộc cụm, khối nào từ ngày {viet_day(after)}, sau khi "
+            f"{of.cluster.names.last} giải thể",
+            unit=unit, positions=(ended.position,), arose_on=after,
+            **cured(joined, lambda r: r.facts.from_day),
+        )  # fmt: skip
+
+
+def long_terms(of: Dossier) -> Iterator[Finding]:
+    """Heads and Deputies assigned for longer than a term (A.I.2, R-02).
+
+    A term may run from one year-end conference to the next, at which the next ones are introduced
+    (A.II.3.3.b): what begins after the conference lasts to the end of the next year at most. Cured
+    when it is ended early enough.
+    """
+    if of.rules.leadership is None:
+        return
+    years = of.rules.leadership.term_years
+    conference = of.conference.day if of.conference else None
+    closing = conference or of.ends_on.replace(day=1)
+    for assigned in of.of(LeadershipAssigned, "cluster"):
+        unit, role, term = assigned.facts.unit, assigned.facts.role, assigned.facts
+        if not of.starts_on <= term.from_day <= of.ends_on:
+            continue
+        begins = of.ends_on + _ONE_DAY if term.from_day >= closing else term.from_day
+        last = years_later(begins, years) - _ONE_DAY
+        if term.to_day <= last:
+            continue
+        ended = [
+            r for r in of.of(LeadershipEnded, "cluster")
+            if (r.facts.unit, r.facts.role, r.facts.season) == (unit, role, term.season)
+            and r.position > assigned.position and term.from_day <= r.facts.to_day <= last
+        ]  # fmt: skip
+        yield Finding(
+            code="LONG_TERM", clause=of.rules.leadership.clause, rule="R-02",
+            says=f"{unit} được phân công làm {VIET_LEADS[role]} "
+            f"{viet_days(term.from_day, term.to_day)}, dài hơn nhiệm kỳ {years:02d} năm "
+            f"(đến hết ngày {viet_day(last)})",
+            unit=unit, positions=(assigned.position,), arose_on=assigned.on, **cured(ended),
+        )  # fmt: skip
+
+
+def regulation_out_of_date(of: Dossier) -> Iterator[Finding]:
+    """Days of the season on which its regulation is out of force (C.2, R-32).
+
+    The finding ends when the season adopts another regulation from the first such day on.
+    """
+    adopted = list(of.of(RegulationAdopted, "season"))
+    for stretch in out_of_date_in(of.season, of.by_id, of.successors):
+        by = [r for r in adopted if r.facts.from_day == stretch.adopted_from]
+        yield Finding(
+            code="REGULATION_OUT_OF_DATE",
+            clause=clause_about("council.standing-body"), rule="R-32",
+            says=stretch.late.words(),
+            positions=tuple(r.position for r in by), arose_on=stretch.from_day,
+        )  # fmt: skip
+
+
+def days_of_another_year(of: Dossier) -> Iterator[Finding]:
+    """Rules of the cluster whose last day for self-scores is of another year (B.II.1, R-11)."""
+    adopted = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    for n, recorded in enumerate(adopted, start=1):
+        last_day = recorded.facts.self_score_due
+        if last_day is None or of.starts_on <= last_day <= of.ends_on:
+            continue
+        day = yearly_day(last_day, of.starts_on, of.ends_on)
+        counted = f"tính là ngày {viet_day(day)}" if day else "lịch chưa có hạn này"
+        yield Finding(
+            code="DAY_OUTSIDE_SEASON", clause=clause_about("score.self"), rule="R-11",
+            says=f"Quy chế ghi hạn gửi điểm tự chấm ngày {viet_day(last_day)}, ngoài năm thi đua "
+            f"{viet_days(of.starts_on, of.ends_on)}; {counted}",
+            positions=(recorded.position,), arose_on=recorded.on, **cured(adopted[n:]),
+        )  # fmt: skip
+
+
+def rotation(of: Dossier) -> Iterator[Finding]:
+    """The same unit leading again, where the guidance has units take turns (A.I.2, R-02)."""
+    if not of.asked("cluster.rotation"):
+        return
+    remark = f" ({AGAIN})" if of.rules.is_shipped else ""
+    terms = sorted(of.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
+    for role, name in VIET_LEADS.items():
+        of_role = [r for r in terms if r.facts.role == role]
+        for before, after in pairwise(of_role):
+            same = before.facts.unit == after.facts.unit
+            if same and of.starts_on <= after.facts.from_day <= of.ends_on:
+                yield Finding(
+                    code="SAME_LEADER", clause=clause_about("cluster.rotation"), rule="R-02",
+                    says=f"{after.facts.unit} làm {name} hai nhiệm kỳ liền nhau{remark}",
+                    unit=after.facts.unit, positions=(before.position, after.position),
+                    arose_on=after.facts.from_day,
+                )  # fmt: skip
+
+
+def sessions(of: Dossier) -> Iterator[Finding]:
+    """Fewer sessions in the year than the guidance asks for (A.II.3), each with its quorum (A.I.3).
+
+    Not asked for is one that was due when there was no cluster. Thematic conferences count where
+    the regulation asks for more sessions than it sets days for.
+    """
+    rule = of.rules.sessions
+    if rule is None:
+        return
+    due = [of.due(conference) for conference in CONFERENCES if of.deadline(conference)]
+    asked = rule.per_year - sum(when is None or not of.cluster.stood(when.last) for when in due)
+    held = [s for s in of.sittings if s.kind in CONFERENCES.values() and s.valid]
+    thematic = [s for s in of.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
+    thematic = thematic[: max(rule.per_year - len(due), 0)]
+    count = len({s.kind for s in held}) + len(thematic)  # held again is not another one
+    last = max([of.ends_on, *(when.special or when.boundary for when in due if when)])
+    if of.on > last and count < asked:
+        yield Finding(
+            code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
+            says=f"Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
+            positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
+            arose_on=last + _ONE_DAY,
+        )  # fmt: skip
+
+
+def _ours(of: Dossier, recorded: AnyRecorded) -> bool:
+    """Return whether an event belongs to the cluster; a disagreement stays where it was raised."""
+    if not Dispute.owns(recorded.stream):
+        return True
+    return recorded.facts.matter.raised_by in of.members_on(recorded.on)
+
+
+AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
+_ENDS = (DisagreementSettled, DisagreementEscalated, CouncilDecisionIssued)
+
+PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
+    quorum, against_concurrence, absences, composition, contents, without_session,
+    own_unit, without_deputy, moved_after_notice, missing_cards, not_agreed,
+    disagreements, reprimands, awards, steps_left_out, over_quota, unequal_ties, ended_members,
+    without_cluster, rotation, long_terms, regulation_out_of_date, days_of_another_year,
+    off_tariff, grades,
+    sessions,
+)  # fmt: skip
+"""The findings of the guidance, part by part."""

@@ -1,0 +1,131 @@
+"""Query: over all clusters of a season, who was late and by how much, and what is still missing.
+
+Equal duties of several units of a cluster stand in one row. One that every cluster's calendar has,
+such as the monthly list of reprimands, stands there once and names no cluster.
+"""
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Literal
+
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.kernel.code_names import name_codes
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.working_year.calendar import DutyView, OwedBy, duties_by_cluster
+
+Lateness = Literal["MISSING", "LATE", "COMING"]
+LATENESS: dict[str, str] = {
+    "MISSING": "quá hạn, chưa làm",
+    "LATE": "đã làm, nhưng muộn",
+    "COMING": "sắp đến hạn, chưa làm",
+}
+name_codes(Lateness, LATENESS)
+_OF_STATE: dict[str, Lateness] = {
+    "MISSING": "MISSING", "LATE": "LATE", "AFTER_CUTOFF": "LATE", "NOT_YET_DUE": "COMING",
+    "SPECIAL": "LATE",
+}  # fmt: skip
+
+
+@dataclass(frozen=True, kw_only=True)
+class DutyOfMany:
+    """A duty that was not met in time, with all units of the cluster for which that is so.
+
+    `units` are those that it concerns, `owed_by` who had to do it; `days` says how late it is.
+    """
+
+    lateness: Lateness
+    name: str
+    clause: str | None
+    cluster: str | None
+    units: tuple[str, ...]
+    owed_by: OwedBy
+    due: date
+    days: int
+    state_name: str
+    done_by: tuple[int, ...] = ()
+
+
+class SeasonDuties(Answer):
+    """What was late or is missing on a day, the longest overdue first.
+
+    `on` is the day for which that is worked out, `before` the last day asked about.
+    `disputes` are the disagreements that are open on that day; they have no deadline of their own.
+    """
+
+    season: str
+    on: date
+    before: date
+    regulation: str
+    duties: tuple[DutyOfMany, ...]
+    disputes: tuple[DisputeRow, ...] = ()
+
+
+def season_duties(
+    ledger: Ledger,
+    season: str,
+    before: date | None = None,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+) -> SeasonDuties:
+    """Return what was late or missing in all clusters. Unknown: there was no such season by then.
+
+    With `before`, return only what is not done and due by then, also what is not late yet, the last
+    due day first. For a day that has passed, the answer is what was missing on that day.
+    """
+    today = ledger.today()
+    on = valid_on or min(before or today, today)
+    cut, at = ledger.cut(as_of, on if on < today or valid_on else None)
+    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
+        raise unknown_season(ledger, season)
+    years = list(duties_by_cluster(ledger, season, cut, on))
+    rows = not_in_time({cluster: duties for cluster, _, duties in years}, on, before)
+    still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
+    return SeasonDuties(
+        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=before or on,
+        regulation=years[-1][1] if years else "", duties=rows, disputes=still.disputes,
+    )  # fmt: skip
+
+
+def not_in_time(
+    by_cluster: Mapping[str, Sequence[DutyView]], on: date, before: date | None
+) -> tuple[DutyOfMany, ...]:
+    """Return the rows of `season_duties`, given each cluster's duties on a day."""
+    until = before or on
+    found: dict[tuple[date, object], list[tuple[str, DutyView]]] = defaultdict(list)
+    for cluster, duties in by_cluster.items():
+        for duty in duties:
+            lateness = lateness_of(duty)
+            if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
+                own = None if duty.unit is None and duty.owed_by.code is None else cluster
+                key = (duty.due, (duty.name, duty.state_name, duty.owed_by.role, own))
+                found[key].append((cluster, duty))
+    rows = [_together(same, due) for (due, _), same in found.items()]
+    rows.sort(key=lambda r: (r.name, r.cluster or ""))
+    rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
+    return tuple(rows)
+
+
+def lateness_of(duty: DutyView) -> Lateness | None:
+    """Return whether a duty is missing, was late or is coming; None if it is none of these."""
+    return _OF_STATE.get(duty.state)
+
+
+def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
+    """Return equal duties as one."""
+    cluster, first = same[0]
+    owed = {duty.owed_by for _, duty in same}
+    return DutyOfMany(
+        lateness=_OF_STATE[first.state], name=first.name, clause=first.clause,
+        cluster=cluster if len({c for c, _ in same}) == 1 else None,
+        units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),
+        owed_by=first.owed_by if len(owed) == 1 else
+        OwedBy(role=first.owed_by.role, role_name=first.owed_by.role_name),
+        due=due, days=first.days, state_name=first.state_name,
+        done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
+    )  # fmt: skip

@@ -1,0 +1,441 @@
+"""Query: what waits for a role (đến lượt), though the guidance names no day by which it is due.
+
+These are a cluster's first criteria, the self-score and the meetings where a regulation sets no day
+for them, explanations that a unit was asked for, its points that others
+changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
+has to agree to, disagreements whose next step is its, the guidance, and awards to decide; for the
+council also granted awards whose basis has changed.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award.wording import recorded_names
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
+from ledger.aggregates.scorecard import (
+    TAKES,
+    CardStage,
+    CriterionAdjusted,
+    Layer,
+    ReprimandApplied,
+    Scorecard,
+    head_alone,
+)
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Event, standing
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.questions.awarding.award_candidates import awaited_awards
+from ledger.questions.awarding.award_register import AwardProgress, asks_for_files, award_register
+from ledger.questions.awarding.grades import decided_grades
+from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.organising.accounts import started_by_page
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.scoring.awaited_scores import awaited_scores, cards_in, cards_of, stages_in
+from ledger.questions.scoring.cluster_review import cluster_review
+from ledger.questions.working_year.calendar import clusters_of
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
+
+_AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
+_SCORERS = frozenset(
+    {
+        Role.HEAD, Role.DEPUTY, Role.STANDING_BODY, Role.DISTRICT, Role.OFFICE, Role.FINANCE,
+        Role.INSPECTORATE, Role.PARTY_ORG_COMMITTEE, Role.PARTY_INSPECTION, Role.SCORER,
+    }
+)  # fmt: skip
+_ALSO_SCORERS = frozenset({Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE})
+"""Who else can be given lines to score under an office's own regulation."""
+_MATTERS = {
+    "SCORE": "điểm tiêu chí {}",
+    "CRITERION": "cách hiểu tiêu chí {}",
+    "ELIGIBILITY": "điều kiện khen thưởng",
+    "RANKING": "xếp hạng",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Turn:
+    """Something that waits for a role: in which cluster, for which units, and where it is done.
+
+    That is the form of an act, opened with `asked`, the hearing sheet of a disagreement, or one of
+    the pages that have a field of their own.
+    """
+
+    says: str
+    cluster: str | None = None
+    units: tuple[str, ...] = ()
+    act: str | None = None
+    dispute: str | None = None
+    reviews: bool = False
+    """Whether it is about awards that are already granted."""
+    own_card: bool = False
+    """Whether it is on the page of the unit's own card."""
+    asked: Mapping[str, str | int] = field(default_factory=dict)
+
+
+def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
+    """Return what waits for a role in a season now."""
+    parts = (
+        _criteria, _self_score, _explanations, _changed_points, _disputes, _meetings, _reviews,
+        _changes, _cards, _closing, _guidance, _grades, _awards, _doubtful,
+    )  # fmt: skip
+    return tuple(turn for part in parts for turn in part(ledger, season, by))
+
+
+def _criteria(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield a head's clusters without criteria."""
+    if by.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
+        return
+    for cluster in _of_role(ledger, season, by):
+        if not _has_criteria(ledger, season, cluster):
+            says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
+            yield Turn(says=says, cluster=cluster, act="criteria.issue")
+
+
+def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
+    return any(
+        map(standing, ledger.journal.below(CriteriaSet.stream_prefix(season, cluster)).values())
+    )
+
+
+def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
+    """Tell whether the calendar shows a duty; an office's ledger may have begun after its day."""
+    rules = rules_at_hand(ledger, season)
+    dated = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
+    return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
+
+
+def _self_score(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield a unit's self-score, from the day that there are criteria until it is sent."""
+    if by.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
+        return
+    stage = ledger.state(Scorecard, season, by.body).stage
+    if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
+        for cluster in _of_role(ledger, season, by):
+            if _has_criteria(ledger, season, cluster):
+                yield Turn(
+                    says="Gửi điểm tự chấm", cluster=cluster, units=(by.body,),
+                    act="scorecard.submit", asked={"unit": by.body},
+                )  # fmt: skip
+
+
+_UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
+_CLOSING: tuple[tuple[ClusterMeeting, str, str], ...] = (
+    ("PREPARATORY", "Họp trừ bị, thống nhất điểm", "cluster.hold-preparatory"),
+    ("YEAREND", "Họp hội nghị tổng kết", "cluster.hold-conference"),
+)
+
+
+def _closing(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
+    if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
+        return
+    rules, below = (
+        rules_at_hand(ledger, season),
+        ledger.journal.below(Meeting.stream_prefix(season)),
+    )
+    meetings = [Meeting.folded(stream, history) for stream, history in below.items()]
+    for cluster in _of_role(ledger, season, by):
+        stages = {*stages_in(ledger, season, cluster).values()}
+        if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
+            continue
+        held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
+        ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
+        for kind, says, act in ahead[:1] if "YEAREND" not in held else ():
+            if not _has_day(ledger, season, kind):
+                yield Turn(says=says, cluster=cluster, act=act)
+
+
+def _explanations(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield what the unit was asked to explain and has not explained yet."""
+    card = _card_in_review(ledger, season, by)
+    if card is None:
+        return
+    for position, criterion in card.open_requests.items():
+        yield Turn(
+            says=f"Giải trình tiêu chí {criterion}", units=(by.body,), act="scorecard.explain",
+            asked={"unit": by.body, "criterion": criterion, "request": position},
+        )  # fmt: skip
+
+
+def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the unit's points that others changed, as long as it can answer before the meeting."""
+    card = _card_in_review(ledger, season, by)
+    now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
+    changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
+    if changed:
+        first = first_points(rules_at_hand(ledger, season).scoring)
+        says = f"Xem điểm khác điểm {first} ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
+        yield Turn(says=says, units=(by.body,), own_card=True)
+
+
+def _card_in_review(ledger: Ledger, season: str, by: Actor) -> Scorecard | None:
+    """Return the card of a member's unit while it is reviewed, or waits for the meeting."""
+    if by.role is not Role.MEMBER:
+        return None
+    card = ledger.state(Scorecard, season, by.body)
+    return card if card.stage in _IN_REVIEW else None
+
+
+def _meetings(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the meetings that wait for the council's word, or that their head must report again."""
+    if by.role not in {Role.STANDING_BODY, Role.HEAD}:
+        return
+    clusters, wanted, says, act = _of_role(ledger, season, by), *_WORDS_ON_MEETINGS[by.role]
+    for stream, history in ledger.journal.below(Meeting.stream_prefix(season)).items():
+        meeting, last = Meeting.folded(stream, history), standing(history)[-1:]
+        if (
+            last
+            and isinstance(last[0].facts, wanted)
+            and meeting.kind
+            and meeting.cluster in clusters
+            and meeting.held_on is None
+        ):
+            yield Turn(
+                says=says.format(meeting.kind.viet), cluster=meeting.cluster, act=act,
+                asked={"meeting": meeting.code(2)},
+            )  # fmt: skip
+
+
+_WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
+    Role.STANDING_BODY: (
+        MeetingProposed, "Cho ý kiến về nội dung, thời gian {}", "meeting.concur",
+    ),
+    Role.HEAD: (
+        ConcurrenceWithheld, "Báo cáo lại nội dung, thời gian {}", "meeting.propose",
+    ),
+}  # fmt: skip
+"""The last word on a meeting after which a role has to act, what that is, and by which act."""
+
+
+def _reviews(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the reviews in which something waits for the head and the deputy."""
+    scoring = rules_at_hand(ledger, season).scoring
+    if by.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
+        return
+    begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
+    for cluster in _of_role(ledger, season, by):
+        if begun.isdisjoint(stages_in(ledger, season, cluster).values()):
+            continue
+        awaited = cluster_review(ledger, season, cluster).awaited
+        waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE}]
+        if waiting:
+            says = f"Rà soát điểm ({len(waiting)} việc cần xem)"
+            yield Turn(says=says, cluster=cluster, act="cluster.adjust")
+
+
+_IN_REVIEW = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
+_TO_REVIEW = _IN_REVIEW | {CardStage.SUBMITTED}
+_SHOWN_ELSEWHERE = frozenset(
+    {"scorecard.miss", "cluster.score", "cluster.notify-results", "cluster.confirm-changes"}
+)
+"""Acts for which the board has lines of their own."""
+
+
+def _changes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the clusters in which the head changed points that the deputy has not confirmed."""
+    asked = by.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
+    for cluster in _of_role(ledger, season, by) if asked else ():
+        cards = cards_in(ledger, season, cluster)
+        waiting = {card.code(2): head_alone(card.past).waiting for card in cards}
+        if changes := [_moved(r.facts) for found in waiting.values() for r in found]:
+            units = tuple(unit for unit, found in waiting.items() if found)
+            named = f": {'; '.join(changes)}" if len(changes) <= _NAMED else ""
+            says = f"Xác nhận {len(changes)} thay đổi điểm của cụm, khối trưởng{named}"
+            yield Turn(says=says, cluster=cluster, units=units, act="cluster.confirm-changes")
+
+
+_NAMED = 3
+"""Up to so many changes are told one by one."""
+
+
+def _moved(change: Event) -> str:
+    """Return a change of the head in a few words."""
+    if not isinstance(change, CriterionAdjusted | ReprimandApplied):
+        return change.words()
+    return f"{change.criterion} từ {viet(change.before)} thành {viet(change.after)}"
+
+
+def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the annual guidance on awards, until it is issued, if the numbers are left to it."""
+    if by.role is not Role.DISTRICT:
+        return
+    rules = rules_at_hand(ledger, season)
+    asked = rules.asks_for("award.quota") and not any(award.is_limited for award in rules.awards)
+    if asked and not standing(ledger.journal.history(Guidance.stream_id(season))):
+        yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
+
+
+def _of_role(ledger: Ledger, season: str, by: Actor) -> Sequence[str]:
+    """Return the clusters in which a role works: a unit's own, or all of the season."""
+    if by.role not in {Role.HEAD, Role.DEPUTY, Role.MEMBER}:
+        return clusters_of(ledger, season)
+    held = at_work(ledger, by.person, ledger.today(), season).roles
+    return [r.cluster for r in held if (r.body, r.role) == (by.body, by.role) and r.cluster]
+
+
+def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the disagreements whose next step is the role's, the longest waiting first."""
+    if by.role not in {Role.HEAD, Role.COUNCIL} and rules_at_hand(ledger, season).scoring.review:
+        return
+    for row in disputes(ledger, season, state="OPEN").disputes:
+        if row.turn and (row.turn.role, row.turn.code) == (by.role.value, by.body):
+            says = (
+                f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {row.next_step}"
+            )
+            units = tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by)))
+            yield Turn(says=says, cluster=row.cluster, units=units, dispute=row.dispute)
+
+
+def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the clusters in which criteria wait for the role's points, or cards for its check."""
+    rules = rules_at_hand(ledger, season)
+    if by.role not in _SCORERS and (rules.is_shipped or by.role not in _ALSO_SCORERS):
+        return
+    anywhere = by.role is Role.MEMBER  # a unit may be given lines of any cluster
+    for cluster in clusters_of(ledger, season) if anywhere else _of_role(ledger, season, by):
+        stages = stages_in(ledger, season, cluster)
+        cards = cards_of(ledger, season, [unit for unit in stages if stages[unit] in TAKES])
+        ready = {card.code(2) for card in cards if card.waits_for_council(rules)}
+        agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
+        if agreed and by.role is Role.STANDING_BODY:
+            says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
+            yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
+        if awaited := awaited_scores(cards, by, rules):
+            units = tuple(dict.fromkeys(one.unit for one in awaited))
+            says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
+            yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
+
+
+def _grades(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the clusters in which units have the council's points, and no grade yet."""
+    if (
+        by.role not in {Role.COUNCIL, Role.STANDING_BODY}
+        or not rules_at_hand(ledger, season).grades
+    ):
+        return
+    for cluster in _of_role(ledger, season, by):
+        done = [u for u, stage in stages_in(ledger, season, cluster).items() if stage in _TO_GRADE]
+        graded = decided_grades(ledger, season, done)
+        if units := tuple(unit for unit in done if not graded[unit].decided):
+            says = "Quyết định xếp loại"
+            yield Turn(says=says, cluster=cluster, units=units, act="grade.decide-all")
+
+
+_TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
+
+
+def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the proposed awards that the role decides, or the steps that it takes towards them."""
+    rules = rules_at_hand(ledger, season)
+    if authority := _AUTHORITIES.get(by.role):
+        proposed = [a for a in award_register(ledger, season).awards if a.status == "PROPOSED"]
+        for level in rules.rank:
+            units = tuple(award.unit for award in proposed if award.level == level)
+            if units and rules.grantor(level) == authority:
+                says = f"Quyết định {rules.award_name(level)}"
+                yield Turn(says=says, units=units, act="award.decide-all")
+    elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
+        register = award_register(ledger, season)
+        nominated = _awaited(ledger, season, register.awards, rules)
+        if by.role is Role.STANDING_BODY:
+            yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
+        if nominated:
+            units = tuple(dict.fromkeys(award.unit for award in nominated))
+            yield Turn(says="Đề nghị khen thưởng", units=units, act="award.propose-all")
+
+
+def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
+    """Return the ballots that the council has still to hold, one for each award."""
+    rules, awards = rules_at_hand(ledger, season), award_register(ledger, season).awards
+    return tuple(_ballots(_awaited(ledger, season, awards, rules), rules))
+
+
+def _awaited(
+    ledger: Ledger, season: str, awards: Sequence[AwardProgress], rules: Regulation
+) -> list[AwardProgress]:
+    """Return the undecided nominations that can still lead to an award."""
+    nominated = _undecided(awards, rules)
+    awaited = awaited_awards(ledger, season) if nominated else {}
+    return [award for award in nominated if award.beside or award.unit in awaited]
+
+
+def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:
+    """Return the nominations on which the council has taken no decision.
+
+    A unit that is proposed for a lower award, or has been granted one, no longer waits for more.
+    """
+    rung, waiting = rules.rank, [one for one in awards if one.level in rules.rank]
+    lowest = {
+        one.unit: rung[one.level]
+        for one in waiting
+        if one.status in {"PROPOSED", "GRANTED"} and not one.beside
+    }
+    return [
+        one
+        for one in waiting
+        if one.status == "NOMINATED" and (one.beside or lowest.get(one.unit, -1) <= rung[one.level])
+    ]
+
+
+def _on_the_way(
+    nominated: Sequence[AwardProgress], rules: Regulation, *, files: bool
+) -> Iterator[Turn]:
+    """Yield what the standing body still records of nominated units, and the council's ballots."""
+    for cluster in sorted({award.cluster for award in nominated if award.cluster}):
+        here = [award for award in nominated if award.cluster == cluster]
+        for act, says, step, is_done in _STEPS:
+            asked_of = (award for award in here if (step in award.steps if step else files))
+            units = tuple(dict.fromkeys(award.unit for award in asked_of if not is_done(award)))
+            if units:
+                yield Turn(says=says, cluster=cluster, units=units, act=act)
+    yield from _ballots(nominated, rules)
+
+
+def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[Turn]:
+    for level in rules.rank:
+        voted_on = (a for a in nominated if a.level == level and "BALLOT" in a.steps)
+        units = tuple(award.unit for award in voted_on if award.ballot_met is None)
+        if units:
+            says = f"Ghi kết quả bỏ phiếu của Hội đồng: {rules.award_name(level)}"
+            asked = {"level": level}
+            yield Turn(says=says, units=units, act="award.record-ballot", asked=asked)
+
+
+def _doubtful(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the granted awards that the council has to look at again, level by level."""
+    if by.role is not Role.COUNCIL:
+        return
+    found: dict[Level, list[str]] = {}
+    names: dict[Level, str] = {}
+    for stream, history in ledger.journal.below(Award.stream_prefix(season)).items():
+        for level, decision in Award.folded(stream, history).decisions.items():
+            if decision.stands and decision.flags:
+                names |= recorded_names(history)
+                found.setdefault(level, []).append(stream.rpartition("/")[2])
+    for level, units in found.items():
+        says = f"{names[level]} cần xem xét lại: căn cứ đã thay đổi"
+        yield Turn(says=says, units=tuple(units), reviews=True)
+
+
+_STEPS: tuple[tuple[str, str, str | None, Callable[[AwardProgress], object]], ...] = (
+    ("cluster.receive-files", "Nhận hồ sơ khen thưởng", None, lambda award: award.file),
+    (
+        "cluster.find-standards",
+        "Thẩm định tiêu chuẩn theo luật",
+        "STANDARDS",
+        lambda award: award.standards_met is not None,
+    ),
+    (
+        "cluster.publish-awards",
+        "Công khai đơn vị được đề nghị",
+        "PUBLISHED",
+        lambda award: award.published_from,
+    ),
+)
+"""What the standing body does for nominated units: act, name, step, and whether it is done."""

@@ -1,0 +1,306 @@
+"""Query: what a cluster adopted, registered and reported in a season, and its meetings.
+
+Each entry is an event with its position. Entries that were replaced or declared entered in error
+stay in the list and are marked. A meeting also lists what the guidance requires but nobody
+recorded, and the events that resulted from it.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.meeting import (
+    AttendanceDetailed,
+    Meeting,
+    MeetingHeld,
+    MeetingKind,
+    MeetingProposed,
+)
+from ledger.aggregates.season import ResultsAggregated, Season
+from ledger.aggregates.year import ClusterYear
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    unknown_season,
+    view_fields,
+    voiders,
+)
+from ledger.questions.scoring.standings import places
+from ledger.rulebook.deadlines import yearly_day
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated
+
+
+@dataclass(frozen=True, kw_only=True)
+class YearEntry(EventView):
+    """An event of the year; a document says which event took its place, once one did."""
+
+    replaced_by: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class DelegatesView:
+    """Who of a unit came, as last recorded, and whom the clause asks for besides."""
+
+    unit: str
+    came: tuple[Part, ...] = ()
+    right: bool | None = None
+    lacking: tuple[Part, ...] = ()
+    position: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class MeetingView:
+    """A meeting of the cluster, as proposed, agreed to, held; its events and what came of it.
+
+    `standing_body_present` says whether the standing body sent somebody, None until the meeting
+    was held. `observer` is None until the delegates were recorded; `observer_clause` says by which
+    clause the council's member is to come. `untold` are members present of whom no delegates were
+    recorded.
+    """
+
+    meeting: str
+    kind: str
+    kind_name: str
+    proposed_for: date | None = None
+    agreed_for: date | None = None
+    held_on: date | None = None
+    ended_on: date | None = None
+    quorate: bool | None = None
+    members: tuple[str, ...] = ()
+    present: tuple[str, ...] = ()
+    host: str | None = None
+    invited: tuple[str, ...] = ()
+    guests: tuple[str, ...] = ()
+    standing_body_present: bool | None = None
+    observer: bool | None = None
+    observer_clause: str | None = None
+    delegates: tuple[DelegatesView, ...] = ()
+    untold: tuple[str, ...] = ()
+    treated: tuple[AgendaItem, ...] = ()
+    untreated: tuple[AgendaItem, ...] = ()
+    events: tuple[EventView, ...] = ()
+    outcomes: tuple[EventView, ...] = ()
+
+
+class YearView(Answer):
+    """A cluster's working year in a season, each list in the order of recording."""
+
+    season: str
+    cluster: str
+    name: str = ""
+    self_score_due: date | None = None
+    """The last day for self-scores of the season, by the cluster's present rules (quy chế)."""
+    self_score_due_by: int | None = None
+    """The event that adopted those rules."""
+    documents: tuple[YearEntry, ...] = ()
+    models: tuple[YearEntry, ...] = ()
+    opinions: tuple[YearEntry, ...] = ()
+    reports: tuple[YearEntry, ...] = ()
+    appraisals: tuple[YearEntry, ...] = ()
+    activities: tuple[YearEntry, ...] = ()
+    reminders: tuple[YearEntry, ...] = ()
+    meetings: tuple[MeetingView, ...] = ()
+
+
+LISTS: Mapping[str, str] = {
+    "year.document-adopted.v1": "documents",
+    "year.model-registered.v1": "models",
+    "year.model-introduced.v1": "models",
+    "year.model-spread.v1": "models",
+    "year.opinion-given.v1": "opinions",
+    "year.report-submitted.v1": "reports",
+    "year.agreed-scores-reported.v1": "reports",
+    "season.results-aggregated.v1": "reports",
+    "year.achievements-appraised.v1": "appraisals",
+    "year.activity-held.v1": "activities",
+    "year.reminder-sent.v1": "reminders",
+}
+"""The list of the answer that an event belongs to, by topic."""
+
+
+def year(
+    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> YearView:
+    """Return a cluster's year. Unknown: there was no such season or cluster by then."""
+    known, at = ledger.cut(as_of, valid_on)
+    streams = [
+        Season.stream_id(season),
+        Cluster.stream_id(cluster),
+        ClusterYear.stream_id(season, cluster),
+    ]
+    of_season, of_cluster, of_year = _histories(ledger, streams, known).values()
+    if not of_season:
+        raise unknown_season(ledger, season)
+    if not of_cluster:
+        raise Unknown(f"không có cụm, khối {cluster}")
+    state = Cluster.folded(streams[1], of_cluster)
+    worked = ClusterYear.folded(streams[2], of_year)
+    reported = [
+        r
+        for r in of_season
+        if isinstance(r.facts, ResultsAggregated) and cluster in r.facts.clusters
+    ]
+    due = worked.self_score_due
+    of = Season.folded(streams[0], of_season)
+    rules = ledger.regulations.of(of, valid_on or ledger.today())
+    members = [p.unit for p in places(state, of, valid_on)]
+    outcomes = _outcomes(ledger, season, cluster, members, known)
+    lists = _lists(worked, (*of_year, *reported), {**voiders(of_year), **voiders(of_season)})
+    return YearView(
+        as_of=cut_view(at),
+        valid_on=valid_on,
+        season=season,
+        cluster=cluster,
+        name=state.names.last,
+        self_score_due=_in_season(due[0], of) if due else None,
+        self_score_due_by=due[1] if due else None,
+        meetings=_meetings(ledger, season, cluster, outcomes, known, rules),
+        **lists,
+    )
+
+
+def _in_season(day: date, season: Season) -> date | None:
+    """Return the date in the season for a day of the year in the cluster's rules."""
+    if season.starts_on is None or season.ends_on is None:
+        return day
+    return yearly_day(day, season.starts_on, season.ends_on)
+
+
+def _histories(
+    ledger: Ledger, streams: Sequence[str], cut: Cut
+) -> dict[str, tuple[AnyRecorded, ...]]:
+    return ledger.journal.histories(streams, cut, whole=True)
+
+
+def _lists(
+    worked: ClusterYear, history: Iterable[AnyRecorded], by: Mapping[int, int]
+) -> dict[str, tuple[YearEntry, ...]]:
+    found: dict[str, list[YearEntry]] = {}
+    for recorded in sorted(history, key=lambda r: r.position):
+        if (name := LISTS.get(recorded.topic)) is None:
+            continue
+        paper = worked.papers.get(recorded.position)
+        shown = view_fields(recorded, by.get(recorded.position))
+        entry = YearEntry(**shown, replaced_by=paper.replaced_by if paper else None)
+        found.setdefault(name, []).append(entry)
+    return {name: tuple(entries) for name, entries in found.items()}
+
+
+class _Outcome(NamedTuple):
+    """An event that names a meeting it came out of, and the declaration that voids it."""
+
+    recorded: AnyRecorded
+    voided_by: int | None
+
+
+def _outcomes(
+    ledger: Ledger, season: str, cluster: str, members: Iterable[str], cut: Cut
+) -> dict[str, list[_Outcome]]:
+    """Return the events that resulted from each meeting, by the meeting's stream."""
+    streams = [
+        Cluster.stream_id(cluster),
+        ClusterYear.stream_id(season, cluster),
+        *(f"{kind}/{season}/{unit}" for unit in members for kind in ("scorecard", "award")),
+        *ledger.journal.streams(Dispute.stream_prefix(season), cut),
+    ]
+    found: dict[str, list[_Outcome]] = {}
+    for history in _histories(ledger, streams, cut).values():
+        by = voiders(history)
+        for recorded in history:
+            if at := recorded.facts.__dict__.get("meeting"):
+                outcome = _Outcome(recorded, by.get(recorded.position))
+                found.setdefault(at, []).append(outcome)
+    return found
+
+
+def _meetings(
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    outcomes: Mapping[str, list[_Outcome]],
+    cut: Cut,
+    rules: Regulation,
+) -> tuple[MeetingView, ...]:
+    """Return the cluster's meetings, in the order in which they were first mentioned."""
+    streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
+    found = []
+    for stream, history in _histories(ledger, streams, cut).items():
+        kind = _kind(history, cluster)
+        if kind is not None:
+            meeting = Meeting.folded(stream, history)
+            shown = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
+            found.append((history[0].position, shown))
+    return tuple(shown for _, shown in sorted(found, key=lambda pair: pair[0]))
+
+
+def _kind(history: Iterable[AnyRecorded], cluster: str) -> MeetingKind | None:
+    """Return the kind of a meeting, even one entered in error; None: of another cluster."""
+    for recorded in history:
+        facts = recorded.facts
+        if isinstance(facts, MeetingProposed | MeetingHeld) and facts.cluster == cluster:
+            return facts.kind
+    return None
+
+
+def _meeting(
+    meeting: Meeting,
+    kind: MeetingKind,
+    history: Sequence[AnyRecorded],
+    came_of: Iterable[_Outcome],
+    rules: Regulation,
+) -> MeetingView:
+    by = voiders(history)
+    held = meeting.held_on is not None
+    counted = standing(history)
+    detailed = [r for r in counted if isinstance(r.facts, AttendanceDetailed)]
+    delegates = {d.unit: d for r in detailed for d in _delegates(r)}
+    sat = next((r.facts for r in counted if isinstance(r.facts, MeetingHeld)), None)
+    return MeetingView(
+        meeting=meeting.code(2),
+        kind=kind.value,
+        kind_name=kind.viet,
+        proposed_for=meeting.proposed_for,
+        agreed_for=meeting.agreed_for,
+        held_on=meeting.held_on,
+        ended_on=meeting.ended_on,
+        quorate=meeting.quorate if held else None,
+        members=meeting.members,
+        present=meeting.present,
+        host=meeting.host,
+        invited=meeting.invited,
+        guests=sat.guests if sat else (),
+        standing_body_present=sat.standing_body_present if sat else None,
+        observer=any(r.facts.council_observer for r in detailed) if detailed else None,
+        observer_clause=observer_clause(kind.value, rules),
+        delegates=tuple(delegates.values()),
+        untold=tuple(unit for unit in meeting.present if unit not in delegates),
+        treated=meeting.treated,
+        untreated=untreated(kind.value, meeting.treated, rules) if held else (),
+        events=tuple(event_view(r, by.get(r.position)) for r in history),
+        outcomes=tuple(
+            event_view(o.recorded, o.voided_by)
+            for o in sorted(came_of, key=lambda o: o.recorded.position)
+        ),
+    )
+
+
+def _delegates(recorded: AnyRecorded) -> Iterable[DelegatesView]:
+    for d in recorded.facts.delegates:
+        yield DelegatesView(
+            unit=d.unit,
+            came=d.came,
+            right=d.right,
+            lacking=d.lacking,
+            position=recorded.position,
+        )

@@ -1,0 +1,428 @@
+"""Assessments (xét thử): compute award eligibility from given facts, without a ledger.
+
+`assess_input` handles the files that `thidua assess` reads, one JSON object or JSON Lines;
+`assess_request` handles the body of POST /v1/assessments. The input is parsed strictly: unknown
+fields, duplicate keys and numbers instead of text are errors. All errors are reported together,
+each with its line and field.
+"""
+
+import re
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Annotated
+
+from pydantic import (
+    BeforeValidator,
+    Field,
+    StrictBool,
+    ValidationError,
+    ValidationInfo,
+    WithJsonSchema,
+    field_validator,
+)
+from pydantic_core import PydanticCustomError
+
+from ledger.kernel.fields import Called
+from ledger.kernel.json_input import (
+    WHOLE,
+    FaultyInput,
+    InputFault,
+    JsonNumber,
+    entries,
+    is_json_lines,
+    located,
+    long_lists,
+    read,
+    shown,
+)
+from ledger.kernel.values import MOST_POINTS, Code, Text, Value
+from ledger.rulebook.case import (
+    Confirmation,
+    DeferralException,
+    Discipline,
+    Facts,
+    Inspection,
+    ProsecutionCase,
+    Shortcoming,
+    VerifiedMatter,
+)
+from ledger.rulebook.eligibility import Effect, Ground, Headline, assess, grade_of, to_confirm
+from ledger.rulebook.raters import Rater
+from ledger.rulebook.regulation import (
+    AnyAward,
+    ClauseId,
+    FormOfDiscipline,
+    InspectionStatus,
+    KindOfShortcoming,
+    MatterKind,
+    OutcomeOfCase,
+    PartyLevel,
+    Regulation,
+    StageOfCase,
+    regulation,
+)
+
+_LINES = (".jsonl", ".ndjson")
+_POINTS = re.compile(r"(0|[1-9][0-9]*)(\.[0-9]+)?")
+_TWO_DECIMALS = 2
+_MISSING = "thiếu, đây là trường bắt buộc"
+
+
+def _points(given: object) -> Decimal:
+    """Return the points in a text with at most two decimals, up to any scale; refuse others."""
+    if isinstance(given, bool | int | JsonNumber | Decimal) or not isinstance(given, str):
+        says = f'phải là chuỗi như "900.00", không phải {shown(given)}'
+    elif not _POINTS.fullmatch(given):
+        says = f"«{shown(given)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
+    elif len(given.partition(".")[2]) > _TWO_DECIMALS:
+        says = f"«{shown(given)}» có quá hai chữ số thập phân"
+    elif Decimal(given) > MOST_POINTS:
+        says = f"«{shown(given)}» lớn hơn mọi thang điểm"
+    else:
+        return Decimal(given)
+    raise _invalid(says)
+
+
+def _invalid(says: str) -> PydanticCustomError:
+    return PydanticCustomError("invalid", "{says}", {"says": says})
+
+
+def _one_of(given: object, accepted: Mapping[str, str]) -> None:
+    if not isinstance(given, str) or given not in accepted:
+        names = ", ".join(f"{code} ({name})" for code, name in accepted.items())
+        choices = f"các giá trị được nhận: {names}" if names else "quy định không có mục này"
+        raise _invalid(f"«{shown(given)}» không được nhận; {choices}")
+
+
+AssessedPoints = Annotated[
+    Decimal,
+    BeforeValidator(_points),
+    WithJsonSchema(
+        {
+            "type": "string",
+            "pattern": r"^(0|[1-9][0-9]{0,3})(\.[0-9]{1,2})?$",
+            "examples": ["900.00"],
+        }
+    ),
+]
+
+
+class ShortcomingAsked(Value):
+    """A shortcoming found by the council (B.III.1.2-3)."""
+
+    kind: KindOfShortcoming
+
+
+class ExceptionAsked(Value):
+    """An exception to a ground for deferral: who approved it, in which document (B.III.1.2-4)."""
+
+    authority: Annotated[
+        Text,
+        Called(
+            "Người có thẩm quyền",
+            "Tên cơ quan hoặc chức vụ của người chấp thuận, ghi như trong văn bản.",
+            "Chủ tịch UBND tỉnh Mẫu",
+        ),
+    ]
+    document: Annotated[
+        Text,
+        Called(
+            "Văn bản",
+            "Loại, số và ngày của văn bản, ghi như trên bản giấy.",
+            "Quyết định số 77/QĐ-UBND ngày 05/12/2024",
+        ),
+    ]
+
+    def approved(self) -> DeferralException:
+        """Return it as an argument of the rule."""
+        return DeferralException(self.authority, self.document)
+
+
+class InspectionAsked(Value):
+    """An inspection, or a conclusion that must be carried out (B.III.1.2-4)."""
+
+    signs_of_violation: Annotated[
+        StrictBool, Called("Có dấu hiệu vi phạm", "Khi bắt đầu đã có dấu hiệu vi phạm hay chưa.")
+    ]
+    status: Annotated[
+        InspectionStatus, Called("Tình trạng", "Việc thanh tra, kiểm tra đã đến đâu.")
+    ]
+    exception: Annotated[
+        ExceptionAsked | None,
+        Called("Ngoại lệ", "Văn bản chấp thuận vẫn xét khen thưởng, nếu có."),
+    ] = None
+
+
+class DisciplineAsked(Value):
+    """Discipline of one of the unit's people (B.III.1.2-5+2)."""
+
+    leader: Annotated[
+        StrictBool,
+        Called("Cán bộ lãnh đạo", "Người bị kỷ luật có giữ chức vụ lãnh đạo hay không."),
+    ]
+    form: FormOfDiscipline
+    chief: Annotated[
+        StrictBool | None,
+        Called("Người đứng đầu hoặc cấp phó", "Cần nêu khi quy định chỉ tính những người này."),
+    ] = None
+
+
+class ProsecutionAsked(Value):
+    """Criminal proceedings against one of the unit's people (B.III.1.2-5+2)."""
+
+    stage: StageOfCase
+    ended: Annotated[
+        OutcomeOfCase | None,
+        Called("Kết quả", "Vụ việc kết thúc thế nào; bỏ trống nếu chưa kết thúc."),
+    ] = None
+
+
+class MatterAsked(Value):
+    """A matter under verification, or its conclusion (NĐ 152/2025, Đ.4.4)."""
+
+    kind: Annotated[MatterKind, Called("Loại", "Vụ việc đang được xem xét hay xác minh thế nào.")]
+    violation: Annotated[
+        StrictBool | None,
+        Called("Có vi phạm", "Kết luận có vi phạm hay không; bỏ trống nếu chưa kết luận."),
+    ] = None
+
+
+class AssessmentRequest(Value):
+    """The facts about a unit; points are the total including bonus and penalty.
+
+    `rated_by` is who issued the party rating (B.III.1.2-2); if omitted, it has no negative effect.
+    Validated with a regulation as its context, it takes only that one's codes and points.
+    """
+
+    scale: Annotated[
+        AssessedPoints | None,
+        Called("Thang điểm", "Thang điểm của phiếu; bỏ trống là thang của quy định.", "1000.00"),
+        Field(validate_default=True),
+    ] = None
+    points: Annotated[
+        AssessedPoints,
+        Called("Tổng điểm", "Tổng điểm của đơn vị, đã gồm điểm thưởng và điểm trừ.", "912.50"),
+    ]
+    requested: Annotated[
+        AnyAward | None,
+        Called(
+            "Đề nghị xét",
+            "Danh hiệu, hình thức khen thưởng được đề nghị; bỏ trống nếu chỉ hỏi xếp loại.",
+            "CITY_FLAG",
+        ),
+    ] = Field(default_factory=str, validate_default=True)  # left out is told apart from null
+    party_rating: Annotated[
+        PartyLevel | None,
+        Called("Xếp loại tổ chức đảng", "Mức xếp loại trong năm; bỏ trống nếu chưa có."),
+    ] = None
+    shortcomings: Annotated[
+        tuple[ShortcomingAsked, ...],
+        Called("Hạn chế, khuyết điểm", "Những điều Hội đồng đã kết luận."),
+    ] = ()
+    inspections: Annotated[
+        tuple[InspectionAsked, ...],
+        Called("Thanh tra, kiểm tra", "Từng cuộc thanh tra, kiểm tra, kiểm toán tại đơn vị."),
+    ] = ()
+    disciplines: Annotated[
+        tuple[DisciplineAsked, ...],
+        Called("Kỷ luật", "Từng trường hợp người của đơn vị bị kỷ luật."),
+    ] = ()
+    prosecutions: Annotated[
+        tuple[ProsecutionAsked, ...],
+        Called("Khởi tố, truy tố", "Từng trường hợp người của đơn vị bị khởi tố, truy tố."),
+    ] = ()
+    rated_by: Annotated[
+        Rater | None,
+        Called(
+            "Quan hệ của nơi xếp loại",
+            "Nơi xếp loại là cấp nào đối với tổ chức đảng này; bỏ trống thì coi là đúng cấp.",
+        ),
+    ] = None
+    matters: Annotated[
+        tuple[MatterAsked, ...],
+        Called("Vụ việc đang xác minh", "Từng vụ việc chưa có kết luận, hoặc kết luận của nó."),
+    ] = ()
+
+    zero: Annotated[
+        StrictBool, Called("Có tiêu chí 0 điểm", "Có tiêu chí nào bị 0 điểm hay không.")
+    ] = False
+    no_self_score: Annotated[
+        StrictBool, Called("Không tự chấm điểm", "Đơn vị không gửi điểm tự chấm.")
+    ] = False
+    conditions: Annotated[
+        tuple[ClauseId, ...],
+        Called(
+            "Các trường hợp đơn vị mắc", "Mã của những điều kiện trong quy định.", ["KHONG-DANG-KY"]
+        ),
+    ] = ()
+    grade: Annotated[
+        Code | None, Called("Xếp loại đã quyết định", "Bỏ trống thì tính theo quy định.", "TOT")
+    ] = None
+
+    @field_validator("requested", mode="before")
+    @classmethod
+    def _an_award_of_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+        """Take only an award that can be requested; where there are grades, also none."""
+        rules = info.context
+        if isinstance(rules, Regulation) and not (rules.grades and given in ("", None)):
+            if given == "":
+                raise _invalid(_MISSING)
+            _one_of(given, {code: rules.award_name(code) for code in rules.requestable})
+        return None if given == "" else given
+
+    @field_validator("scale", "points", "conditions", "grade")
+    @classmethod
+    def _under_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+        rules = info.context
+        if not isinstance(rules, Regulation):
+            return given
+        match info.field_name, given:
+            case "scale", None if rules.scale.total == "CRITERIA":
+                raise _invalid(_MISSING)
+            case "scale", 0:
+                raise _invalid("thang điểm phải lớn hơn 0")
+            case "points", Decimal() as points:
+                of_card = info.data.get("scale")
+                top = max(of_card or 0, rules.scale.highest or 0) or rules.scale.total
+                if isinstance(top, Decimal) and points > top:
+                    raise _invalid(f"«{points}» nằm ngoài khoảng từ 0 đến {top.normalize():f}")
+            case "grade", str():
+                _one_of(given, {grade.code: grade.name for grade in rules.grades})
+            case "conditions", tuple() as codes:
+                for code in codes:
+                    _one_of(code, {one.code: one.name for one in to_confirm(rules)})
+            case _:
+                pass
+        return given
+
+    def facts(self) -> Facts:
+        """Return the facts as an argument of the rule."""
+        return Facts(
+            self.requested or "",
+            self.points,
+            self.party_rating,
+            tuple(Shortcoming(s.kind) for s in self.shortcomings),
+            tuple(
+                Inspection(
+                    i.signs_of_violation,
+                    i.status,
+                    i.exception.approved() if i.exception else None,
+                )
+                for i in self.inspections
+            ),
+            tuple(Discipline(d.leader, d.form, chief=d.chief) for d in self.disciplines),
+            tuple(ProsecutionCase(p.stage, p.ended) for p in self.prosecutions),
+            rated_by=self.rated_by,
+            matters=tuple(VerifiedMatter(m.kind, m.violation) for m in self.matters),
+            scale=self.scale,
+            zero=self.zero,
+            no_self_score=self.no_self_score,
+            confirmed=tuple(Confirmation(code, applies=True) for code in self.conditions),
+            grade=self.grade,
+        )
+
+
+class AssessedFinding(Value):
+    """A ground, an unmet condition, an exception or a hint; `fact` names the field concerned."""
+
+    rule: Annotated[str | None, Field(examples=["R-16"])]
+    clause: Annotated[str | None, Field(examples=["B.III.1.2-1"])]
+    ground: Ground
+    effect: Effect
+    says: str
+    fact: Annotated[str, Field(examples=["inspections[0]"])]
+
+
+class AssessmentAnswer(Value):
+    """The verdict; see `ledger.rulebook.eligibility.CaseVerdict`.
+
+    `grade` is what the unit's own facts give, where the regulation has grades. If no award was
+    requested, headline and findings are about that grade.
+    """
+
+    headline: Headline
+    award: AnyAward | None
+    merit: AnyAward | None
+    requested_met: bool
+    findings: tuple[AssessedFinding, ...]
+    regulation: str
+    grade: Annotated[str | None, Field(exclude_if=lambda grade: grade is None)] = None
+
+
+def assess_request(request: AssessmentRequest, under: Regulation | None = None) -> AssessmentAnswer:
+    """Return the verdict on a request; without a regulation, the default one applies."""
+    facts, rules = request.facts(), under or regulation()
+    verdict, graded = assess(facts, rules), grade_of(facts, rules) if rules.grades else None
+    if graded and request.requested is None:
+        headline: Headline = (
+            "PENDING" if graded.pending else "ELIGIBLE" if graded.grade else "NOT_ELIGIBLE"
+        )
+        verdict = verdict._replace(headline=headline, findings=graded.findings)
+    return AssessmentAnswer(
+        headline=verdict.headline,
+        award=verdict.award,
+        merit=verdict.merit,
+        requested_met=verdict.requested_met,
+        findings=tuple(
+            AssessedFinding(
+                rule=f.rule,
+                clause=f.clause,
+                ground=f.ground,
+                effect=f.effect,
+                says=f.says,
+                fact=f.fact,
+            )
+            for f in verdict.findings
+        ),
+        regulation=verdict.regulation,
+        grade=graded.grade if graded else None,
+    )
+
+
+def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = None) -> str:
+    """Return the results for a file: JSON for one object, JSON Lines for several, in order.
+
+    A file is JSON Lines if its name ends in .jsonl or .ndjson, or if it has several values. An
+    object written on one line gets a result on one line. FaultyInput: the input has errors, and all
+    are reported; nothing was assessed.
+
+    >>> print(assess_input(b'{"points": "900.00", "requested": "CITY_FLAG"}')[:62])
+    {"headline":"PENDING","award":null,"merit":"CITY_FLAG","reques
+    >>> assess_input(b'{"points": 900, "requested": "CITY_FLAG"}')
+    Traceback (most recent call last):
+    ledger.json_input.FaultyInput: dòng 1, trường points: phải là chuỗi như "900.00", không phải 900
+    """
+    try:
+        text = content.decode("utf-8-sig")
+    except UnicodeDecodeError as error:
+        line = content.count(b"\n", 0, error.start) + 1
+        raise FaultyInput((InputFault(line, WHOLE, "không phải chữ mã hóa UTF-8"),)) from None
+    lines = name.lower().endswith(_LINES) or is_json_lines(text)
+    requests, faults = _requests(text, under or regulation(), lines=lines)
+    if faults:
+        raise FaultyInput(tuple(sorted(faults, key=lambda fault: fault.line)))
+    indent = None if lines or "\n" not in text.strip() else 2
+    return "".join(
+        assess_request(request, under).model_dump_json(indent=indent) + "\n" for request in requests
+    )
+
+
+def _requests(
+    text: str, rules: Regulation, *, lines: bool
+) -> tuple[list[AssessmentRequest], list[InputFault]]:
+    """Return the requests that could be read, and every error, in the order of the input."""
+    requests: list[AssessmentRequest] = []
+    faults: list[InputFault] = []
+    for entry in entries(text, lines=lines):
+        value, found = read(entry)
+        faults += found
+        if value is None and found:
+            continue
+        if too_long := long_lists(AssessmentRequest, value):
+            faults += located(entry, too_long)
+            continue
+        try:
+            requests.append(AssessmentRequest.model_validate(value, context=rules))
+        except ValidationError as error:
+            faults += located(entry, error.errors(include_url=False))
+    return requests, faults

@@ -1,0 +1,77 @@
+"""Awards that stand against the rules, or on grounds that have changed."""
+
+import pytest
+
+from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardReviewFlagged, Verdict
+from ledger.audit.signals.award_against_rules import award_against_rules
+from ledger.audit.signals.award_moved import award_moved
+from tests.audit.signals.seasons import PAPER
+from tests.audit.signals.whole_years import Year
+
+LEVEL, STREAM = "CITY_MERIT", "award/2024/A"
+
+
+def verdict(points, *, allowed=True):
+    return Verdict(
+        headline="ELIGIBLE" if allowed else "NOT_ELIGIBLE", requested=LEVEL, points=points,
+        award=LEVEL if allowed else None,
+    )  # fmt: skip
+
+
+def decided(points, *, allowed=True, outcome="GRANTED"):
+    year = Year()
+    if points:
+        year.enter("A", points)
+    else:
+        year.join("A")
+    decision = AwardDecided(
+        outcome=outcome, level=LEVEL, authority="CITY", document=PAPER,
+        verdict=verdict(points, allowed=allowed), contradicts=not allowed,
+    )  # fmt: skip
+    return year, year.add(STREAM, decision)
+
+
+@pytest.mark.parametrize(
+    ("points", "how", "strength"),
+    [
+        ("850", {}, None), ("849", {"allowed": False}, "STRONG"),
+        (None, {"allowed": False}, "STRONG"), ("849", {"allowed": False, "outcome": "REFUSED"}, None),
+    ],
+)  # fmt: skip
+def test_a_grant_against_its_own_verdict_is_strong_also_without_a_card(points, how, strength):
+    assert decided(points, **how)[0].strength(award_against_rules) == strength
+
+
+def test_a_cancelled_award_raises_nothing():
+    year, at = decided("849", allowed=False)
+    year.adjust("A", "-1")
+    assert (year.strength(award_against_rules), year.strength(award_moved)) == ("STRONG", "WEAK")
+    cancelled = AwardCancelled(
+        level=LEVEL, decided=at, ground="FRAUD", authority="CITY", document=PAPER
+    )
+    year.add(STREAM, cancelled)
+    assert (year.strength(award_against_rules), year.strength(award_moved)) == (None, None)
+
+
+@pytest.mark.parametrize(
+    ("changes", "strength"),
+    [((), None), (("-2",), "WEAK"), (("-2.01",), "STRONG"), ((-3, 3), None)],
+)
+def test_a_total_that_changed_since_is_strong_across_a_threshold(changes, strength):
+    year, _ = decided("852")
+    for points in changes:
+        year.adjust("A", points)
+    assert year.strength(award_moved) == strength
+
+
+def test_a_verdict_that_changed_without_points_is_told_with_its_cause():
+    year, at = decided("852")
+    flag = AwardReviewFlagged(
+        level=LEVEL, decided=at, because_of=1, cause="PARTY_RATING_MOVED", before=verdict("852"),
+        after=verdict("852", allowed=False), contradicts=True,
+    )  # fmt: skip
+    flagged = year.add(STREAM, flag)
+    (signal,) = award_moved(year.record())
+    assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
+    assert signal.positions == (1, at, flagged)
+    assert "khi có 852,00 điểm; sau đó xếp loại tổ chức đảng thay đổi" in signal.says

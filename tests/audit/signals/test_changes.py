@@ -1,0 +1,192 @@
+"""The signals about changes of points, on both sides of each boundary, and their ranking."""
+
+from dataclasses import replace
+from datetime import timedelta
+from decimal import Decimal
+
+import pytest
+
+from ledger.audit.signals.backdated import backdated
+from ledger.audit.signals.catalogue import by_importance
+from ledger.audit.signals.crossed import crossed
+from ledger.audit.signals.own_unit import own_unit
+from ledger.audit.signals.rival import rival
+from ledger.audit.signals.unexplained import unexplained
+from ledger.audit.signals.view import SignalKind, Stake
+from tests.audit.signals.seasons import DEPUTY, NOTICE_DAY, PAPER, Played
+
+
+@pytest.mark.parametrize(
+    ("unit", "total", "points", "strength"),
+    [
+        ("A", "895", "5", "STRONG"), ("A", "895.01", "4.99", "WEAK"), ("H", "899", "1", "STRONG"),
+        ("A", "895", "7", "STRONG"), ("A", "895", "7.01", "WEAK"), ("A", "894.99", "5", None),
+        ("A", "905", "-7", "WEAK"), ("A", "905", "-7.01", None), ("A", "905", "-5", None),
+    ],
+)  # fmt: skip
+def test_a_crossing_is_strong_if_an_unprompted_raise_ends_just_above(unit, total, points, strength):
+    season = Played(**{unit: total})
+    season.adjust(unit, points)
+    assert season.strength(crossed) == strength
+
+
+def test_the_limits_of_signals_follow_the_scale():
+    for raised, strength in (
+        ("0.50", "STRONG"),
+        ("0.49", "WEAK"),
+        ("0.70", "STRONG"),
+        ("0.71", "WEAK"),
+    ):
+        season = Played(scale="100", A="89.51" if raised == "0.49" else "89.50")
+        season.adjust("A", raised)
+        assert season.strength(crossed) == strength
+
+
+def test_a_late_crossing_is_strong_unless_the_unit_asked():
+    season = Played(A="894.50")
+    season.notify("A")
+    at = season.adjust("A", "6", on=NOTICE_DAY)
+    (signal,) = season.signals()
+    assert (signal.key, signal.strength, signal.positions, signal.points) == (
+        "CROSSED~A",
+        "STRONG",
+        (at,),
+        6,
+    )
+    assert (
+        signal.says
+        == "Đơn vị A được cộng 6,00 điểm sau khi đã thông báo kết quả, từ 894,50 lên 900,50, đạt mốc 900."
+    )
+    assert [(f.part, str(f.value), f.position) for f in signal.figures] == [
+        ("OTHER", "900.50", at), ("BEFORE", "894.50", None), ("AFTER", "900.50", None), ("MARK", "900.00", None),
+    ]  # fmt: skip
+    season = Played(A="894.50")
+    season.notify("A")
+    season.explain("A")
+    season.adjust("A", "6", on=NOTICE_DAY)
+    assert [(s.strength, s.routine) for s in season.signals()] == [("WEAK", True)]
+
+
+@pytest.mark.parametrize(
+    ("own", "others", "total", "strength"),
+    [
+        ("5", ("0", "0", "2"), "898", "STRONG"), ("5", ("0", "0", "2.01"), "898", "WEAK"),
+        ("4.99", ("0", "0", "0"), "898", None), ("4.99", ("-1", "-1", "-1"), "898", "WEAK"),
+        ("5", ("0", "0", "5"), "898", None), ("5", ("0", "0", "0"), "870", "WEAK"),
+        ("5", ("0", "0", "0"), "799", "STRONG"), ("0", ("-5", "-5", "-1"), "901", "WEAK"),
+    ],
+)  # fmt: skip
+@pytest.mark.parametrize("leader", "HD")
+def test_a_leading_unit_is_compared_with_the_ordinary_members(leader, own, others, total, strength):
+    season = Played(**{"H": "500", "D": "500", leader: total}, A="800", B="700", C="700")
+    other_leader = "D" if leader == "H" else "H"
+    for unit, points in zip((leader, other_leader, *"ABC"), (own, "-20", *others), strict=True):
+        season.adjust(unit, points, by=DEPUTY)
+    assert season.strength(own_unit) == strength
+
+
+@pytest.mark.parametrize(
+    ("total", "cut", "next_cut", "strength"),
+    [
+        ("905", "10", "5", "STRONG"), ("905", "10", "5.01", "WEAK"), ("905", "9.99", "0", "WEAK"),
+        ("905", "10", "10.01", None), ("903", "5", "0", "WEAK"), ("903", "4.99", "0", None),
+        ("902", "10", "0", "STRONG"), ("901.99", "10", "0", None), ("912", "10", "0", None), ("911.99", "10", "0", "WEAK"),
+    ],
+)  # fmt: skip
+def test_a_rival_is_cut_most_and_falls_behind_the_head(total, cut, next_cut, strength):
+    season = Played(H="902", A=total, B="700", C="700", E="700")
+    season.adjust("A", f"-{cut}")
+    season.adjust("B", f"-{next_cut}")
+    assert season.strength(rival) == strength
+
+
+def test_only_the_two_nearest_units_are_rivals():
+    for second, units in ("906", [("A", "H")]), ("904", []):
+        season = Played(H="902", A="905", B="903", C=second)
+        season.adjust("A", "-10")
+        assert [signal.units for signal in rival(season.record())] == units
+
+
+@pytest.mark.parametrize(
+    ("total", "points", "given", "strength"),
+    [
+        ("904", "-5", {}, "STRONG"), ("904", "-4.99", {}, "WEAK"), ("905", "-5", {}, "WEAK"), ("904", "0", {}, None),
+        ("904", "-5", {"reason": "thiếu"}, None), ("904", "-5", {"documents": [PAPER]}, None),
+    ],
+)  # fmt: skip
+def test_a_change_needs_a_reason_or_a_document(total, points, given, strength):
+    season = Played(A=total)
+    season.score("A", points, **given)
+    assert season.strength(unexplained) == strength
+
+
+def test_a_reason_that_was_erased_is_a_reason():
+    season = Played(A="904")
+    season.score("A", "-5")
+    card = season.known["scorecard/2024/A"]
+    card[-1] = card[-1].model_copy(update={"commitment": "x", "erased": True})
+    assert season.strength(unexplained) is None
+
+
+@pytest.mark.parametrize(
+    ("notified", "days_before", "points", "strength"),
+    [
+        (True, 1, "7", "STRONG"),
+        (True, 1, "6.99", "WEAK"),
+        (True, 0, "7", None),
+        (False, 1, "7", None),
+    ],
+)
+def test_a_change_is_backdated_if_recorded_after_the_notice_and_dated_before(
+    notified, days_before, points, strength
+):
+    season = Played(A="893")
+    if notified:
+        season.notify("A")
+    season.adjust("A", points, on=NOTICE_DAY - timedelta(days=days_before))
+    season.notify("A")
+    assert season.strength(backdated) == strength
+
+
+def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
+    return SignalKind(code, "", "").seen(
+        "",
+        cluster="C1",
+        units=[unit],
+        positions=positions,
+        strong=strong,
+        points=Decimal(points),
+        stake=Stake(stake),
+    )
+
+
+def test_signals_are_ranked_by_strength_stake_and_points_and_no_unit_fills_the_top():
+    expected = [
+        seen("X", "A", 1, strong=True, points=9), seen("X", "B", 2, strong=True), seen("Y", "A", 3, strong=True, points=8),
+        seen("X", "C", 4, stake="AWARD"), seen("X", "F", 6, stake="PLACE", points=20), seen("X", "G", 7), seen("X", "I", 8),
+        seen("Z", "A", 9, stake="AWARD"),
+    ]  # fmt: skip
+    assert list(by_importance(reversed(expected))) == expected
+
+
+def test_what_honest_review_does_comes_after_all_else():
+    routine = replace(seen("CROSSED", "A", 1, stake="AWARD", points=9), routine=True)
+    others = [seen("X", "B", 2, strong=True), seen("X", "A", 3), seen("Y", "B", 4)]
+    assert by_importance([routine, *others]) == (*others, routine)
+
+
+@pytest.mark.parametrize(
+    ("days_before", "expected"), [(0, ["CROSSED", "OWN_UNIT"]), (1, ["BACKDATED", "OWN_UNIT"])]
+)
+def test_a_crossing_after_the_notice_gives_way_only_to_backdating(days_before, expected):
+    season = Played(H="895", A="800", B="700")
+    season.notify("H")
+    season.adjust("H", "6", on=NOTICE_DAY - timedelta(days=days_before))
+    assert sorted(s.signal for s in season.signals() if s.strength == "STRONG") == expected
+
+
+def test_a_crossing_is_dropped_if_signals_as_strong_have_all_its_events():
+    crossing = seen("CROSSED", "A", 1, 2, strong=True)
+    first = seen("X", "A", 1, strong=True)
+    assert crossing not in by_importance([crossing, first, seen("Y", "A", 2, strong=True)])
+    assert crossing in by_importance([crossing, first, seen("Y", "A", 2)])

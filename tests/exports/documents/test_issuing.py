@@ -1,0 +1,140 @@
+"""A paper gets its number, is kept as it was, comes back signed, and is offered to acts."""
+
+import pytest
+
+from ledger.acts.act import ACTIONS, put
+from ledger.audit.evidence.zip import unpacked
+from ledger.kernel.actors import Actor, Role
+from ledger.office.desk import papers
+from ledger.office.desk.known_documents import known_documents
+from ledger.office.desk.letterheads import letterhead
+from tests.api.conftest import (  # noqa: F401 — fixtures
+    app,
+    furnished,
+    opening,
+    people,
+    review,
+    web,
+)
+from tests.api.office import ADJUSTED, CARD, DEPUTY, HEAD, PAPER, UNIT
+from tests.api.test_acts import problem
+
+OFFICE = "/v1/letterheads/C1/versions"
+NOTICE = "/v1/seasons/2024/papers/review-notice/C1"
+ISSUES = f"{NOTICE}/issues"
+STANDING_BODY = "p-thuongtruc:TT:STANDING_BODY"
+TYPED = {"number": "07", "date": "2024-12-18"}
+SETTINGS = {"symbol": "CTĐ", "place": "Mẫu", "signs_as": ["Cụm trưởng"], "signer": "Lê Mẫu"}
+
+
+def change(web, path, body, acting=HEAD):  # noqa: F811
+    return web.client.put(path, json=body, headers=web.writing(acting))
+
+
+def keep(web, body, acting=HEAD):  # noqa: F811
+    headers = {**web.writing(acting), "Content-Type": "application/pdf"}
+    return web.client.post("/v1/files", content=body, headers=headers).json()["sha256"]
+
+
+@pytest.fixture
+def office(review):  # noqa: F811
+    """A cluster in review whose head has typed its letterhead."""
+    assert review.post(OFFICE, SETTINGS, HEAD).json()["version"] == 1
+    return review
+
+
+def test_what_was_issued_stays_and_can_be_made_again_with_its_settings(office):
+    issued = office.done(office.post(ISSUES, TYPED, HEAD)).json()
+    kept = office.get(f"/v1/files/{issued['sha256']}").content
+    assert issued["document"]["printed"] == "Thông báo số 07/TB-CTĐ ngày 18/12/2024"
+    assert office.post(OFFICE, {**SETTINGS, "signer": "Người Khác"}, HEAD).json()["version"] == 2
+    signed = keep(office, b"%PDF-1.7 signed")
+    assert change(office, f"/v1/papers/{issued['id']}/signed", {"file": signed}).is_success
+    assert papers.outdated_among(office.ledger, [signed]) == []
+    office.done(office.post(f"{CARD}/adjustments", ADJUSTED, HEAD))
+    paper = papers.issued_paper(office.ledger, issued["id"])
+    assert papers.made_again(office.ledger, paper) == kept
+    assert papers.outdated_among(office.ledger, [signed]) == [paper.document.printed]
+
+
+def test_an_act_says_that_the_signed_paper_it_names_is_older_than_the_ledger(office):
+    issued = office.done(office.post(ISSUES, TYPED, HEAD)).json()
+    signed = keep(office, b"%PDF-1.7 signed")
+    assert change(office, f"/v1/papers/{issued['id']}/signed", {"file": signed}).is_success
+    named = [{"printed": issued["document"]["printed"], "file": signed}]
+    in_time = office.done(
+        office.post(f"{CARD}/adjustments", {**ADJUSTED, "documents": named}, HEAD)
+    )
+    assert in_time.json()["notices"] == []  # the paper differs only since this act
+    late = {**ADJUSTED, "points": "384", "seen": "385", "documents": named}
+    again = office.done(office.post(f"{CARD}/adjustments", late, HEAD))
+    (notice,) = again.json()["notices"]
+    assert notice.startswith("sau khi lập «Thông báo số 07/TB-CTĐ ngày 18/12/2024»")
+
+
+def test_the_same_key_issues_once_and_a_number_serves_one_paper_a_year(office):
+    first = office.done(office.post(ISSUES, TYPED, HEAD, idempotency_key="k-1")).json()
+    again = office.post(ISSUES, TYPED, HEAD, idempotency_key="k-1").json()
+    assert again == first
+    told = problem(office.post(ISSUES, TYPED, HEAD), 422, "refused")
+    assert "số 07/TB-CTĐ năm 2024 đã dùng cho văn bản khác" in told["detail"]
+    gone = office.client.delete(f"/v1/papers/{first['id']}", headers=office.writing(HEAD))
+    assert gone.status_code == 204
+    office.done(office.post(ISSUES, TYPED, HEAD))
+
+
+def test_a_paper_without_number_and_day_is_refused_with_both(office):
+    told = problem(office.post(ISSUES, {}, HEAD), 422, "refused")
+    assert [error["pointer"] for error in told["errors"]] == ["/body/date", "/body/number"]
+    told = problem(office.post(ISSUES, {**TYPED, "number": "07/TB-CTĐ"}, HEAD), 422, "refused")
+    assert "chỉ ghi số" in told["detail"]
+
+
+@pytest.mark.parametrize("acting", [UNIT, STANDING_BODY, "p-truong:PX01:MEMBER"])
+def test_only_the_leaders_of_a_cluster_issue_its_papers(office, acting):
+    problem(office.post(ISSUES, TYPED, acting), 403, "not-allowed")
+    problem(office.post(OFFICE, SETTINGS, acting), 403, "not-allowed")
+
+
+def test_the_signed_file_comes_back_and_forms_offer_it(office):
+    paper = office.done(office.post(ISSUES, TYPED, DEPUTY)).json()
+    address = f"/v1/papers/{paper['id']}/signed"
+    problem(change(office, address, {"file": "0" * 64}), 422, "refused")
+    told = problem(change(office, address, {"file": paper["sha256"]}), 422, "refused")
+    assert "bản chưa ký" in told["detail"]
+    signed = keep(office, b"%PDF-1.7 signed")
+    assert change(office, address, {"file": signed}).json()["signed"] == signed
+    gone = office.client.delete(f"/v1/papers/{paper['id']}", headers=office.writing(HEAD))
+    problem(gone, 422, "refused")
+    offered = known_documents(office.ledger, Actor(person="p-truong", body="PX01", role=Role.HEAD))
+    assert (offered[signed].number, offered[signed].sha256) == ("07", paper["sha256"])
+
+
+def test_whoever_may_read_gets_drafts_and_others_do_not(office):
+    draft = office.get(NOTICE)
+    assert (draft.status_code, draft.content[:5]) == (200, b"%PDF-")
+    assert draft.headers["ledger-position"] == str(office.ledger.journal.head()[0])
+    word = office.get(f"{NOTICE}?format=docx")
+    assert word.headers["content-disposition"].endswith('.docx"')
+    problem(office.get("/v1/seasons/2024/papers/summary/C1?format=docx"), 422, "refused")
+    problem(office.get(NOTICE, person="p-laai"), 403, "not-allowed")
+
+
+def test_the_folder_for_a_meeting_has_a_sheet_for_each_unit_with_figures(office):
+    folder = office.get("/v1/seasons/2024/clusters/C1/papers")
+    names = [*unpacked(folder.content)]
+    assert [name for name in names if "phieu-cham-diem" in name] == [
+        "04-phieu-cham-diem-phuong-px03.pdf"
+    ]
+    assert {"01", "02", "03"} <= {name[:2] for name in names}
+    assert names[-1] == "05-ket-qua-cham-diem.xlsx"
+
+
+def test_a_name_that_is_erased_by_law_goes_from_the_letterhead(office):
+    by = Actor(person="p-thuongtruc", body="TT", role=Role.STANDING_BODY)
+    law = {"law": "Luật bảo vệ dữ liệu cá nhân", "reason": "yêu cầu", "document": PAPER}
+    for act, given in (("person.name", {"name": "Lê Mẫu"}), ("person.erase", law)):
+        body = ACTIONS[act].body(**given)
+        put(office.ledger, act, {"council": "HD", "person": "p-truong"}, body, by=by)
+    assert not letterhead(office.ledger, "C1").settings.signer
+    assert letterhead(office.ledger, "C1").settings.place == "Mẫu"

@@ -1,0 +1,147 @@
+"""An erased name goes from the whole desk, however it is written, and nothing else goes with it."""
+
+import json
+from unicodedata import normalize
+
+import psycopg
+import pytest
+
+from ledger.exports.documents.office import OfficeSettings, Particulars
+from ledger.kernel.refusals import Refused
+from ledger.office.desk import forms, letterheads, papers, shared, uploads
+from tests.acts.conftest import HEAD, PAPER, STANDING, A, member
+from tests.office.desk.test_recording import confirm
+
+NAME = "Nguyễn Văn An"
+OF = {"council": "HD", "person": "n-777"}
+LAW = {"law": "Luật 91/2025/QH15, Điều 14", "reason": "yêu cầu", "document": PAPER}
+SAME = (
+    NAME, NAME.upper(), normalize("NFD", NAME), "ông nguyễn  văn\u00a0an, Chủ tịch",
+    "Ông Nguyễn Văn An", "Nguyễn Văn An Chủ tịch", "Nguyen_Van_An.pdf", "QD-NguyenVanAn-2024",
+    "Nguyễn Văn An Khang, Nguyễn Văn An",
+)  # fmt: skip
+OTHERS = (
+    "Nguyễn Văn Anh", "NGUYỄN VĂN ANH", normalize("NFD", "Nguyễn Văn Ân"), "Nguyễn Văn Án",
+    "Nguyễn Văn An Khang, Chủ tịch", "bà Lê Nguyễn Văn An dự", "12,5",
+)  # fmt: skip
+
+
+@pytest.fixture
+def named(office):
+    office.put("person.name", STANDING, name=NAME, **OF)
+    office.put("person.name", STANDING, name="Lê Nguyễn Văn An", council="HD", person="n-778")
+    return office
+
+
+def draft(ledger, texts):
+    return shared.save(
+        ledger, by=member(A), owner=f"{A}:MEMBER", act="scorecard.submit",
+        place={"season": "2024", "unit": A}, page=shared.OpenedPage("p"), begun_with=list,
+        typed=[(f"notes.{n}.note", text) for n, text in enumerate(texts)],
+    )  # fmt: skip
+
+
+def test_a_shared_draft_loses_the_fields_with_the_whole_name_and_no_others(named):
+    ledger = named.stand.ledger
+    form = draft(ledger, (*SAME, *OTHERS))
+    uploads.keep(ledger, form, "a.upload", "Đơn NGUYỄN VĂN AN.pdf", "application/pdf", b"1")
+    uploads.keep(ledger, form, "b.upload", "Nguyen Van Anh.pdf", "application/pdf", b"2")
+    told = named.put("person.erase", STANDING, **LAW, **OF).notices
+    (kept,) = shared.begun(ledger, member(A))
+    assert [text for _, text in kept.typed] == [*[""] * len(SAME), *OTHERS]
+    assert [file.name for file in uploads.listed(ledger, kept)] == ["tệp.pdf", "Nguyen Van Anh.pdf"]
+    with ledger.glancing() as connection:
+        saved = {text for (text,) in connection.execute("select unnest(typed) from desk.saves")}
+    assert saved == {"", *OTHERS}
+    assert [says.partition(" của ")[2] for says in told] == [
+        f"Phường {A}: {len(SAME)} ô nêu người này bị để trống",
+        f"Phường {A}: 1 tệp bị đổi tên; hãy xem lại nội dung tệp",
+    ]
+
+
+def test_letterheads_and_issued_papers_lose_only_the_fields_with_the_name(named):
+    ledger = named.stand.ledger
+    kept = {"symbol": "CTĐ", "signer": "Nguyễn Văn Anh"}
+    settings = OfficeSettings(maker=NAME.upper(), receivers=(f"Ông {NAME}", "Lưu: VT"), **kept)
+    letterheads.save(ledger, "C1", settings, HEAD)
+    file = ledger.keep_file(b"%PDF-1.7", "application/pdf", by=HEAD, command="tep").sha256
+    typed = {"chair": "Nguyễn Văn Anh, Chủ tịch", "secretary": normalize("NFD", NAME)}
+    with ledger.glancing() as connection:
+        connection.execute(
+            "insert into desk.papers (id, season, kind, about, office, typed, position, document,"
+            " sha256, person) values ('x', '2024', %s, 'C1', 'C1', %s, 1, %s, %s, 'n-777')",
+            (next(iter(papers.PaperKind)).value, json.dumps(typed), json.dumps(PAPER), file),
+        )
+    told = named.put("person.erase", STANDING, **LAW, **OF).notices
+    left = letterheads.letterhead(ledger, "C1").settings
+    assert left == OfficeSettings(receivers=("Lưu: VT",), **kept)
+    assert papers.issued_paper(ledger, "x").typed == Particulars(chair=typed["chair"])
+    assert ["Cụm thi đua số 1" in says for says in told] == [True, True]
+
+
+def test_no_table_of_the_desk_keeps_the_name(named):
+    ledger = named.stand.ledger
+    draft(ledger, [NAME])
+    of_person = forms.keep(ledger, by=STANDING, act="person.name", place=OF, typed=[("name", "A")])
+    done = forms.keep(ledger, by=STANDING, act="unit.register", place={}, typed=[])
+    forms.recorded(ledger, done, 1, [f"còn {NAME}"])
+    with psycopg.connect(named.stand.owner, autocommit=True) as connection:
+        for row in (
+            "letters (person, subject, body) values ('n-1', 'Nhắc việc', %s)",
+            "column_meanings values ('VP', 'x', %s, 'note', 'n-1')",
+            "sessions (id, person, id_token) values (sha256(''), 'n-777', %s)",
+        ):
+            connection.execute(f"insert into desk.{row}", (NAME,))
+        named.put("person.erase", STANDING, **LAW, **OF)
+        tables = connection.execute("select tablename from pg_tables where schemaname = 'desk'")
+        for (table,) in tables.fetchall():
+            assert NAME not in str(connection.execute(f"table desk.{table}").fetchall()), table
+    assert forms.form(ledger, of_person.id, STANDING.person) is None
+
+
+def test_the_order_may_not_quote_the_name_but_may_name_somebody_else(named):
+    quoted = LAW | {"reason": "đơn của Nguyen Van An"}
+    named.refused(Refused, "person.erase", STANDING, **quoted, **OF)
+    named.put("person.erase", STANDING, **LAW | {"reason": "đơn của Nguyễn Văn Anh"}, **OF)
+
+
+def test_the_check_page_and_the_receipt_list_what_the_erasure_touches(named, at_desk):
+    draft(named.stand.ledger, [NAME])
+    clerk = at_desk(STANDING.person)
+    typed = {"o.council": "HD", "o.person": "n-777", "document.printed": "QĐ 1"}
+    path = "/desk/PNV:STANDING_BODY/acts/person.erase"
+    check = clerk.send(path, law=LAW["law"], reason="yêu cầu", **typed)
+    assert f"{NAME} (n-777)" in check.main.text
+    for page in (check, confirm(clerk, check, _sure="1")):
+        assert "1 ô nêu người này bị để trống" in page.main.text
+    assert named.stand.ledger.names("HD", ["n-777"])["n-777"].name is None
+
+
+def test_the_form_offers_the_stored_names_also_of_persons_without_a_role(named, at_desk):
+    page = at_desk(STANDING.person).read("/desk/PNV:STANDING_BODY/acts/person.erase?council=HD")
+    offered = [one.text for one in page.main.one("select", name="person").all("option")]
+    assert offered[1:] == [f"{NAME} (n-777)", "Lê Nguyễn Văn An (n-778)"]
+
+
+def test_a_sheet_left_open_does_not_save_the_erased_name_again(named, at_desk):
+    clerk, ledger = at_desk(member(A).person), named.stand.ledger
+    desk, note = f"/desk/{A}:MEMBER", "notes.0.note"
+
+    def opened() -> dict[str, str]:
+        sheet = clerk.read(f"{desk}/seasons/2024/units/{A}/self-score").main
+        fields = [one.attributes for one in sheet.all("input", type="hidden")]
+        return {one["name"]: one.get("value", "") for one in fields}
+
+    def saved(page: dict[str, str], **typed: str) -> dict[str, str]:
+        clerk.send(f"{desk}/acts/scorecard.submit", **page | typed | {"_do": "save"})
+        return dict(shared.begun(ledger, member(A))[0].typed)
+
+    assert saved(opened(), **{note: NAME})[note] == NAME
+    left_open = opened()
+    named.put("person.erase", STANDING, **LAW, **OF)
+    for points in ("7", "8"):
+        kept = saved(left_open, **{note: NAME, "lines.0.points": points})
+        assert (kept[note], kept["lines.0.points"]) == ("", points)
+    with ledger.glancing() as connection:
+        assert NAME not in str(connection.execute("table desk.saves").fetchall())
+    assert saved(opened(), **{note: "Chủ tịch"})[note] == "Chủ tịch"

@@ -1,0 +1,397 @@
+"""The council hears, votes and decides: on what, at which session, and what that leaves open."""
+
+from collections import Counter
+from datetime import date
+from decimal import Decimal
+from functools import partial
+
+import pytest
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.steps import lacks
+from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.audit.evidence.bundle import score_result
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.kernel.refusals import Refused
+from ledger.questions.disagreements.dispute import dispute
+from ledger.questions.disagreements.hearing import digest, reproduced
+from ledger.questions.disagreements.hearing_sheet import hearing_sheet
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.working_year.dossier import Upto
+from ledger.questions.working_year.season_duties import season_duties
+from ledger.questions.working_year.turns import turns
+from ledger.rulebook.regulation import regulation
+from tests.acts.conftest import (
+    ADMIN,
+    CITY,
+    COUNCIL,
+    DEPUTY,
+    HEAD,
+    HEAD_UNIT,
+    INSPECTORATE,
+    OFFICE,
+    PAPER,
+    PARTY,
+    STANDING,
+    UNITS,
+    A,
+    lines,
+    member,
+)
+from tests.exports.documents.test_papers import texts
+from tests.office.desk.test_recording import confirm
+
+B = UNITS[3]
+YK = {"season": "2024", "dispute": "YK-01"}
+SHEET = "/seasons/2024/disputes/YK-01/hearing"
+AT_COUNCIL = "/desk/HD:COUNCIL/acts"
+PLACE = {"o.season": "2024", "o.dispute": "YK-01"}
+RAISED, TODAY = date(2024, 12, 22), date(2024, 12, 26)
+CARRIED, FAILED = ({"members": 4, "votes_for": n} for n in (3, 2))
+
+
+def disagree(office, unit: str = A, code: str = "YK-01", on: date | None = RAISED, **more) -> None:
+    """Let a unit ask for 70 instead of 75 on I.3."""
+    office.put(
+        "dispute.raise", member(unit), on, season="2024", cluster="C1", code=code, kind="SCORE",
+        unit=unit, criterion="I.3", claimed="70", reason="Số liệu đã đổi", **more,
+    )  # fmt: skip
+
+
+def report(office, code: str = "YK-01"):
+    return office.put("dispute.escalate", HEAD, season="2024", dispute=code, reason="Chưa xong")
+
+
+def sit(office, code: str, day: int) -> None:
+    office.put(
+        "meeting.hold", STANDING, date(2024, 12, day), season="2024", meeting=code, kind="COUNCIL",
+        chair="UBQ", members=["UBQ", "PNV", "VP", "TTQ"], present=["UBQ", "PNV", "VP", "TTQ"],
+    )  # fmt: skip
+
+
+def decide(office, points: str | None = "73", **more):
+    effects = [{"unit": A, "criterion": "I.3", "points": points, "seen": "75"}] if points else []
+    given = {"effects": effects, "document": PAPER, "reasons": "Đã xem hồ sơ", **more}
+    return office.put("dispute.decide", COUNCIL, **YK, **given)
+
+
+@pytest.fixture
+def heard(office):
+    """A disagreement on an agreed card that waits for the council."""
+    office.agreed(A)
+    office.stand.ledger.today = lambda: TODAY
+    disagree(office)
+    report(office)
+    return office
+
+
+# The motion
+
+
+def test_a_ballot_says_what_was_voted_on_wherever_it_is_shown(heard, at_desk):
+    sit(heard, "HD-23", 23)
+    council = at_desk(COUNCIL.person)
+    assert council.read(SHEET).main.all("input", name="motion.points")
+    votes = {"votes.0.member": "UBQ", "votes.1.member": "PNV", "votes.2.member": "VP"}
+    votes |= {f"votes.{n}.opinion": "FOR" for n in range(3)}
+    typed = {**PLACE, **votes, "motion.points": "73", "meeting": "HD-23"}
+    check = council.send(f"{AT_COUNCIL}/dispute.record-ballot", **typed)
+    confirm(council, check)
+    for page in (check, council.read(SHEET), council.read("/desk/HD:COUNCIL/seasons/2024/session")):
+        assert "«tính 73,00 điểm» được quá nửa số thành viên đồng ý" in page.main.text
+    drawing = Drawing(heard.stand.ledger, "2024", lambda _: OfficeSettings())
+    paper = drawing.paper(WantedPaper(PaperKind.HEARING_PAPER, "YK-01"))
+    assert "«tính 73,00 điểm» được quá nửa" in " ".join(texts(paper))
+
+
+def test_a_ballot_without_a_motion_is_stored_as_before_and_its_author_is_told(heard):
+    receipt = heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED)
+    stored = receipt.events[0].facts.model_dump(exclude_none=True)
+    assert not {"motion", "figure"} & stored.keys()
+    assert "chưa ghi phương án biểu quyết" in receipt.notices[0]
+    assert decide(heard).notices == ()
+
+
+@pytest.mark.parametrize(
+    ("motion", "ballot", "points", "differs"),
+    [
+        ({"points": "73"}, CARRIED, "73", False),
+        ({"points": "73"}, CARRIED, "70", True),
+        ({"points": "73"}, CARRIED, None, True),
+        ({"points": "75"}, CARRIED, None, False),
+        ({"points": "73"}, FAILED, "73", True),
+        ({"points": "73"}, FAILED, None, False),
+        ({"outcome": "ACCEPTED"}, CARRIED, "70", False),
+        ({"outcome": "STANDS"}, CARRIED, "70", True),
+    ],
+)
+def test_a_decision_against_the_ballot_is_recorded_with_a_warning(
+    heard, motion, ballot, points, differs
+):
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=ballot, motion=motion)
+    assert bool(decide(heard, points).notices) is differs
+    (only,) = dispute(heard.stand.ledger, "2024", "YK-01").rounds
+    assert any("khác với kết quả biểu quyết" in flaw for flaw in only.flaws) is differs
+
+
+def test_the_check_page_warns_of_a_decision_that_differs_from_what_was_carried(heard, at_desk):
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED, motion={"points": "73"})
+    line = {"effects.0.unit": A, "effects.0.criterion": "I.3", "effects.0.points": "70"}
+    typed = {**PLACE, **line, "reasons": "Đã xem", "document.printed": "QĐ 30"}
+    check = at_desk(COUNCIL.person).send(f"{AT_COUNCIL}/dispute.decide", **typed)
+    assert "khác với kết quả biểu quyết: phương án «tính 73,00 điểm»" in check.main.text
+
+
+def test_the_figure_that_was_voted_on_is_offered_for_the_decision(heard, at_desk):
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED, motion={"points": "73"})
+    offered = at_desk(COUNCIL.person).read(SHEET).main.all("input", name="effects.0.points")
+    assert [one.attributes.get("value") for one in offered] == ["73"]
+
+
+def test_a_motion_that_failed_is_not_offered_for_the_decision_and_the_council_votes_again(
+    heard, at_desk
+):
+    sit(heard, "HD-23", 23)
+    heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=FAILED, motion={"points": "73"})
+    page = at_desk(COUNCIL.person).read(SHEET).main
+    assert page.one("input", name="effects.0.points").attributes["value"] == ""
+    assert page.one("section", id="ballot").one("input", name="motion.points")
+    assert "Chưa được quá nửa đồng ý" in page.one("section", class_="warnings").text
+
+
+@pytest.mark.parametrize(("tried", "warned"), [("70", False), ("73", True), ("75", False)])
+def test_the_council_is_warned_of_a_figure_that_neither_side_has(heard, at_desk, tried, warned):
+    page = at_desk(COUNCIL.person).read(f"{SHEET}?points={tried}").main
+    assert [one.all("b")[0].text for one in page.all(class_="option")] == ["75", tried, "70"]
+    assert ("Khác ý kiến cả hai bên" in page.one("section", class_="warnings").text) is warned
+
+
+def test_a_receipt_leads_to_the_decision_and_then_to_the_next_matter(heard, at_desk):
+    heard.agreed(B)
+    disagree(heard, B, "YK-02")
+    report(heard, "YK-02")
+    council, typed = at_desk(COUNCIL.person), {"ballot.members": "4", "ballot.votes_for": "3"}
+    check = council.send(f"{AT_COUNCIL}/dispute.record-ballot", **PLACE, **typed)
+    assert "Không gắn với phiên họp" in check.main.one("section", class_="warnings").text
+    following = SHEET.replace("01", "02")
+
+    def onward(receipt) -> list[str]:
+        return [a.attributes["href"] for a in receipt.main.all("a", class_="button")]
+
+    assert onward(confirm(council, check))[:2] == [f"{SHEET}#decide", following]
+    typed = {"outcome": "STANDS", "reasons": "Đã xem", "document.printed": "QĐ 30"}
+    check = council.send(f"{AT_COUNCIL}/dispute.decide", **PLACE, **typed)
+    assert onward(confirm(council, check, _sure="1"))[0] == following
+
+
+def test_the_agenda_leads_to_the_ballot_on_an_award_which_says_how_many_votes_it_needs(
+    office, at_desk
+):
+    office.verified(A)
+    office.put(
+        "meeting.hold", HEAD, date(2024, 12, 24), season="2024", meeting="TK", kind="YEAREND",
+        cluster="C1", chair=HEAD_UNIT, present=list(UNITS),
+    )  # fmt: skip
+    nominated = {"level": "CITY_FLAG", "meeting": "TK", **office.of(A)}
+    office.put("award.nominate", HEAD, date(2024, 12, 24), **nominated)
+    sit(office, "HD-24", 24)
+    council, session = at_desk(COUNCIL.person), "/desk/HD:COUNCIL/seasons/2024/session"
+    assert session in council.read("/seasons/2024/disputes").links
+    ballot = council.read(council.read(session).main.one(id="ballots").one("a").attributes["href"])
+    assert "Cần ít nhất 4 phiếu đồng ý trên 4 thành viên" in ballot.main.text
+    assert ballot.main.one("input", name="results.0.in_favour").attributes["value"] == ""
+    typed = {"o.season": "2024", "level": "CITY_FLAG", "members": "4", "present": "4"}
+    typed |= {"results.0.unit": A, "document.printed": "Biên bản 1"}
+    form = f"{AT_COUNCIL}/award.record-ballot"
+    wrong = council.send(form, **typed, **{"results.0.in_favour": "bốn"})
+    assert "#results.0.in_favour" in wrong.links
+    confirm(council, council.send(form, **typed, **{"results.0.in_favour": "4"}))
+    assert council.read(session).main.one("h1").text == "Không có việc nào chờ Hội đồng"
+
+
+def test_a_warning_is_no_task_on_the_receipt(heard, at_desk):
+    council, typed = at_desk(COUNCIL.person), {"ballot.members": "4", "ballot.votes_for": "3"}
+    receipt = confirm(
+        council, council.send(f"{AT_COUNCIL}/dispute.record-ballot", **PLACE, **typed)
+    )
+    assert "Lưu ý Chưa ghi phương án biểu quyết" in receipt.main.text
+
+
+def test_a_motion_that_no_decision_could_adopt_is_refused(heard):
+    for motion, path in (
+        ({"points": "75.01"}, ("motion", "points")),
+        ({}, ("motion",)),
+        ({"points": "73", "outcome": "STANDS"}, ("motion",)),
+    ):
+        given = {**YK, "ballot": CARRIED, "motion": motion}
+        refused = heard.refused(Refused, "dispute.record-ballot", COUNCIL, **given)
+        assert [fault.path for fault in refused.errors] == [path]
+
+
+# The session
+
+
+def test_a_session_before_the_matter_arose_is_refused_and_not_offered(heard, at_desk):
+    sit(heard, "HD-21", 21)
+    sit(heard, "HD-22", 22)
+    for act, given in (
+        ("dispute.record-ballot", {"ballot": CARRIED}),
+        ("dispute.decide", {"document": PAPER, "reasons": "Đã xem"}),
+    ):
+        refused = heard.refused(Refused, act, COUNCIL, **YK, **given, meeting="HD-21")
+        assert refused.field == "meeting"
+        assert "21/12/2024 diễn ra trước khi có ý kiến này (ngày 22/12/2024" in refused.says
+    council = at_desk(COUNCIL.person)
+    asked = council.read(SHEET).main.all("input", name="meeting")
+    assert {one.attributes["value"] for one in asked} == {"HD-22", ""}
+    assert not [one for one in asked if one.attributes["type"] == "hidden"]
+    assert not [one for one in asked if "checked" in one.attributes]
+    slip = council.read(f"{AT_COUNCIL}/dispute.decide?season=2024&dispute=YK-01")
+    offered = slip.main.one("select", name="meeting").all("option")
+    assert [one.attributes["value"] for one in offered] == ["", "HD-22"]
+    decide(heard, meeting="HD-22")
+
+
+def test_a_reopened_disagreement_is_not_heard_at_the_session_of_its_first_round(heard):
+    sit(heard, "HD-22", 22)
+    decide(heard, meeting="HD-22")
+    heard.put("dispute.reopen", member(A), **YK, reason="Có tài liệu mới")
+    report(heard)
+    given = {**YK, "ballot": CARRIED, "meeting": "HD-22"}
+    assert heard.refused(Refused, "dispute.record-ballot", COUNCIL, **given).field == "meeting"
+
+
+def test_a_disagreement_entered_late_arose_at_the_meeting_that_it_names(office):
+    office.agreed(A)
+    sit(office, "HD-22", 22)
+    office.stand.ledger.today = lambda: TODAY
+    disagree(office, on=None, meeting=f"TB-{A}")
+    report(office)
+    office.put("dispute.record-ballot", COUNCIL, **YK, ballot=CARRIED, meeting="HD-22")
+
+
+def test_a_ballot_on_an_award_at_a_session_before_the_nomination_is_recorded_with_a_warning(office):
+    office.verified(A)
+    office.put(
+        "meeting.hold", HEAD, date(2024, 12, 24), season="2024", meeting="TK", kind="YEAREND",
+        cluster="C1", chair=HEAD_UNIT, present=list(UNITS),
+    )  # fmt: skip
+    nominated = {"level": "CITY_FLAG", "meeting": "TK", **office.of(A)}
+    office.put("award.nominate", HEAD, date(2024, 12, 24), **nominated)
+    for day, warned in ((23, True), (24, False)):
+        sit(office, f"HD-{day}", day)
+        receipt = office.put(
+            "award.record-ballot", COUNCIL, season="2024", level="CITY_FLAG", members=4, present=4,
+            results=[{"unit": A, "in_favour": 4}], meeting=f"HD-{day}", document=PAPER,
+        )  # fmt: skip
+        assert any("trước ngày suy tôn" in says for says in receipt.notices) is warned
+
+
+# Verification
+
+
+def test_a_card_with_a_decided_line_waits_for_its_verification(heard):
+    decide(heard)
+    ledger = heard.stand.ledger
+    assert (heard.score(A)["stage"], heard.score(A)["figure"]) == ("AGREED", Decimal("945.50"))
+    waiting = [t.units for t in turns(ledger, "2024", STANDING) if t.act == "cluster.verify-scores"]
+    assert waiting == [(A,)]
+    verified = heard.put("cluster.verify-scores", STANDING, season="2024", cluster="C1")
+    assert verified.events[0].facts.total == Decimal("945.50")
+    assert heard.score(A)["stage"] == "VERIFIED"
+
+
+def test_the_pages_of_verification_show_the_scores_that_are_verified(heard, at_desk):
+    decide(heard)
+    clerk = at_desk(STANDING.person)
+    for form in ("cluster.verify-scores?cluster=C1", f"scorecard.verify?unit={A}"):
+        page = clerk.read(f"/desk/PNV:STANDING_BODY/acts/{form}&season=2024")
+        rows = [row.text for row in page.main.all("tr")]
+        assert f"Phường {A} 945,50 Hội đồng đã quyết định 947,50 947,50 947,50" in rows
+        assert "I.3 Tiêu chí I.3 73,00 Hội đồng đã quyết định 75,00 75,00 75,00" in rows
+
+
+def test_files_that_call_a_card_with_a_decided_line_verified_still_agree_with_the_journal(heard):
+    decide(heard)
+    heard.put("dispute.reopen", member(A), **YK, reason="Có tài liệu mới")
+    (frozen,) = (r.facts for r in report(heard).events if isinstance(r.facts, HearingFileFrozen))
+    assert frozen.file.card.stage == "AGREED"
+    again = partial(reproduced, "dispute/2024/YK-01", readings=partial(Upto, heard.stand.journal))
+    for stage, sound in (("AGREED", True), ("VERIFIED", True), ("CLOSED", False)):
+        card = frozen.file.card.model_copy(update={"stage": stage})
+        file = frozen.file.model_copy(update={"card": card})
+        assert (again(frozen.model_copy(update={"file": file})).sha256 == digest(file)) is sound
+    assert score_result(scorecard(heard.stand.ledger, "2024", A))["stage"] == "VERIFIED"
+
+
+# The sheet
+
+
+def test_the_other_side_is_the_head_whoever_entered_the_self_score(office, at_desk):
+    sent = [{**line, "unit": A} for line in lines()]
+    given = {"season": "2024", "cluster": "C1", "lines": sent, "document": PAPER}
+    office.put("cluster.submit-scores", STANDING, **given)
+    disagree(office)
+    sides = hearing_sheet(office.stand.ledger, "2024", "YK-01").sides
+    assert [(side.body, side.role) for side in sides] == [(A, "MEMBER"), (HEAD_UNIT, "HEAD")]
+    office.submitted(HEAD_UNIT)
+    disagree(office, HEAD_UNIT, "YK-02")
+    page = at_desk(COUNCIL.person).read(SHEET.replace("01", "02"))
+    assert page.main.one("h2", id="side-2").text.startswith("Cụm thi đua số 1")
+
+
+def twice(page) -> list[str]:
+    """The ids that a page has more than once."""
+    ids = Counter(node.attributes["id"] for node in page.root.find(lambda n: "id" in n.attributes))
+    return [one for one, times in ids.items() if times > 1]
+
+
+def test_the_two_forms_of_the_sheet_share_no_id(heard, at_desk):
+    sit(heard, "HD-23", 23)
+    page = at_desk(COUNCIL.person).read(SHEET)
+    assert len(page.main.all("input", name="document.printed")) == 2
+    assert twice(page) == []
+
+
+@pytest.mark.slow
+def test_no_form_of_the_desk_has_an_id_twice(heard, at_desk):
+    sit(heard, "HD-23", 23)
+    heard.reviewing(B)
+    place = f"season=2024&cluster=C1&unit={A}&dispute=YK-01&group=CHUNG&criterion=I.3"
+    left, found = {act: one for act, one in ACTIONS.items() if not lacks(regulation(), act)}, {}
+    for who in (
+        HEAD,
+        DEPUTY,
+        member(A),
+        COUNCIL,
+        STANDING,
+        CITY,
+        PARTY,
+        OFFICE,
+        INSPECTORATE,
+        ADMIN,
+    ):
+        browser, desk = at_desk(who.person), f"/desk/{who.body}:{who.role.value}"
+        own = [act for act, one in left.items() if any(r.role is who.role for r in one.may)]
+        for path in (desk, *(f"{desk}/acts/{left.pop(act).name}?{place}" for act in own)):
+            found[path] = twice(browser.read(path))
+    assert len(found) > 150
+    assert {path: ids for path, ids in found.items() if ids} == {}
+
+
+# What is still open
+
+
+def test_what_is_missing_before_a_meeting_has_the_open_disagreements(heard, at_desk):
+    before = date(2025, 12, 31)
+    assert [row.dispute for row in season_duties(heard.stand.ledger, "2024", before).disputes] == [
+        "YK-01"
+    ]
+    council, path = at_desk(COUNCIL.person), "/seasons/2024/duties?before=31/12/2025"
+    assert SHEET in council.read(f"{path}&cluster=C1").links
+    assert SHEET not in council.read(f"{path}&turn=HEAD").links
+    decide(heard)
+    heard.put("dispute.notify", HEAD, **YK, addressees=[A])
+    assert SHEET not in council.read(path).links
