@@ -22,7 +22,7 @@ from ledger.acts.scope import named_by_stream, scope_of
 from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided
-from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
+from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, SelfScoreSubmitted
 from ledger.desk.forms import Typed
 from ledger.events import TOPICS, AnyRecorded
 from ledger.fields import STREAM, fields_with
@@ -34,6 +34,7 @@ Known = dict[str, Any]
 _OTHER_NAMES = {
     "after": ("points", "level", "to"), "season": ("for_season",), "as_head": ("of_head",),
     "reprimand": ("batch",), "delegates": ("attendance",), "ground": ("inspection",),
+    "form": ("replacement_form",),
     "code": ("inspection", "discipline", "prosecution", "shortcoming", "replacement", "matter"),
 }  # fmt: skip
 """What acts call a field of an event."""
@@ -124,7 +125,10 @@ def _known(recorded: AnyRecorded) -> Known:
         facts["units"] = ()
     match e:
         case ReprimandApplied():
-            facts["document"] = e.reprimand_code
+            facts |= _cited(e.reprimand, e.reprimand_code)
+        case CouncilScoreDetermined():
+            facts["reprimands"] = [_cited(one.batch, one.code) for one in e.reprimands]
+            facts["withdrawals"] = () if e.dispute else e.relies_on
         case MeetingHeld() if e.cluster:
             del facts["members"]  # only the council's are typed
         case SelfScoreSubmitted():
@@ -143,6 +147,11 @@ def _known(recorded: AnyRecorded) -> Known:
     return (
         known | _renamed(dict(facts.pop("matter", ())) | facts) | named_by_stream(recorded.stream)
     )
+
+
+def _cited(batch: str, code: str) -> Known:
+    _, season, batch_code = batch.split("/")
+    return {"batch": batch_code, "batch_season": season, "document": code}
 
 
 def _renamed(facts: Known) -> Known:
