@@ -287,7 +287,7 @@ class Walk:
             self.twin = None  # it is about the mistake itself, which the twin cannot know
             return
         there, _, _, says = told(self.twin.ledger, replace(moved, version=None))
-        if not there and act.name == DECLARE:
+        if not there and act.name in {DECLARE, "person.erase"}:  # a name stays until it is erased
             self.twin = None
             return
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
