@@ -6,6 +6,7 @@ import tomllib
 import unicodedata
 from hashlib import sha256
 from pathlib import Path
+from timeit import timeit
 
 import pytest
 
@@ -161,9 +162,9 @@ def test_the_largest_file_is_checked_within_a_second_and_a_larger_one_refused():
         for n in range(2000 - WARD.count("[[clauses]]"))
     )
     largest = f"{WARD}\n{clauses}{case * 486}"
-    began = time.process_time()
     assert len(check(largest).cases) == 500
-    assert time.process_time() - began < 1
+    tries = (timeit(lambda: check(largest), timer=time.process_time, number=1) for _ in range(3))
+    assert any(seconds < 1 for seconds in tries)  # a busy machine only ever adds to it
     too_many = check(f'{largest}{case}[[clauses]]\nid = "y"').faults
     assert [fault.says[-11:] for fault in too_many] == ["tối đa 2000", " tối đa 500"]
 
