@@ -54,7 +54,7 @@ class Event(Value):
     viet_name: ClassVar[str] = ""
     """What such an event is called in Vietnamese, in a few words."""
     rule_topic: ClassVar[str | None] = None
-    """The topic of the regulation that covers it (`ledger.kernel.topics`); None if there is none."""
+    """The topic of the regulation that covers it (`ledger.kernel.topics`), if there is one."""
     erasable: ClassVar[tuple[str, ...]] = ()
     erasable_part: ClassVar[type[BaseModel] | None] = None
     follows: ClassVar[tuple[type["Event"], ...]] = ()
