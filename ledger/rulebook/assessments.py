@@ -388,9 +388,10 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
 
     >>> print(assess_input(b'{"points": "900.00", "requested": "CITY_FLAG"}')[:62])
     {"headline":"PENDING","award":null,"merit":"CITY_FLAG","reques
-    >>> assess_input(b'{"points": 900, "requested": "CITY_FLAG"}')
+    >>> assess_input(b'{"points": 900, "requested": "CITY_FLAG"}')  # doctest: +NORMALIZE_WHITESPACE
     Traceback (most recent call last):
-    ledger.json_input.FaultyInput: dòng 1, trường points: phải là chuỗi như "900.00", không phải 900
+    ledger.kernel.json_input.FaultyInput: dòng 1, trường points:
+    phải là chuỗi như "900.00", không phải 900
     """
     try:
         text = content.decode("utf-8-sig")

@@ -789,9 +789,10 @@ def regulation(id: str = DEFAULT) -> Regulation:  # noqa: A002 — the word that
 
     >>> regulation("ha-dong-2024").clause("B.III.1.2-5+1").label
     '+'
-    >>> regulation("ha-noi-2030")
+    >>> regulation("ha-noi-2030")  # doctest: +NORMALIZE_WHITESPACE
     Traceback (most recent call last):
-    ledger.refusals.Unknown: không có quy định «ha-noi-2030»; hiện có: ha-dong-2024, sau-2025-07
+    ledger.kernel.refusals.Unknown: không có quy định «ha-noi-2030»;
+    hiện có: ha-dong-2024, sau-2025-07
     """
     if id not in SHIPPED:
         raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {', '.join(SHIPPED)}")

@@ -4,7 +4,6 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.scope import _CODES
 from ledger.aggregates import KINDS
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.inspecting.history import events
@@ -165,7 +164,7 @@ def test_a_score_under_a_granted_award_flags_it(office):
 
 
 def test_every_kind_of_stream_tells_what_it_concerns():
-    assert {*_CODES} == {*KINDS}
+    assert [kind for kind, state in KINDS.items() if not state.stream_key] == []
 
 
 def test_a_secret_address_is_revoked_and_never_comes_back_by_an_error(office):

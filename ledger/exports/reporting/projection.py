@@ -208,5 +208,7 @@ def _definition(connection: Connection[Any], tables: Iterable[ReportTable]) -> s
 
 @cache
 def _code() -> str:
-    files = (f for part in ("questions", "reporting") for f in (PACKAGE / part).rglob("*.py"))
+    files = (
+        f for part in ("questions", "exports/reporting") for f in (PACKAGE / part).rglob("*.py")
+    )
     return definition() + sha256(b"".join(f.read_bytes() for f in sorted(files))).hexdigest()
