@@ -1,9 +1,11 @@
 """The application: every route, behind the guard, under one contract."""
 
+import warnings
 from importlib import import_module
 from pathlib import Path
 
 from fastapi import FastAPI
+from pydantic.warnings import UnsupportedFieldAttributeWarning
 
 from api import monitoring
 from api.characters import TextOnly
@@ -46,6 +48,9 @@ _SAYS = (
     "trả lời theo as_of (đã biết đến đâu) và valid_on (tính đến ngày nào)."
 )
 VERSION = "1"
+
+# FastAPI causes this warning, and hides it while it makes a route; a `Value` is built later.
+warnings.filterwarnings("ignore", "The 'alias' attribute", UnsupportedFieldAttributeWarning)
 
 
 def create_app(  # noqa: PLR0913 — all but two are optional

@@ -14,33 +14,9 @@ from typing import Any
 import typer
 from pydantic import ValidationError
 
-from ledger.cli import (
-    accounts,
-    administration,
-    awards,
-    backups,
-    complaints,
-    disputes,
-    documents,
-    evidence,
-    keys,
-    ledgers,
-    log,
-    organising,
-    papers,
-    proving,
-    reading,
-    reading_passes,
-    regulations,
-    reports,
-    verifying,
-    witness_and_signer,
-    workbooks,
-    writing,
-    yearly,
-)
 from ledger.cli.opening import UNKNOWN, complain, refusal_lines
-from ledger.cli.usage import speak_vietnamese, usage_error
+from ledger.cli.program import program
+from ledger.cli.usage import usage_error
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.json_input import field_name, in_vietnamese
@@ -55,47 +31,13 @@ from ledger.settings import Settings
 _WRONG_USAGE: Any = typer.BadParameter.__base__
 """The library's exception for any wrong usage, which it does not export."""
 
-app = typer.Typer(
-    name="thidua",
-    help="Sổ cái thi đua: ghi, tra cứu và kiểm chứng điểm thi đua.",
-    no_args_is_help=True,
-    add_completion=False,
-    rich_markup_mode=None,
-    pretty_exceptions_enable=False,
-)
-speak_vietnamese()
-reading.register(app)
-yearly.register(app)
-awards.register(app)
-complaints.register(app)
-disputes.register(app)
-evidence.register(app)
-organising.register(app)
-papers.register(app)
-workbooks.register(app)
-documents.register(app)
-proving.register(app)
-writing.register(app)
-regulations.register(app)
-accounts.register(app)
-reading_passes.register(app)
-administration.register(app)
-ledgers.register(app)
-reports.register(app)
-backups.register(app)
-verifying.register(app)
-keys.register(app)
-log.register(app)
-witness_and_signer.register(app)
-
-
-__all__ = ["UNKNOWN", "app", "main"]
+__all__ = ["UNKNOWN", "main"]
 
 
 def _run() -> None:
     """Run the requested command, and exit with its status."""
     try:
-        status = app(standalone_mode=False)
+        status = program(sys.argv[1:])(standalone_mode=False)
     except typer.Abort:
         sys.exit(1)
     except _WRONG_USAGE as error:

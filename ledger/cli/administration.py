@@ -3,7 +3,6 @@
 Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 """
 
-import os
 import sys
 from datetime import datetime
 from shlex import quote
@@ -13,7 +12,6 @@ import typer
 
 from ledger import demo
 from ledger.aggregates.council import Level
-from ledger.cli.ledgers import existing_register
 from ledger.cli.opening import day, recording, say
 from ledger.cli.writing import role
 from ledger.demo.seeding import share_loaded
@@ -33,7 +31,6 @@ from ledger.operations.bootstrap import (
     promises,
     rebuild,
     upgrade,
-    warn,
 )
 from ledger.operations.bootstrap.opening import configured
 from ledger.operations.database_checks import is_office, refuse_many
@@ -41,7 +38,7 @@ from ledger.operations.first_start.address import forget_used, new_address
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.proofs.signing.keys import origin_of
-from ledger.settings import FIRST_START, Settings, ledgers_in, office_data_directory
+from ledger.settings import FIRST_START, Settings, office_data_directory
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
 _BAR = 30
@@ -50,7 +47,6 @@ _WORKER = (sys.executable, "-m", "ledger.cli.worker")
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
-    app.callback()(choose_ledger)
     app.command("migrate")(migrate_command)
     app.command("rebuild")(rebuild_command)
     app.add_typer(erasure, name="erasure")
@@ -59,43 +55,6 @@ def register(app: typer.Typer) -> None:
     app.command("start")(start_command)
     app.command("serve")(serve_command)
     app.command("token")(token_command)
-
-
-def choose_ledger(
-    context: typer.Context,
-    office: Annotated[
-        bool, typer.Option("--office", help="Làm việc với sổ của cơ quan, do «thidua start» mở.")
-    ] = False,
-    ledger: Annotated[
-        str | None, typer.Option(metavar="TÊN", help="Làm việc với một sổ trong THIDUA_LEDGERS.")
-    ] = None,
-) -> None:
-    """Name the chosen ledger in the environment of the command that follows."""
-    if ledger is not None:
-        if office or context.invoked_subcommand == "ledgers":
-            raise CannotRun("--ledger không đi cùng --office hay lệnh «ledgers»")
-        _set_environment(context.with_resource(existing_register()).settings_of(ledger))
-    if not office:
-        return
-    given, data = Settings(), office_data_directory()
-    refuse_many(given)
-    if given.database_url is not None or "data" in given.model_fields_set:
-        raise CannotRun(
-            "THIDUA_DATA hoặc DATABASE_URL đã nêu một sổ: hãy bỏ chúng, hoặc bỏ --office"
-        )
-    if not ledgers_in(data.parent, data.name):
-        raise CannotRun(f"chưa có sổ của cơ quan trong {data}: hãy mở sổ bằng «thidua start»")
-    os.environ["THIDUA_DATA"] = str(data)
-    warn(f"lệnh này dùng sổ của cơ quan, trong {data}")
-
-
-def _set_environment(settings: Settings) -> None:
-    for name, field in Settings.model_fields.items():
-        variable, value = str(field.validation_alias), getattr(settings, name)
-        for spelled in [given for given in os.environ if given.upper() == variable]:
-            del os.environ[spelled]  # settings are read in any case
-        if value is not None:
-            os.environ[variable] = str(value)
 
 
 def migrate_command(

@@ -37,6 +37,11 @@ _UNREGISTERED = names_of(Authority)
 _NO_CLAUSES: Mapping[int, str] = {}
 
 
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("explain")(explain_command)
+
+
 def layer_said(layer: str, rules: Regulation) -> str:
     """Return what a layer of figures is called under a regulation."""
     return LAYERS[layer] if rules.is_shipped else layer_names(rules.scoring)[layer]

@@ -5,8 +5,9 @@ from textwrap import wrap
 
 from typer.main import get_command
 
-from ledger.cli import app
+from ledger.cli.program import program
 
+app = program()
 WIDTH = 100
 GROUPS = {
     "Bắt đầu": "start serve",

@@ -15,7 +15,6 @@ from ledger.proofs.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissi
 from ledger.settings import Settings
 
 _keys = typer.Typer(
-    name="keys",
     help="Khóa ký của ứng dụng, của nhật ký và của nhân chứng tại chỗ.",
     no_args_is_help=True,
 )
@@ -31,7 +30,7 @@ class Which(StrEnum):
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
-    app.add_typer(_keys)
+    app.add_typer(_keys, name="keys")
 
 
 @_keys.command("new")

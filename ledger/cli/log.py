@@ -45,12 +45,12 @@ AsAdmin = Annotated[str | None, typer.Option("--as", help="Người làm: NGƯ�
 Reason = Annotated[str | None, typer.Option("--reason", help="Vì sao.")]
 Paper = Annotated[str | None, typer.Option("--document", help="Theo văn bản nào, như in trên đó.")]
 
-log_app = typer.Typer(name="log", help="Nhật ký minh bạch.", no_args_is_help=True)
+log_app = typer.Typer(help="Nhật ký minh bạch.", no_args_is_help=True)
 
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
-    app.add_typer(log_app)
+    app.add_typer(log_app, name="log")
 
 
 @log_app.command("begin")

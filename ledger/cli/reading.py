@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from ledger.cli.explaining import explain_command, layer_said, say_event, say_source, void_mark
+from ledger.cli.explaining import layer_said, say_event, say_source, void_mark
 from ledger.cli.opening import (
     AsOf,
     Cluster,
@@ -63,7 +63,6 @@ from ledger.rulebook.steps import layers_under, stages_under
 def register(app: typer.Typer) -> None:
     """Add the commands."""
     app.command("scorecard")(scorecard_command)
-    app.command("explain")(explain_command)
     app.command("standings")(standings_command)
     app.command("year")(year_command)
     app.command("compare-criteria")(compare_criteria_command)

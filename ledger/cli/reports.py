@@ -17,9 +17,7 @@ from ledger.operations.bootstrap import CannotRun, addresses, keyring, open_ledg
 from ledger.operations.bootstrap.reports import report_keeper
 from ledger.settings import Settings
 
-reports = typer.Typer(
-    name="reports", help="Các bảng số liệu để truy vấn bằng SQL.", no_args_is_help=True
-)
+reports = typer.Typer(help="Các bảng số liệu để truy vấn bằng SQL.", no_args_is_help=True)
 
 _LOOK_SECONDS = 1.0
 _EMBEDDED = (
@@ -31,7 +29,7 @@ _EMBEDDED = (
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
-    app.add_typer(reports)
+    app.add_typer(reports, name="reports")
 
 
 @reports.command("run")

@@ -11,6 +11,7 @@ import unicodedata
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
 from decimal import Decimal
+from functools import lru_cache
 from typing import Annotated, Any, NewType
 from zoneinfo import ZoneInfo
 
@@ -58,7 +59,12 @@ _INVISIBLE = re.compile(r"[\u061c\u200b-\u200f\u2060\ufeff]")
 class Value(BaseModel):
     """An immutable record that refuses unknown fields."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", ser_json_inf_nan="strings")
+    model_config = ConfigDict(
+        frozen=True,
+        extra="forbid",
+        ser_json_inf_nan="strings",
+        defer_build=True,  # a command uses few of the many hundred records
+    )
 
     @classmethod
     def __get_pydantic_json_schema__(
@@ -137,7 +143,7 @@ def points(given: object) -> Decimal:
     (Decimal('900.50'), Decimal('0.00'), Decimal('380.50'), Decimal('1000.00'))
     >>> points("899.995")
     Traceback (most recent call last):
-    ledger.refusals.Invalid: điểm «899.995» có quá hai chữ số thập phân
+    ledger.kernel.refusals.Invalid: điểm «899.995» có quá hai chữ số thập phân
     """
     if isinstance(given, Decimal) and given.same_quantum(_CENT) and abs(given) <= MOST_POINTS:
         return given + _ZERO  # the form that the ledger computes: most points of a large act
@@ -190,7 +196,7 @@ def line(given: object) -> str:
 
     >>> line("Phường A\nPhường B")
     Traceback (most recent call last):
-    ledger.refusals.Invalid: phải viết trên một dòng, không có dấu xuống dòng hay dấu tab
+    ledger.kernel.refusals.Invalid: phải viết trên một dòng, không có dấu xuống dòng hay dấu tab
     """
     clean = text(given)
     if _BREAK.search(clean):
@@ -355,13 +361,18 @@ class DocumentRef(Value):
         """
         if self.issuer and self.number and self.symbol and self.date:
             number = self.number.lstrip("0") or self.number
-            return fold_marks(self.issuer), fold_marks(self.symbol), number, self.date.year
+            return *_plain(self.issuer, self.symbol), number, self.date.year
         return None
 
 
 def total(lines: Iterable[Decimal]) -> Decimal:
     """Return the exact sum, limited to the shipped scale."""
     return min(max(sum(lines, _ZERO), _ZERO), SCALE)
+
+
+@lru_cache(maxsize=1024)  # few issuers and symbols name all documents
+def _plain(issuer: str, symbol: str) -> tuple[str, str]:
+    return fold_marks(issuer), fold_marks(symbol)
 
 
 def fold_marks(given: str) -> str:

@@ -25,7 +25,7 @@ import ledger
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.cli import app
+from ledger.cli.program import program
 from ledger.settings import Settings
 
 Lines = Iterator[tuple[str, set[str]]]
@@ -141,7 +141,7 @@ def _fields(schema, schemas, path, *, sent=False, within=()) -> Iterator[str]:
 
 def commands(command=None, path: str = "thidua") -> Lines:
     """Yield each command with its flags, and its arguments by their places."""
-    command = command or typer.main.get_command(app)
+    command = command or typer.main.get_command(program())
     words = set()
     arguments = [p for p in command.params if p.param_type_name == "argument"]
     for parameter in command.params:

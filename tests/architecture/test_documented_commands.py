@@ -6,14 +6,14 @@ from pathlib import Path
 import pytest
 import typer
 
-from ledger.cli import app
+from ledger.cli.program import program
 
 ROOT = Path(__file__).parents[2]
 PAGES = sorted(str(page.relative_to(ROOT)) for page in (ROOT / "docs").rglob("*.md"))
 GUIDES = ["README.md", "CHANGELOG.md", *(p for p in PAGES if not p.startswith("docs/adr/"))]
 CODE = re.compile(r"`([^`]+)`|^    (.+)$|«(thidua [^»]+)»", re.MULTILINE)
 COMMAND = re.compile(r"(?:^|[\s/|])thidua( [a-z][^\s|>#]*(?: [^\s|>#]+)*)")
-PROGRAM = typer.main.get_command(app)
+PROGRAM = typer.main.get_command(program())
 
 
 def commands_in(text):

@@ -11,9 +11,9 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from typer.main import get_command
 
-from ledger import cli
 from ledger.aggregates.unit import Unit
 from ledger.cli.opening import opened
+from ledger.cli.program import program
 from ledger.log.running import Running
 from ledger.log.serving import witness_app
 from ledger.proofs.merkle.cosignature import COSIGNATURE
@@ -153,7 +153,7 @@ def commands(group, *words):
 
 def test_of_every_command_it_is_known_whether_it_records():
     """`serve` and `start` record behind the guard of the service's start; `log succeed` is for a ledger behind."""
-    assert sorted(commands(get_command(cli.app))) == sorted(
+    assert sorted(commands(get_command(program()))) == sorted(
         {*RECORDING, *NOTHING_RECORDED, "log succeed", "serve", "start"}
     )
 

@@ -10,7 +10,8 @@ import pytest
 from typer.main import get_command
 
 from ledger import settings
-from ledger.cli import app, help_page
+from ledger.cli import help_page
+from ledger.cli.program import program
 from ledger.settings import Settings, default_data_directory
 from tests.server import CLONE
 
@@ -36,7 +37,7 @@ def test_help_lists_every_command_without_loading_the_ledger():
 def test_help_begins_with_the_first_step_and_names_each_command_once():
     listed = re.findall(r"^  ([a-z][\w-]*)  ", help_page.help_page(), re.MULTILINE)
     assert listed[0] == "start"
-    assert sorted(listed) == sorted(get_command(app).commands)
+    assert sorted(listed) == sorted(get_command(program()).commands)
 
 
 def test_a_command_without_a_reader_is_named_when_the_page_is_written(monkeypatch):

@@ -1,0 +1,94 @@
+"""The commands of `thidua`, each loaded only when it is asked for, and the options before them."""
+
+import os
+from collections.abc import Sequence
+from functools import cache
+from importlib import import_module
+from itertools import pairwise
+from typing import Annotated
+
+import typer
+
+from ledger.cli.usage import speak_vietnamese
+from ledger.operations.bootstrap import CannotRun, warn
+from ledger.operations.database_checks import refuse_many
+from ledger.settings import Settings, ledgers_in, office_data_directory
+
+_MODULES = (
+    "explaining", "reading", "awards", "complaints", "disputes", "organising", "proving",
+    "evidence", "yearly", "papers", "workbooks", "documents", "administration", "writing",
+    "regulations", "accounts", "reading_passes", "ledgers", "reports", "backups", "verifying",
+    "keys", "log", "witness_and_signer",
+)  # fmt: skip
+"""The modules with a function `register`. They are searched in this order, so those that load
+little come first; `administration` adds a command to a group of `writing`."""
+
+
+def program(words: Sequence[str] = ()) -> typer.Typer:
+    """Return the program with the command that some arguments name; with all if they name none."""
+    app = typer.Typer(
+        name="thidua",
+        help="Sổ cái thi đua: ghi, tra cứu và kiểm chứng điểm thi đua.",
+        callback=choose_ledger,
+        no_args_is_help=True,
+        add_completion=False,
+        rich_markup_mode=None,
+        pretty_exceptions_enable=False,
+    )
+    speak_vietnamese()
+    named = (w for before, w in pairwise(("", *words)) if before != "--ledger")
+    wanted = next((w for w in named if not w.startswith(("--ledger", "--office"))), "")
+    own = next((part for part in map(_commands_of, _MODULES) if wanted in _names(part)), None)
+    for part in [own] if own else map(_commands_of, _MODULES):
+        app.registered_commands += part.registered_commands
+        app.registered_groups += part.registered_groups
+    return app
+
+
+@cache
+def _commands_of(module: str) -> typer.Typer:
+    import_module(f"ledger.cli.{module}").register(part := typer.Typer())
+    return part
+
+
+def _names(part: typer.Typer) -> list[str | None]:
+    return [one.name for one in part.registered_commands] + [g.name for g in part.registered_groups]
+
+
+def choose_ledger(
+    context: typer.Context,
+    office: Annotated[
+        bool, typer.Option("--office", help="Làm việc với sổ của cơ quan, do «thidua start» mở.")
+    ] = False,
+    ledger: Annotated[
+        str | None, typer.Option(metavar="TÊN", help="Làm việc với một sổ trong THIDUA_LEDGERS.")
+    ] = None,
+) -> None:
+    """Name the chosen ledger in the environment of the command that follows."""
+    if ledger is not None:
+        if office or context.invoked_subcommand == "ledgers":
+            raise CannotRun("--ledger không đi cùng --office hay lệnh «ledgers»")
+        from ledger.cli.ledgers import existing_register  # noqa: PLC0415 — it loads every act
+
+        _set_environment(context.with_resource(existing_register()).settings_of(ledger))
+    if not office:
+        return
+    given, data = Settings(), office_data_directory()
+    refuse_many(given)
+    if given.database_url is not None or "data" in given.model_fields_set:
+        raise CannotRun(
+            "THIDUA_DATA hoặc DATABASE_URL đã nêu một sổ: hãy bỏ chúng, hoặc bỏ --office"
+        )
+    if not ledgers_in(data.parent, data.name):
+        raise CannotRun(f"chưa có sổ của cơ quan trong {data}: hãy mở sổ bằng «thidua start»")
+    os.environ["THIDUA_DATA"] = str(data)
+    warn(f"lệnh này dùng sổ của cơ quan, trong {data}")
+
+
+def _set_environment(settings: Settings) -> None:
+    for name, field in Settings.model_fields.items():
+        variable, value = str(field.validation_alias), getattr(settings, name)
+        for spelled in [given for given in os.environ if given.upper() == variable]:
+            del os.environ[spelled]  # settings are read in any case
+        if value is not None:
+            os.environ[variable] = str(value)
