@@ -144,7 +144,8 @@ def test_whatever_a_cluster_is_called_its_calendar_is_whole(web, name, shown):
 def test_an_event_says_when_it_last_changed_with_an_event_or_as_the_day_began(web):
     web.done(issue(web))
     feed = icalendar.Calendar.from_ical(web.get(FEED, None).content)
-    recorded_at = web.stand.journal.history("cluster/C1")[-1].recorded_at
+    rested_on = web.stand.journal.below("cluster/", "criteria/").values()
+    recorded_at = max(history[-1].recorded_at for history in rested_on)
     begun = datetime.combine(TODAY, time(), VIETNAM)
     changed = max(recorded_at, begun).astimezone(UTC).replace(microsecond=0)
     for event in feed.walk("VEVENT"):

@@ -19,10 +19,10 @@ SOURCES = sorted(path for top in ("ledger", "api") for path in (ROOT / top).rglo
 
 def ids_in(source: str) -> list[str]:
     """Return the strings that begin with a kind of stream and a slash."""
-    tree = ast.parse(source)
+    begins = tuple(kind.stream_prefix() for kind in KINDS.values())
+    tree = ast.parse(source if any(prefix in source for prefix in begins) else "")
     later = {id(v) for f in ast.walk(tree) if isinstance(f, ast.JoinedStr) for v in f.values[1:]}
     texts = (n.value for n in ast.walk(tree) if isinstance(n, ast.Constant) and id(n) not in later)
-    begins = tuple(kind.stream_prefix() for kind in KINDS.values())
     return [text for text in texts if isinstance(text, str) and text.startswith(begins)]
 
 
@@ -68,7 +68,9 @@ def test_a_table_elsewhere_names_only_acts_that_exist():
     """Menus and lists of work keep their tables, since the order is their content."""
     known = {*TABLE, *(topic.rpartition(".")[0] for topic in TOPICS), *TOPICS}
     for path in SOURCES:
-        for table in ast.walk(ast.parse(path.read_text("utf-8"))):
+        source = path.read_text("utf-8")
+        names_acts = ACTIONS.keys() & re.findall(r'"([a-z-]+\.[a-z-]+)"', source)
+        for table in ast.walk(ast.parse(source)) if names_acts else ():
             parts = getattr(table, "keys", None) or getattr(table, "elts", ())
             names = {p.value for p in parts if isinstance(p, ast.Constant)}
             dotted = {n for n in names if re.fullmatch(r"[a-z-]+\.[a-z-]+", str(n))}
