@@ -15,10 +15,10 @@ from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
-from ledger.kernel.actors import Actor
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import is_agreed
+from ledger.office.desk.open_matters import cluster_takes, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
@@ -38,8 +38,8 @@ class Offer(NamedTuple):
     stages: frozenset[str] = frozenset()
     card: tuple[str, str] = ("", "")
     """The season and unit of that scorecard."""
-    cluster: tuple[str, str] | None = None
-    """The season and cluster, if it can only be submitted until that has agreed its scores."""
+    on_cluster: tuple[str, str, str] | None = None
+    """The act, season and cluster, if the stages of that cluster's cards decide."""
 
 
 _STAGE = "select stage from reading.score where season = %s and unit = %s"
@@ -62,14 +62,17 @@ def offers(
     cards = {offer.card for offer in found if offer.stages}
     stages = {card: stage or _stage(ledger, card) for card in cards}
     found = [offer for offer in found if not offer.stages or stages[offer.card] in offer.stages]
-    agreed = {of for of in {offer.cluster for offer in found} if of and _is_agreed(ledger, of)}
-    return [offer for offer in found if offer.cluster not in agreed]
+    return [one for one in found if not one.on_cluster or cluster_takes(ledger, *one.on_cluster)]
 
 
-def _is_agreed(ledger: Ledger, cluster: tuple[str, str]) -> bool:
-    kinds = {"scorecard", "cluster", "season", "unit"}
-    key = (is_agreed, *cluster, ledger.today())
-    return ledger.kept.answer(kinds, key, lambda: is_agreed(ledger, *cluster))
+def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | None) -> bool:
+    """Tell whether a cluster's stage allows a duty now, and whether a deputy is delegated it."""
+    if cluster is None or "cluster" not in ACTIONS[act].parameters:
+        return True
+    if by.role is not Role.DEPUTY:
+        return cluster_takes(ledger, act, season, cluster)
+    own = offers(ledger, by.person, {"season": season, "cluster": cluster})
+    return any(f"{by.role.value}/acts/{act}?" in offer.path for offer in own)
 
 
 def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
@@ -93,10 +96,15 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         {"council"}, ("standing bodies", today), lambda: standing_bodies(ledger, today)
     )
     found = []
+    possible = [
+        (a, query)
+        for a, query in _about(about, topic, scope)
+        if takes(ledger, a.name, query, usual=False)
+    ]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
         serves = councils_served(ledger, role.body, today, standing)
-        for action, query in _about(about, topic, scope):
+        for action, query in possible:
             if held(rights_in(scope, action.name), by, today, scope, binding, standing, serves):
                 found.append(_offer(role, action, query, scope))
     return sorted(found, key=attrgetter("role"))
@@ -113,8 +121,11 @@ def _about(
 ) -> Iterator[tuple[Action, dict[str, str]]]:
     """Yield the acts that concern the thing, with what their forms are to begin with."""
     closed = scope.season_state is not None and scope.season_state.closed
+    ends = scope.cluster_state.to_day if scope.cluster_state else None
     for action in ACTIONS.values():
         path = set(action.parameters)
+        if ends and path == {"cluster"}:
+            continue
         if not path <= about.keys() or (closed and action.ends_with_season):
             continue
         query = {name: about[name] for name in action.parameters}
@@ -137,8 +148,9 @@ def _naming(action: Action, topic: str) -> str:
 
 def _offer(role: PresentRole, action: Action, query: Mapping[str, str], scope: Scope) -> Offer:
     path = f"{desk(role)}/acts/{action.name}?{urlencode(query)}"
-    if action.offer.until_agreed:
-        return Offer(action.says, path, role.viet, cluster=(query["season"], query["cluster"]))
+    if {"season", "cluster"} <= query.keys():
+        on_cluster = action.name, query["season"], query["cluster"]
+        return Offer(action.says, path, role.viet, on_cluster=on_cluster)
     if not {"season", "unit"} <= query.keys():
         return Offer(action.says, path, role.viet)
     card = query["season"], query["unit"]

@@ -70,6 +70,7 @@ class Clerk:
         self.acts = [name for name in ACTIONS if name not in never]
         self.year = [name for name in THE_YEAR if name in self.acts]
         self.near: Sequence[str] = ()
+        self.of_the_whole: list[Sequence[str]] = []
 
     def next(self, near: Sequence[str] = (), act: str = "") -> Put | None:
         """Return an act that its form found nothing wrong with, about `near` codes if it can."""
@@ -91,10 +92,17 @@ class Clerk:
                         return put
         return None
 
+    def refused(self, by: Actor, act: str, place: dict[str, str]) -> Sequence[str]:
+        """Return what an act's form says at each try, though none of its fields is to blame."""
+        self.of_the_whole = []
+        with suppress(LedgerError):
+            self._filled_in(by, ACTIONS[act], place)
+        return self.of_the_whole[0] if self.of_the_whole and all(self.of_the_whole) else ()
+
     def _may(self, by: Actor, act: str) -> bool:
         return any(r.role is by.role for r in rights_among(present_scopes(self.ledger, by), act))
 
-    def _filled_in(self, by: Actor, action: Action) -> Put | None:
+    def _filled_in(self, by: Actor, action: Action, given: dict | None = None) -> Put | None:
         if "position" in action.parameters:  # a name is corrected on the page «Sửa sai»
             streams = [
                 s
@@ -104,7 +112,7 @@ class Clerk:
             path = {"position": self.ledger.journal.history(self.rng.choice(streams))[0].position}
             body = {"name": f"Tên đúng {self.rng.randrange(1000)}", "reason": "viết sai"}
             return Put(action.name, path, body, (by.person, by.body, by.role.value), None)
-        asked: dict[str, str] = {}
+        asked = dict(given or {})
         while (place := chosen(self.ledger, by, action, asked)).asked and not place.lacking:
             field = place.asked[0]
             if field.name in asked:
@@ -122,6 +130,8 @@ class Clerk:
             typed = [*typing.all(fields)]
             form = Form("", by, action.name, where, typed, 0, datetime.now(UTC), None, head)
             found = tried(self.ledger, form)
+            if found.body is not None:
+                self.of_the_whole.append(found.faults.get("", ()))
             if not (faults := found.faults):
                 body = found.body.model_dump(exclude_unset=True)
                 path = action.located(place_for(self.ledger, form, found.body))

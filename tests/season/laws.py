@@ -12,9 +12,11 @@ from contextlib import closing, suppress
 from dataclasses import asdict
 from decimal import Decimal
 from functools import partial
+from html import unescape
 from io import BytesIO
+from random import Random
 from typing import Any
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qsl, unquote
 
 from openpyxl import load_workbook
 
@@ -30,6 +32,7 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.season_reports.query import REPORTS, season_report
 from ledger.exports.workbooks.results import STANDINGS
+from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import LedgerError
@@ -48,6 +51,7 @@ from ledger.questions.working_year.calendar import calendar, findings_of_season
 from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
+from tests.season.clerk import Clerk
 from tests.season.comparing import same
 from tests.season.oracle import Put
 from tests.season.readers import Addresses
@@ -399,3 +403,39 @@ _COUNTED = {
     "waiting": ("NOMINATED", "PROPOSED", "DEFERRED"),
     "not_granted": ("REFUSED", "CANCELLED"),
 }
+
+
+# 5. What a page offers is not refused for stage or role
+
+
+@law
+def offers_are_kept(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    for person, address in Addresses(walk.ledger, walk.sampling, near).offering(12 if whole else 1):
+        for form in few(walk, offered(walk.readers.get(person, address)), 3, whole=False):
+            yield partial(is_taken, person, address, form)
+
+
+def offered(page: Any) -> list[str]:
+    """Return the forms that a page links to, where it names all that their acts are about."""
+    links = re.findall(r'href="(/desk/[^/"]+/acts/([^/"?]+)\?([^"#]*))', unescape(page.text))
+    named = ((link, ACTIONS[act], dict(parse_qsl(query))) for link, act, query in links)
+    return [*{link: 0 for link, act, place in named if {*act.parameters} <= place.keys()}]
+
+
+def is_taken(person: str, address: str, form: str, walk: Any) -> None:
+    """A refusal for stage or role is one for which nothing typed or chosen is to blame."""
+    if form not in offered(walk.readers.get(person, address)):
+        return
+    _, _, hat, _, act = unquote(form.partition("?")[0]).split("/")
+    body, role = hat.split(":")
+    by, place = Actor(person=person, body=body, role=role), dict(parse_qsl(form.partition("?")[2]))
+    clerk = Clerk(Random(form), walk.ledger, frozenset())  # noqa: S311 — no secret
+    assert walk.readers.get(person, form).status_code == 200, f"{address} offers {form}"
+    says = clerk.refused(by, act, place)
+    if _CHOSEN & ACTIONS[act].body.model_fields.keys():
+        says = [one for one in says if "» là việc của" in one]
+    assert not says, f"{address} offers {form}: {says}"
+
+
+_CHOSEN = {"level", "criterion", "lines", "units", "cards", "explanation", "secret_sha256"}
+"""Where a form chooses among these, a refusal may be about the choice; only the policy's counts."""

@@ -1,8 +1,10 @@
 """Those who read a walk's ledger: people at every route, followers of feeds, schema `reports`."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import closing
+from contextlib import closing, contextmanager
+from contextvars import Context
 from functools import cache
 from random import Random
 from typing import Any
@@ -21,6 +23,7 @@ from ledger.acts.steps import present_scopes, rights_among
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.season_reports.query import REPORTS
+from ledger.journal.kept import Kept
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.ledger import Ledger
@@ -34,6 +37,9 @@ from tests.season.clerk import roles_today
 
 _NOT_OF_THE_LEDGER = ("/healthz", "/readyz", "/tlog/", "/sign-in/provider", "/openapi.json")
 """Routes of the service, the log and the provider, none of which a walk has."""
+_OFFERING = re.compile(
+    r"/|/desk/{hat}(/work)?|/events/{position}|/seasons/{season}/\w+/{\w+}[\w/]*"
+)
 _KIND_OF = {"code": "unit", "with": "unit", "who": "role", "person": "role", "office": "cluster"}
 """The kind of stream whose codes a parameter takes, where it is not called like it."""
 
@@ -60,6 +66,8 @@ class Readers:
         """The error behind the last response."""
         self.cookies: dict[str, str] = {}
         self.followed: dict[str, tuple[str | None, dict[tuple, Any]]] = {}
+        self.checked: dict[Any, int] = {}
+        """At which position each cached answer was last compared with a fresh one."""
         self.seen: list[tuple[str, str]] = []
         """Who read which address, so that its answer may be cached."""
 
@@ -69,7 +77,30 @@ class Readers:
 
     def get(self, person: str, address: str, ledger: Ledger | None = None) -> Any:
         """Return the response to a person; `ledger` is the same one, opened anew."""
-        return self._as(person, ledger).get(address)
+        with self._checking_the_cache():
+            accepted = {"Accept": "*/*"} if address.startswith("/v1/") else {}
+            return self._as(person, ledger).get(address, headers=accepted)
+
+    @contextmanager
+    def _checking_the_cache(self) -> Iterator[None]:
+        """Ask anew for each cached answer that is used after a later event, and compare."""
+        kept, wrong = self.ledger.kept, []
+
+        def answer(kinds: Any, key: Any, ask: Any, **at: Any) -> Any:
+            since, cached = kept._cache.answers.get(key, (None, object()))
+            given, now = Kept.answer(kept, kinds, key, ask, **at), kept._cache.head[0]
+            if given is cached and since < now and self.checked.get(key) != now:
+                self.checked[key] = now
+                if ask is not dict and given != (fresh := Context().run(ask)):
+                    wrong.append(f"{key} is cached as\n{given}\nbut is\n{fresh}")
+            return given
+
+        kept.answer = answer
+        try:
+            yield
+        finally:
+            del kept.answer
+        assert not wrong, wrong[0]
 
     def send(self, person: str, address: str) -> Any:
         """Return the response to the form at an address, sent with nothing but its place."""
@@ -146,6 +177,11 @@ class Addresses:
         """Yield a few, of the routes that show a season rather than of the others."""
         shown = [3 if "{season}" in r.path or "{act}" in r.path else 1 for r in routes()]
         yield from (self.of(route, {}) for route in self.rng.choices(routes(), shown, k=many))
+
+    def offering(self, many: int) -> Iterator[tuple[str, str]]:
+        """Yield a few of the pages that show one thing, or what a role has to do."""
+        pages = [r for r in routes() if _OFFERING.fullmatch(r.path)]
+        yield from (self.of(route, {}) for route in self.rng.choices(pages, k=many))
 
     def of(self, route: APIRoute, given: dict[str, str]) -> tuple[str, str]:
         """Return somebody, and an address of a route."""

@@ -7,6 +7,7 @@ from urllib.parse import urlencode
 
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
+from api.pages.offers import can_be_met
 from api.pages.rendering import address
 from api.pages.starting.guide import TITLE as GUIDE
 from api.pages.starting.guide import guide_for
@@ -90,7 +91,7 @@ def places(
         near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
         by = Actor(person=person, body=role.body, role=role.role)
         scopes = scopes_of(ledger, by, [season] if season else ())
-        forms = {d.duty: form for d, _ in near if (form := _form(role, scopes, d))}
+        forms = {d.duty: form for d, _ in near if (form := _form(ledger, by, role, scopes, d))}
         waiting = _turns(ledger, season, person, role)
         place = RoleOverview(
             role, waiting, near, len(mine) - len(near), links, calendar, forms, season
@@ -111,7 +112,7 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
         return []
     tasks = of_turns(place.turns, season)
     if not cluster and place.role.role is not Role.ADMIN:
-        tasks += of_duties(hat, season, board(ledger, season, hat.actor).own)
+        tasks += of_duties(ledger, hat, season, board(ledger, season, hat.actor).own)
     return tasks + [
         Task(
             duty.name, place.forms.get(duty.duty), season, cluster, units, act_for(duty.duty),
@@ -163,10 +164,14 @@ def waits_for(duty: DutyView, role: PresentRole) -> bool:
     return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
 
 
-def _form(role: PresentRole, scopes: Sequence[Scope], duty: DutyView) -> str:
-    """Return the address of the form that meets a duty; empty if the role has no such act."""
+def _form(
+    ledger: Ledger, by: Actor, role: PresentRole, scopes: Sequence[Scope], duty: DutyView
+) -> str:
+    """Return the address of the form that meets a duty; empty if the role cannot do that now."""
     act = act_for(duty.duty)
     if act is None or not any(right.role is role.role for right in rights_among(scopes, act)):
+        return ""
+    if not can_be_met(ledger, by, act, scopes[0].season or "", role.cluster):
         return ""
     known = urlencode({"season": scopes[0].season, "cluster": role.cluster})
     return f"{address(f'{desk(role)}/acts/{act}')}?{known}"

@@ -6,6 +6,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from api.pages.hat import Hat
+from api.pages.offers import can_be_met
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.inquiry import days_late
 from ledger.kernel.actors import Actor, Role
@@ -119,11 +120,11 @@ def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
     ]  # fmt: skip
 
 
-def of_duties(hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:
+def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:
     """Return what a role owes, each with the address of its form; what one form meets is one."""
     found: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
     for work in own:
-        form = _form(hat, season, work)
+        form = _form(ledger, hat, season, work)
         key = (form, work.name, work.due) if form else (work,)
         first, _ = found.get(key, (work, form))
         units = tuple(dict.fromkeys((*first.units, *work.units)))
@@ -135,9 +136,11 @@ def of_duties(hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:
     ]
 
 
-def _form(hat: Hat, season: str, work: WorkView) -> str | None:
-    """Return the address of the form that meets a duty; None if the role has no such act."""
+def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:
+    """Return the address of the form that meets a duty; None if the role cannot do that now."""
     if work.act is None or not hat.may(work.act):
+        return None
+    if not can_be_met(ledger, hat.actor, work.act, season, work.cluster):
         return None
     given = {"season": season, "cluster": work.cluster, "batch": work.batch}
     action = ACTIONS[work.act]

@@ -37,7 +37,7 @@ from ledger.aggregates.scorecard import (
     scorer_named,
     scorer_of,
 )
-from ledger.aggregates.scorecard.stages import scores_as
+from ledger.aggregates.scorecard.stages import WITH_RESULT, scores_as
 from ledger.aggregates.scorecard.terms import (
     BatchCode,
     BatchSeason,
@@ -446,7 +446,10 @@ def _sent_here(desk: Desk, season: str) -> Sequence[str]:
     about="score.notice",
     may=(HEAD, DEPUTY),
     then=("cluster.agree-scores",),
-    offer=Offering(asked=lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice")),
+    offer=Offering(
+        stages=lambda _: WITH_RESULT,
+        asked=lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice"),
+    ),
 )
 def notify(
     desk: Desk,

@@ -46,7 +46,7 @@ class UnitCame(Value):
     about="meeting.concurrence",
     may=(COUNCIL, STANDING_BODY),
     stream=MEETING,
-    offer=Offering(before_meeting=True),
+    offer=Offering(when=lambda meeting: meeting.proposed_for, before_meeting=True),
 )
 def withhold(
     desk: Desk,

@@ -82,7 +82,7 @@ def propose(
     may=(COUNCIL, STANDING_BODY),
     stream=MEETING,
     then=("meeting.hold",),
-    offer=Offering(before_meeting=True),
+    offer=Offering(when=lambda meeting: meeting.proposed_for, before_meeting=True),
 )
 def concur(
     desk: Desk,
@@ -111,7 +111,7 @@ def concur(
     stream=MEETING,
     names=("cluster",),
     then=("meeting.record-content",),
-    offer=Offering(before_meeting=True, creates=("meeting",)),
+    offer=Offering(when=lambda m: not m.held_on, before_meeting=True, creates=("meeting",)),
 )
 def hold(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.steps import stages_in
 from ledger.aggregates.award import Award
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.conduct import Conduct
@@ -19,7 +20,8 @@ from ledger.kernel.events import State
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.office.desk.meetings import offered
-from ledger.questions.scoring.awaited_scores import cards_in
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.scoring import awaited_scores
 
 
 class _Kind(NamedTuple):
@@ -45,9 +47,12 @@ _KINDS: Mapping[str, _Kind] = {
 _STAGES = list(CardStage)
 
 
-def takes(ledger: Ledger, act: str, place: Mapping[str, str]) -> bool:
-    """Tell whether the stage of the matter at a place allows an act; True if it names none."""
-    return _standing(ledger, act, place)[0]
+def takes(ledger: Ledger, act: str, place: Mapping[str, str], *, usual: bool = True) -> bool:
+    """Tell whether the stage of the matter at a place allows an act; True if it names none.
+
+    `usual` also rules out what is possible but seldom meant, such as reporting a held meeting.
+    """
+    return _standing(ledger, act, place, usual=usual)[0]
 
 
 def is_overtaken(ledger: Ledger, form: Form) -> bool:
@@ -59,7 +64,7 @@ def is_overtaken(ledger: Ledger, form: Form) -> bool:
         award = ledger.state(Award, place["season"], place["unit"])
         return award.granted(dict(form.typed).get("level", ""))
     if action.offer.until_agreed:
-        return is_agreed(ledger, place["season"], place["cluster"])
+        return not cluster_takes(ledger, form.act, place["season"], place["cluster"])
     if action.stages and "unit" in place:
         card = ledger.state(Scorecard, place["season"], place["unit"])
         return not {*action.stages} & {*_STAGES[_STAGES.index(card.stage) :]}
@@ -67,10 +72,20 @@ def is_overtaken(ledger: Ledger, form: Form) -> bool:
     return ended and not possible
 
 
-def is_agreed(ledger: Ledger, season: str, cluster: str) -> bool:
-    """Tell whether a cluster has agreed its scores, and no card is left for its head to change."""
-    stages = {card.stage for card in cards_in(ledger, season, cluster)}
-    return bool(stages & LOCKED) and not stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES}
+def cluster_takes(ledger: Ledger, act: str, season: str, cluster: str) -> bool:
+    """Tell whether the cards of a cluster are at stages that leave an act on all of them work."""
+    action = ACTIONS[act]
+    if not (action.offer.until_agreed or action.stages or action.offer.stages):
+        return True
+    present = ledger.kept.answer(
+        {"scorecard", "cluster", "season", "unit"},
+        ("stages", season, cluster, ledger.today()),
+        lambda: {*awaited_scores.stages_in(ledger, season, cluster).values()},
+    )
+    if action.offer.until_agreed:
+        return not present & LOCKED or bool(present & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})
+    rules = rules_at_hand(ledger, season, ledger.today())
+    return not present.isdisjoint(stages_in(rules, act, action.stages))
 
 
 def open_within(ledger: Ledger, act: str, season: str) -> frozenset[str] | None:
@@ -86,7 +101,9 @@ def open_within(ledger: Ledger, act: str, season: str) -> frozenset[str] | None:
     )
 
 
-def _standing(ledger: Ledger, act: str, place: Mapping[str, str]) -> tuple[bool, bool]:
+def _standing(
+    ledger: Ledger, act: str, place: Mapping[str, str], *, usual: bool = True
+) -> tuple[bool, bool]:
     """Return whether an act is possible on the matter at a place, and whether that has ended."""
     parameters = ACTIONS[act].parameters
     name = parameters[-1] if parameters else ""
@@ -99,6 +116,7 @@ def _standing(ledger: Ledger, act: str, place: Mapping[str, str]) -> tuple[bool,
     if matter is None:
         return True, False
     ended = bool(kind.is_ended(matter))
-    if when := ACTIONS[act].offer.when:
-        return bool(when(matter)), ended
-    return offered(act, matter) if name == "meeting" else not ended, ended
+    if usual and name == "meeting" and not offered(act, matter):
+        return False, ended
+    when = ACTIONS[act].offer.when
+    return bool(when(matter)) if when else name == "meeting" or not ended, ended
