@@ -6,7 +6,7 @@ A page shows them together, so they are read together: in few round trips, for o
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from ledger.aggregates import KINDS
 from ledger.aggregates.award import (
@@ -22,7 +22,7 @@ from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
@@ -132,7 +132,7 @@ def card_page(
         explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
         papers=papers,
         disagreements=disagreements,
-        awards=_awards([r for r in awards if of.cut.keeps(r)], rules),
+        awards=_awards(Award.folded(of_award, [r for r in awards if of.cut.keeps(r)]), rules),
         names=names_in_season(ledger, season, as_of, valid_on, known=year),
         history=of.history,
     )
@@ -164,7 +164,7 @@ def awards_on_card(
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
     stream = Award.stream_id(season, unit)
     histories, _, _ = ledger.histories([stream], as_of, valid_on)
-    return _awards(histories[stream], rules_at_hand(ledger, season, valid_on))
+    return _awards(Award.folded(stream, histories[stream]), rules_at_hand(ledger, season, valid_on))
 
 
 def _disagreements(
@@ -191,36 +191,22 @@ def _disagreements(
     return tuple(found)
 
 
-def _awards(history: Sequence[AnyRecorded], rules: Regulation) -> tuple[AwardOnCard, ...]:
-    """Return the awards that a unit was nominated, proposed or decided for, by level."""
+def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
+    """Return a unit's awards by level, each with the last step that its status comes from."""
     found: dict[str, AwardOnCard] = {}
-    for recorded in standing(history):
-        facts = recorded.facts
-        match facts:
-            case AwardNominated() | AwardProposed() | AwardDecided():
-                found[facts.level] = AwardOnCard(
-                    level=facts.level,
-                    status=_status(facts),
-                    position=recorded.position,
-                    on=recorded.on,
-                    points=facts.verdict.points,
-                )
-            case AwardReviewFlagged(level=level) if level in found:
-                found[level] = replace(found[level], flagged=recorded.position, why=facts.why())
-            case AwardCancelled(level=level) if level in found:
-                found[level] = replace(
-                    found[level], status="CANCELLED", position=recorded.position, on=recorded.on
-                )
-            case _:
-                pass
+    for recorded in award.past:
+        facts, at, on = recorded.facts, recorded.position, recorded.on
+        level, status = facts.level, cast("AwardStatus", award.status(facts.level))
+        if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
+            points = facts.verdict.points
+            found[level] = AwardOnCard(
+                level=level, status=status, position=at, on=on, points=points
+            )
+        elif level in found and isinstance(facts, AwardReviewFlagged):
+            found[level] = replace(found[level], flagged=at, why=facts.why())
+        elif level in found and isinstance(facts, AwardCancelled):
+            found[level] = replace(found[level], position=at, on=on)
     return tuple(found[level] for level in rules.in_order(found))
 
 
-def _status(facts: AwardNominated | AwardProposed | AwardDecided) -> AwardStatus:
-    match facts:
-        case AwardDecided():
-            return facts.outcome
-        case AwardProposed():
-            return "PROPOSED"
-        case _:
-            return "NOMINATED"
+_STEP_TO: dict[str, type] = {"NOMINATED": AwardNominated, "PROPOSED": AwardProposed}

@@ -4,15 +4,14 @@ Who is invited, what each unit's card has come to, which disagreements are open,
 each unit may be nominated. For a meeting that was held: who came, what was agreed, what stays open.
 """
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import Award, AwardNominated
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
@@ -155,7 +154,7 @@ def _members(
         card = Scorecard.folded(stream, known[stream])
         agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
         total, missing = card.sum(Layer.COUNCIL)
-        basis = judged.get(unit)
+        basis, of_award = judged.get(unit), Award.stream_id(season, unit)
         found.append(
             MemberThere(
                 unit=unit,
@@ -167,7 +166,7 @@ def _members(
                 lacking=tuple(missing),
                 award=_best(basis, rules) if basis else None,
                 by_place=basis.place.awards if basis and basis.place else (),
-                nominated=_nominated(known[Award.stream_id(season, unit)]),
+                nominated=_nominated(Award.folded(of_award, known[of_award])),
                 agreed=agreed is not None,
                 open=agreed.facts.unsettled if agreed else (),
             )
@@ -182,7 +181,8 @@ def _best(one: Eligibility, rules: Regulation) -> str | None:
     return next((level for level in ladder if level in may), None)
 
 
-def _nominated(history: Sequence[AnyRecorded]) -> str | None:
-    """Return the award for which a unit was nominated last, or else a title beside the awards."""
-    made = [r.facts for r in reversed(standing(history)) if isinstance(r.facts, AwardNominated)]
-    return min(made, key=lambda one: bool(one.beside)).level if made else None
+def _nominated(award: Award) -> str | None:
+    """Return the award for which a unit is nominated, or else a title beside the awards."""
+    return award.nominated or next(
+        (r.facts.level for r in reversed(award.past) if r.facts.level in award.titles), None
+    )
