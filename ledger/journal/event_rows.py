@@ -16,9 +16,10 @@ from ledger.kernel.events import AnyRecorded
 
 Row = tuple[Any, ...]
 
-decode_known = lru_cache(maxsize=4096)(decode)
+decode_known = lru_cache(maxsize=16_384)(decode)
 """`decode`, remembering events by their stored bytes: an act reads the same streams several times.
 
+It has room for a season of 600 units, so that a page on all of them decodes only what is new.
 Only for answers and decisions: verification decodes everything itself. Erasable parts are not in
 these bytes and never remembered.
 """

@@ -356,7 +356,7 @@ _FOLDED: dict[tuple[type[State], str], tuple[tuple[AnyRecorded, ...], Any]] = {}
 
 Nothing that may be erased is ever kept here.
 """
-_FOLDED_MOST = 1024
+_FOLDED_MOST = 4096
 
 
 def _has_erasable(facts: Event) -> bool:

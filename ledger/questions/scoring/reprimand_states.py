@@ -5,6 +5,7 @@ and the findings both use it.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -150,13 +151,16 @@ class _Standing(NamedTuple):
 
 
 def reprimand_states(
-    batches: Histories, cards: Histories, seasons: Mapping[str, Season] | None = None
+    batches: Histories,
+    cards: Histories,
+    seasons: Mapping[str, Season] | None = None,
+    units: AbstractSet[str] | None = None,
 ) -> tuple[ReprimandView, ...]:
     """Return the state of each document of these batches, for each unit that it names.
 
     `batches` and `cards` are histories by stream; `seasons` say to which season a day belongs:
     without them a document belongs to its batch's. In the order of the documents' dates, then of
-    batches, codes and units.
+    batches, codes and units. With `units`, only for these.
     """
     known = seasons or {}
     papers = [
@@ -165,6 +169,7 @@ def reprimand_states(
         for paper in batch.documents.values()
     ]
     papers.sort(key=lambda p: (p.batch.position, p.paper.code))
+    wanted = [p for p in papers if units is None or not units.isdisjoint(p.paper.units)]
     same: dict[tuple[object, ...], list[_Standing]] = {}
     for standing in papers:
         same.setdefault(_identity(standing, known), []).append(standing)
@@ -174,7 +179,7 @@ def reprimand_states(
     named = {unit for standing in papers for unit in standing.paper.units}
     states = {s: Scorecard.folded(s, h) for s, h in cards.items() if s.split("/")[2] in named}
     found: list[ReprimandView] = []
-    for standing in papers:
+    for standing in wanted:
         group = same[_identity(standing, known)]
         gone = [p for key, p in lost if key and key == standing.paper.document.key()]
         at = [p.place for p in group] + gone
@@ -183,6 +188,7 @@ def reprimand_states(
         found += [
             _reprimand_view(standing, group, (at, ever), (unit, belongs), (cards, states))
             for unit in standing.paper.units
+            if units is None or unit in units
         ]
     found.sort(key=lambda r: (r.document.date or date.min, r.season, r.batch, r.code, r.unit))
     return tuple(found)

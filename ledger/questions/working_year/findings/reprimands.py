@@ -27,8 +27,8 @@ def papers_of(of: Dossier) -> Iterator[ReprimandView]:
     members = {m.unit for m in of.members}
     batches = {s: h for s, h in of.streams.items() if ReprimandBatch.owns(s)}
     cards = {s: h for s, h in of.streams.items() if Scorecard.owns(s)}
-    for paper in reprimand_states(batches, cards, of.seasons):
-        if paper.unit in members and (paper.belongs_to or paper.season) == of.code:
+    for paper in reprimand_states(batches, cards, of.seasons, members):
+        if (paper.belongs_to or paper.season) == of.code:
             yield paper
 
 
