@@ -27,6 +27,7 @@ from bench import (
     reporting,
     serving,
     signals,
+    starting,
     verifying,
 )
 from bench.figures import RESULTS, Figure, table, write
@@ -125,6 +126,12 @@ PARTS = (
     Part(
         signals.NAMES,
         lambda on, plan, rng, _: signals.figures(on, plan.signalled, plan.rounds, rng),
+        on_history=False,
+    ),
+    Part(
+        starting.NAMES,
+        lambda on, plan, _rng, _wanted: starting.figures(on, plan.rounds),
+        on_history=False,
     ),
     Part(
         serving.NAMES,

@@ -152,6 +152,10 @@ def _late(load: Answered) -> float:
 
 
 def _page(served: Served, seconds: float) -> Figure:
+    """Measure repeated views; `bench.views` has the first ones."""
+    for supply in (lambda s: _reads(s, _CARD_PAGE), _cards):
+        # Each process of the service has a cache of its own, and each client stays with one.
+        expect(answered(served.at, [islice(supply(served), UNITS) for _ in range(8)], 60.0), 200)
     pages, answers = _by_turns(
         seconds,
         lambda part: _load(served, 1, part, lambda s: _reads(s, _CARD_PAGE), 200).seconds,
@@ -160,7 +164,7 @@ def _page(served: Served, seconds: float) -> Figure:
     page, answer = (median(chain.from_iterable(times)) for times in (pages, answers))
     return Figure(
         name="scorecard-page-against-its-json",
-        says="trang phiếu chấm điểm, so với dữ liệu JSON của nó",
+        says="xem lại trang phiếu chấm điểm, so với dữ liệu JSON của nó",
         figure=page / answer,
         bound=3.0,
         beside=f"{page * 1000:.2f} ms so với {answer * 1000:.2f} ms",

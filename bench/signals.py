@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from random import Random
 
+from bench import views
 from bench.figures import Figure, in_turns
 from bench.ground import Ground, another, collecting_rarely
 from bench.history import settle
@@ -22,7 +23,7 @@ from ledger.ledger import Ledger
 from ledger.operations.bootstrap import open_ledger
 from ledger.questions.working_year.calendar import findings_of_season
 
-NAMES = ("signals-against-findings", "signals-of-ten-times-the-units")
+NAMES = ("signals-against-findings", "signals-of-ten-times-the-units", *views.PAGES)
 _TIMES = 10
 _EACH = 4
 
@@ -54,6 +55,7 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
             bound=12.0,
             beside=turns.milliseconds(),
         )
+        yield from views.figures(small, large, (units, _TIMES * units), rounds)
 
 
 def _uncached(question: Callable[[Ledger, str], object], ledger: Ledger) -> Callable[[str], None]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import date
+from decimal import Decimal
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -19,6 +20,7 @@ from bench.invented.honest import (
 )
 from bench.season import ADMIN, STANDING, person, write_table
 from ledger.acts.act import ACTIONS, put
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.season_files import init, season_load
@@ -153,6 +155,18 @@ def _review(ledger: Ledger, stories: Sequence[Story]) -> None:
     )  # fmt: skip
     adjust("12-18", "MEETING", meeting=meeting)
     act("12-18", "cluster.agree-scores", meeting=meeting, cards=[{"unit": u} for u in units])
+
+
+def determine(ledger: Ledger, unit: str, criterion: str, points: Decimal, seen: Decimal) -> None:
+    """Record that the council moved an agreed figure."""
+    by = Actor(person="hoi-dong", body=_COUNCIL, role=Role.COUNCIL)
+    if not ledger.state(RoleBinding, by.person).version:
+        _grant(ledger, by)
+    _put(
+        ledger, "12-20", by, "scorecard.determine", SEASON, unit,
+        lines=[{"criterion": criterion, "points": points, "seen": seen}],
+        document={"printed": "Quyết định mẫu số 1/QĐ-HĐTĐKT"}, reason=_REASON,
+    )  # fmt: skip
 
 
 def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: object) -> None:
