@@ -6,6 +6,7 @@ converted to their types: they were validated when they were written, never chan
 very often.
 """
 
+import os
 import re
 import unicodedata
 from collections.abc import Callable, Iterable
@@ -15,6 +16,7 @@ from functools import lru_cache
 from typing import Annotated, Any, NewType
 from zoneinfo import ZoneInfo
 
+import pydantic.main
 from pydantic import BaseModel, ConfigDict, Field, GetCoreSchemaHandler, GetJsonSchemaHandler
 from pydantic_core import CoreSchema, PydanticCustomError, core_schema
 
@@ -54,6 +56,15 @@ something other than the stored text, so the author must see that and correct it
 _BREAK = re.compile(r"(?<! ) *[\t\n][\t\n ]*")
 _INVISIBLE = re.compile(r"[\u061c\u200b-\u200f\u2060\ufeff]")
 """Invisible characters without meaning, which often come with pasted text; they are removed."""
+
+
+# Pydantic builds records under one lock. A rebuild forks, and must not inherit it from a thread.
+if _building := getattr(pydantic.main, "_rebuild_lock", None):
+    os.register_at_fork(
+        before=_building.acquire,
+        after_in_parent=_building.release,
+        after_in_child=_building.release,
+    )
 
 
 class Value(BaseModel):
