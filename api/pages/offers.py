@@ -5,6 +5,7 @@ that name an earlier event are offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping
+from datetime import date
 from operator import attrgetter
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -18,7 +19,7 @@ from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import cluster_takes, takes
+from ledger.office.desk.open_matters import MATTERS, cluster_takes, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
@@ -43,9 +44,10 @@ class Offer(NamedTuple):
 
 
 _STAGE = "select stage from reading.score where season = %s and unit = %s"
+_END_A_CLUSTER = frozenset({"cluster.dissolve", "cluster.merge"})
 _RESTS_ON = frozenset(
-    {"role", "unit", "body", "council", "cluster", "season", "dispute", "complaint", "meeting",
-     "party-organisation", "regulation"}
+    {"role", "unit", "body", "council", "cluster", "season", "party-organisation", "regulation",
+     *(kind for name, kind in MATTERS.items() if name in THINGS)}
 )  # fmt: skip
 
 
@@ -69,10 +71,12 @@ def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | 
     """Tell whether a cluster's stage allows a duty now, and whether a deputy is delegated it."""
     if cluster is None or "cluster" not in ACTIONS[act].parameters:
         return True
-    if by.role is not Role.DEPUTY:
-        return cluster_takes(ledger, act, season, cluster)
-    own = offers(ledger, by.person, {"season": season, "cluster": cluster})
-    return any(f"{by.role.value}/acts/{act}?" in offer.path for offer in own)
+    if by.role is Role.DEPUTY:
+        today, binding = ledger.today(), roles_of(ledger, by.person)
+        scope = resolve(ledger, {"season": season, "cluster": cluster}, today, strict=False)
+        if not held(rights_in(scope, act), by, today, scope, binding, {}):
+            return False
+    return cluster_takes(ledger, act, season, cluster)
 
 
 def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
@@ -98,7 +102,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
     found = []
     possible = [
         (a, query)
-        for a, query in _about(about, topic, scope)
+        for a, query in _about(about, topic, scope, today)
         if takes(ledger, a.name, query, usual=False)
     ]
     for role in roles:
@@ -117,14 +121,14 @@ def _stage(ledger: Ledger, card: tuple[str, str]) -> str:
 
 
 def _about(
-    about: Mapping[str, str], topic: str, scope: Scope
+    about: Mapping[str, str], topic: str, scope: Scope, today: date
 ) -> Iterator[tuple[Action, dict[str, str]]]:
     """Yield the acts that concern the thing, with what their forms are to begin with."""
     closed = scope.season_state is not None and scope.season_state.closed
     ends = scope.cluster_state.to_day if scope.cluster_state else None
     for action in ACTIONS.values():
         path = set(action.parameters)
-        if ends and path == {"cluster"}:
+        if ends and path == {"cluster"} and (ends < today or action.name in _END_A_CLUSTER):
             continue
         if not path <= about.keys() or (closed and action.ends_with_season):
             continue

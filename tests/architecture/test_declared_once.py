@@ -12,6 +12,7 @@ from ledger.aggregates import KINDS
 from ledger.audit.evidence.single import single_file
 from ledger.kernel.events import TOPICS
 from ledger.office import desk
+from ledger.office.desk.open_matters import MATTERS
 
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted(path for top in ("ledger", "api") for path in (ROOT / top).rglob("*.py"))
@@ -50,6 +51,12 @@ def test_such_a_string_is_noticed(source, ids):
 def test_the_name_of_a_stream_uses_only_codes_that_its_id_has(kind):
     assert kind.stream_key
     assert "{" not in kind.stream_name.format(*kind.stream_key)
+
+
+def test_an_act_says_when_only_if_its_path_ends_with_a_matter():
+    """Nothing else would ask it."""
+    ends = {a.name: a.parameters[-1] for a in ACTIONS.values() if a.offer.when}
+    assert {act: name for act, name in ends.items() if name not in MATTERS} == {}
 
 
 def test_the_desk_has_no_table_of_acts():

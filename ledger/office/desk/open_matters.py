@@ -44,6 +44,8 @@ _KINDS: Mapping[str, _Kind] = {
     "replacement": _Kind(Conduct, lambda r: r.withdrawn, "replacements"),
     "matter": _Kind(Matters, lambda m: m.violation is not None, "matters"),
 }
+MATTERS = {name: kind.state.stream_kind for name, kind in _KINDS.items()}
+"""The kind of stream that holds each kind of matter."""
 _STAGES = list(CardStage)
 
 
