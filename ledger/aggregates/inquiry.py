@@ -116,6 +116,11 @@ class Inquiry(NamedTuple):
     due: Day | None
     answers: Mapping[int, date]
 
+    @property
+    def is_waiting(self) -> bool:
+        """Tell whether the unit still owes an answer."""
+        return not self.answers
+
     def late(self, today: date) -> int:
         """Return by how many days the first answer came late, or is overdue."""
         return days_late(self.due, next(iter(self.answers.values()), today))

@@ -174,7 +174,7 @@ def _to_answer(ledger: Ledger, form: Form, filled: Filled) -> list[InquiryView]:
         return []
     own = [one for one in asked if one.asked_of == form.place["unit"]]
     named = [one for one in own if str(one.question.position) == filled.value("inquiry")]
-    return named or [one for one in own if not one.answers]
+    return named or [one for one in own if one.is_waiting]
 
 
 def action_of(act: str) -> Action:

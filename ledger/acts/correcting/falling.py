@@ -163,7 +163,7 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
 
 def _thing(recorded: AnyRecorded) -> Key:
     """Return what an event is about, as far as one that replaces it is about the same."""
-    names = ("code", "unit", "criterion", "level", "role", "body", "kind", "stated_by")
+    names = ("code", "unit", "criterion", "level", "role", "body", "kind", "stated_by", "inquiry")
     return recorded.stream, recorded.topic, *(getattr(recorded.facts, n, None) for n in names)
 
 

@@ -189,7 +189,7 @@ class _Wording:
             yield self._said("Yêu cầu giải trình:", one.question, f", gửi {whom}{due}")
             for answer in one.answers:
                 yield self._said("Giải trình:", answer)
-            if not one.answers:
+            if one.is_waiting:
                 yield Paragraph("Chưa nhận được.", "Giải trình:")
 
     def _said(self, lead: str, event: EventView, more: str = "") -> Paragraph:

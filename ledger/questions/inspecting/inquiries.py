@@ -29,6 +29,8 @@ class InquiryView:
     answers: tuple[EventView, ...]
     late: int
     """By how many days the first answer came late, or is overdue."""
+    is_waiting: bool = False
+    """Whether the unit still owes an answer."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -79,6 +81,7 @@ def inquiries(
                 question=event_view(r),
                 answers=tuple(event_view(valid[answer]) for answer in asked[position].answers),
                 late=asked[position].late(today),
+                is_waiting=asked[position].is_waiting,
             )
             for position, r in valid.items()
             if position in asked and isinstance(r.facts, InquiryPut)
@@ -109,9 +112,9 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
         found: dict[str, list[OpenInquiry]] = {}
         for state in ledger.states(Inquiries).values():
             found.setdefault(state.code(2), []).extend(
-                OpenInquiry(state.code(1), position, about, due)
-                for position, (about, due, answers) in state.asked.items()
-                if not answers
+                OpenInquiry(state.code(1), position, one.about, one.due)
+                for position, one in state.asked.items()
+                if one.is_waiting
             )
         return found
 
