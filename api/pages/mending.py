@@ -8,7 +8,6 @@ from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError, standing
 from ledger.ledger import Ledger
-from ledger.projections.projection import kind_of
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
@@ -42,14 +41,10 @@ def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
 
 def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     """Return the position of the first valid event of a stream that has these facts, if any."""
-
-    def ask() -> int | None:
-        for recorded in standing(ledger.journal.history(stream)):
-            if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
-                return recorded.position
-        return None
-
-    return ledger.kept.answer({kind_of(stream)}, ("entry", stream, *facts.items()), ask)
+    for recorded in standing(ledger.journal.history(stream)):
+        if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
+            return recorded.position
+    return None
 
 
 def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:

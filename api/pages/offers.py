@@ -96,9 +96,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
     else:
         scope = resolve(ledger, about, today, strict=False)
     binding = roles_of(ledger, person)
-    standing = ledger.kept.answer(
-        {"council"}, ("standing bodies", today), lambda: standing_bodies(ledger, today)
-    )
+    standing = standing_bodies(ledger, today)
     found = []
     possible = [
         (a, query)

@@ -88,10 +88,7 @@ def ever_linked(ledger: Ledger) -> bool:
 
 def started_by_page(ledger: Ledger) -> bool:
     """Return whether the ledger was founded from its first page, where nobody chooses a code."""
-    journal = ledger.journal
-    return ledger.kept.answer(
-        {"council"}, STARTED, lambda: any(first.command == STARTED for first in journal.chosen([1]))
-    )
+    return any(first.command == STARTED for first in ledger.journal.chosen([1]))
 
 
 def is_known(ledger: Ledger, person: str) -> bool:

@@ -85,12 +85,8 @@ def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) ->
 
 def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:
     """Return the seasons that nobody closed, though they are long over and a later one runs."""
-
-    def ask() -> frozenset[str]:
-        with ledger.glancing() as connection:
-            return frozenset(code for (code,) in connection.execute(_BYGONE, (on - STALE, on)))
-
-    return ledger.kept.answer({"season"}, ("bygone", on), ask)
+    with ledger.glancing() as connection:
+        return frozenset(code for (code,) in connection.execute(_BYGONE, (on - STALE, on)))
 
 
 def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:
