@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.acts.act import Desk, act
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.lookups import meeting_named, of_cluster
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import AT_ANY_MEETING, Offering
@@ -54,7 +54,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
     kind: KindOfPaper,
     document: Paper = None,
     adopted_on: AdoptedOn | None = None,
-    meeting: MeetingCode | None = None,
+    meeting: Annotated[MeetingCode | None, JUDGES_OTHERS] = None,
     signers: Annotated[Signers, MANY] = (),
     replaces: Annotated[
         ReplacedPaperAt | None,
