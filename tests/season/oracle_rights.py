@@ -238,7 +238,7 @@ def unknown(  # noqa: C901, PLR0911, PLR0912, PLR0915 — one case per thing an 
     for kind in ("council", "body"):
         if kind in path and not registered(known, kind, path[kind]):
             return 404
-    if unit is not None and not registered(known, "unit", unit):
+    if unit is not None and target is None and not registered(known, "unit", unit):
         return 404
     if unit is not None and cluster is None:
         cluster = cluster_of(known, unit, act.on)
