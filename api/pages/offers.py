@@ -5,6 +5,7 @@ that name an earlier event are offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import date
 from operator import attrgetter
 from typing import NamedTuple
@@ -19,7 +20,7 @@ from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import MATTERS, cluster_takes, takes
+from ledger.office.desk.open_matters import MATTERS, cluster_takes, done_by, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
@@ -74,7 +75,7 @@ def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | 
     if by.role is Role.DEPUTY:
         today, binding = ledger.today(), roles_of(ledger, by.person)
         scope = resolve(ledger, {"season": season, "cluster": cluster}, today, strict=False)
-        if not held(rights_in(scope, act), by, today, scope, binding, {}):
+        if not held(rights_in(scope, act), by, today, replace(scope, act=act), binding, {}):
             return False
     return cluster_takes(ledger, act, season, cluster)
 
@@ -107,7 +108,9 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         by = Actor(person=person, body=role.body, role=role.role)
         serves = councils_served(ledger, role.body, today, standing)
         for action, query in possible:
-            if held(rights_in(scope, action.name), by, today, scope, binding, standing, serves):
+            may, of_act = rights_in(scope, action.name), replace(scope, act=action.name)
+            is_allowed = held(may, by, today, of_act, binding, standing, serves)
+            if is_allowed and role.body not in done_by(ledger, action.name, query):
                 found.append(_offer(role, action, query, scope))
     return sorted(found, key=attrgetter("role"))
 

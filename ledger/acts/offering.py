@@ -41,6 +41,8 @@ class Offering(NamedTuple):
 
     when: Callable[[Any], object] | None = None
     """Whether the matter that its path ends with allows it; by default, until that has ended."""
+    done_by: Callable[[Any], Collection[str]] | None = None
+    """The bodies that have done it on that matter, if each may do so only once."""
     levels: Callable[[Award, Level], object] | None = None
     """For which of a unit's awards it is possible."""
     takes_back: bool = False

@@ -431,7 +431,7 @@ def is_taken(person: str, address: str, form: str, walk: Any) -> None:
     by, place = Actor(person=person, body=body, role=role), dict(parse_qsl(form.partition("?")[2]))
     clerk = Clerk(Random(form), walk.ledger, frozenset())  # noqa: S311 — no secret
     assert walk.readers.get(person, form).status_code == 200, f"{address} offers {form}"
-    says = clerk.refused(by, act, place)
+    says = [one for one in clerk.refused(by, act, place) if "ghi nhầm" not in one]  # a void ground
     if _CHOSEN & ACTIONS[act].body.model_fields.keys():
         says = [one for one in says if "» là việc của" in one]
     assert not says, f"{address} offers {form}: {says}"

@@ -11,6 +11,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, reader
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
+from api.pages.offers import can_be_met
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.starting.places import address_of, places
 from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_turns
@@ -84,7 +85,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         naming_of=lambda one: hat.form_of(
             "meeting.propose", season=season, cluster=one.cluster, kind=MeetingKind.YEAREND.value
         ),
-        reminder_of=lambda work: _reminder(hat, season, work, answer.on),
+        reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
     )
 
 
@@ -111,11 +112,11 @@ def _with_late_units(answer: Board) -> list[str]:
     return sorted({w.cluster for w in answer.others if w.cluster and w.owed_by in owing})
 
 
-def _reminder(hat: Hat, season: str, work: WorkView, on: date) -> str | None:
+def _reminder(ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date) -> str | None:
     """Return the address of a reminder to all who owe a duty, filled in."""
-    if work.cluster is None:
-        return None
     act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
+    if work.cluster is None or not can_be_met(ledger, hat.actor, act, season, work.cluster):
+        return None
     return hat.form_of(
         act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,
         sent_on=on,

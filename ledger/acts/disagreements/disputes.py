@@ -209,7 +209,11 @@ def state_position(
     about="dispute.council",
     may=(MEMBER,),
     stream=DISPUTE,
-    offer=Offering(when=lambda dispute: dispute.matter, meetings=AT_ANY_MEETING),
+    offer=Offering(
+        when=lambda dispute: dispute.matter,
+        done_by=lambda dispute: dispute.reserved,
+        meetings=AT_ANY_MEETING,
+    ),
 )
 def reserve(
     desk: Desk,

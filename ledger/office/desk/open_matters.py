@@ -3,7 +3,7 @@
 The decisions themselves refuse the rest. This only spares people a form that cannot be recorded.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any, NamedTuple
 
 from ledger.acts.act import ACTIONS
@@ -55,6 +55,13 @@ def takes(ledger: Ledger, act: str, place: Mapping[str, str], *, usual: bool = T
     `usual` also rules out what is possible but seldom meant, such as reporting a held meeting.
     """
     return _standing(ledger, act, place, usual=usual)[0]
+
+
+def done_by(ledger: Ledger, act: str, place: Mapping[str, str]) -> Collection[str]:
+    """Return the bodies that cannot put an act on the matter at a place again."""
+    if not (bodies := ACTIONS[act].offer.done_by):
+        return ()
+    return bodies(_matter(ledger, ACTIONS[act].parameters[-1], place))
 
 
 def is_overtaken(ledger: Ledger, form: Form) -> bool:
@@ -111,14 +118,16 @@ def _standing(
     name = parameters[-1] if parameters else ""
     if name not in _KINDS or not {*parameters} <= place.keys():
         return True, False
-    kind = _KINDS[name]
-    matter: Any = ledger.state(kind.state, *(place[part] for part in kind.state.stream_key))
-    if kind.among:
-        matter = getattr(matter, kind.among).get(place[name])
-    if matter is None:
+    if (matter := _matter(ledger, name, place)) is None:
         return True, False
-    ended = bool(kind.is_ended(matter))
+    ended = bool(_KINDS[name].is_ended(matter))
     if usual and name == "meeting" and not offered(act, matter):
         return False, ended
     when = ACTIONS[act].offer.when
     return bool(when(matter)) if when else name == "meeting" or not ended, ended
+
+
+def _matter(ledger: Ledger, name: str, place: Mapping[str, str]) -> Any:  # noqa: ANN401 — any kind
+    kind = _KINDS[name]
+    state = ledger.state(kind.state, *(place[part] for part in kind.state.stream_key))
+    return getattr(state, kind.among).get(place[name]) if kind.among else state
