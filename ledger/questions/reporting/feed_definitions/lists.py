@@ -32,7 +32,7 @@ _TAKING_PART = f"""{sql.PLACED}, taking_part as materialized (
   select m.season, m.unit, m.cluster, m.from_day, m.to_day, c.kind, c.to_day as ended_on,
     m.during and c.council = n.council_code as counts,
     (m.to_day >= n.ends_on) is not false as stays,
-    greatest(m.moved, n.moved, k.moved) as moved
+    greatest(m.moved, n.moved, k.moved, case when not m.during then n.corrected_at end) as moved
   from members m join seasons n on n.season = m.season
   left join {{at}}cluster c on c.cluster = m.cluster left join named k on k.code = m.cluster
   left join errors e on e.stream = 'cluster/' || m.cluster

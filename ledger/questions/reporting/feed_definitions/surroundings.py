@@ -44,7 +44,7 @@ with errors as materialized (
     n.council as council_code, k.name as council_name, e.moved is not null as corrected,
     (select notification_id from ledger.events
      where originator_id = 'season/' || n.season and originator_version = 1) as opened,
-    greatest(n.position, k.moved) as moved
+    greatest(n.position, k.moved) as moved, e.moved as corrected_at
   from {{at}}season n left join named k on k.code = n.council
   left join errors e on e.stream = 'season/' || n.season
   where {in_season("n")}
