@@ -213,7 +213,8 @@ class _Named:
 
     def _missing(self, name: str, code: str | None = None) -> None:
         if self._strict:
-            raise Unknown(f"không có {_VIET[name]} {code or self._named[name]}", field=name)
+            says = f"không có {_VIET[name]} {code or self._named[name]}"
+            raise Unknown(says, field=name if name in self._named else None)
 
 
 _REGISTERED: Mapping[str, tuple[str, Callable[[str, Sequence[AnyRecorded]], object]]] = {
