@@ -28,6 +28,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk import sessions
+from ledger.questions.answer import Answer
 from ledger.questions.organising.directory import people
 from ledger.questions.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
 from ledger.questions.reporting.feeds import FEEDS
@@ -91,7 +92,7 @@ class Readers:
             given, now = Kept.answer(kept, kinds, key, ask, **at), kept._cache.head[0]
             if given is cached and since < now and self.checked.get(key) != now:
                 self.checked[key] = now
-                if ask is not dict and given != (fresh := Context().run(ask)):
+                if ask is not dict and _timeless(given) != _timeless(fresh := Context().run(ask)):
                     wrong.append(f"{key} is cached as\n{given}\nbut is\n{fresh}")
             return given
 
@@ -221,6 +222,11 @@ class Addresses:
 
 
 _BUSY = ("STANDING_BODY", "STANDING_BODY", "HEAD", "ADMIN", "INSPECTOR") * 3
+
+
+def _timeless(answer: Any) -> Any:
+    """Return an answer without the position at which it was worked out."""
+    return answer.model_copy(update={"as_of": None}) if isinstance(answer, Answer) else answer
 
 
 def _hat(by: Actor) -> str:
