@@ -70,6 +70,8 @@ class Clerk:
         self.acts = [name for name in ACTIONS if name not in never]
         self.year = [name for name in THE_YEAR if name in self.acts]
         self.near: Sequence[str] = ()
+        self.days_off: Sequence[int] = (0, 0, 1, 9, 40)
+        """By how many days a typed day lies from today."""
         self.of_the_whole: list[Sequence[str]] = []
 
     def next(self, near: Sequence[str] = (), act: str = "") -> Put | None:
@@ -94,7 +96,7 @@ class Clerk:
 
     def refused(self, by: Actor, act: str, place: dict[str, str]) -> Sequence[str]:
         """Return what an act's form says at each try, though none of its fields is to blame."""
-        self.of_the_whole = []
+        self.of_the_whole, self.days_off = [], (0,)
         with suppress(LedgerError):
             self._filled_in(by, ACTIONS[act], place)
         return self.of_the_whole[0] if self.of_the_whole and all(self.of_the_whole) else ()
@@ -218,7 +220,7 @@ class _Typing:
 
     def day(self, name: str) -> date:
         ahead = name.endswith(("to_day", "last_day", "until", "due", "deadline", "ends_on"))
-        days = self.rng.choice((0, 0, 1, 9, 40))
+        days = self.rng.choice(self.clerk.days_off)
         return self.clerk.ledger.today() + timedelta(days=days if ahead else -days)
 
     def points(self, name: str) -> Decimal:
