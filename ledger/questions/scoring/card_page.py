@@ -198,7 +198,7 @@ def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
         facts, at, on = recorded.facts, recorded.position, recorded.on
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
         if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
-            points = facts.verdict.points
+            points = recorded.facts.verdict.points
             found[level] = AwardOnCard(
                 level=level, status=status, position=at, on=on, points=points
             )
