@@ -4,6 +4,7 @@ It carries no code that its reader did not write himself, each fault names a par
 is there, and a field that was left out and is asked for is documented as needed.
 """
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -31,8 +32,8 @@ def strings(given: Any) -> Iterator[str]:
 
 
 def asks(says: str) -> bool:
-    """Tell whether a message demands something; one on the order of days only names an event."""
-    return "phải" in says.partition(" của việc phải có trước: «")[0]
+    """Tell whether a message demands a field, and not an earlier event or the end of a term."""
+    return "phải" in re.split(" của việc phải có trước: «|; phải kết thúc nhiệm kỳ", says)[0]
 
 
 def wrong_with(
