@@ -59,7 +59,9 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     near = person == reader or (near and person not in _in_conduct(ledger))
     if near or seer(ledger, reader, today).sees(stored.council):
         return stored.name
-    names = ledger.kept.answer({"unit", "body", "council"}, "places", lambda: {**names_now(ledger)})
+    names = ledger.kept.answer(
+        {"unit", "body", "council", "cluster"}, "places", lambda: {**names_now(ledger)}
+    )
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
 
 
