@@ -437,5 +437,14 @@ def is_taken(person: str, address: str, form: str, walk: Any) -> None:
     assert not says, f"{address} offers {form}: {says}"
 
 
-_CHOSEN = {"level", "criterion", "lines", "units", "cards", "explanation", "secret_sha256"}
+_CHOSEN = {
+    "level",
+    "criterion",
+    "lines",
+    "units",
+    "cards",
+    "explanation",
+    "secret_sha256",
+    "meeting",
+}
 """Where a form chooses among these, a refusal may be about the choice; only the policy's counts."""
