@@ -14,8 +14,8 @@ from typing import Any
 import typer
 from pydantic import ValidationError
 
+from ledger.cli import program
 from ledger.cli.opening import UNKNOWN, complain, refusal_lines
-from ledger.cli.program import program
 from ledger.cli.usage import usage_error
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.embedded import ServerUnavailable
@@ -37,7 +37,7 @@ __all__ = ["UNKNOWN", "main"]
 def _run() -> None:
     """Run the requested command, and exit with its status."""
     try:
-        status = program(sys.argv[1:])(standalone_mode=False)
+        status = program.program(sys.argv[1:])(standalone_mode=False)
     except typer.Abort:
         sys.exit(1)
     except _WRONG_USAGE as error:
