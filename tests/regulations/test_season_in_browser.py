@@ -51,14 +51,17 @@ def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
     head = board(open_page, HEAD)
     assert "trừ bị" not in head.inner_text("body")
     head.click("main .rooms >> text=Bộ tiêu chí")
+    head.wait_for_load_state()  # or the last row so far is taken for the last one
     drop = head.locator("#criteria button[value^='drop:']")
     for _ in range(drop.count() - 1):  # the sheet begins with the table of 2024
         drop.last.click()
+        head.wait_for_load_state()
     row = head.locator("#criteria tbody tr").first
     row.locator("[name$='.name']").fill("Nhiệm vụ được giao")
     row.locator("[name$='.type']").select_option("graded")
     row.locator("[name$='.scored_by']").select_option("SELF")
     head.click(".bar button[value=save]")
+    head.wait_for_load_state()
     row.locator("[name$='.max']").fill("100")
     check(head)
     record(head)
