@@ -21,7 +21,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letters, shared
-from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.directory import names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import at_work, bygone_seasons
 from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
@@ -55,6 +55,8 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
+    by, standing = hat.actor, standing_bodies(ledger, ledger.today()).values()
+    reminds = by.role is not Role.STANDING_BODY or by.body in standing
     return render(
         request,
         "desk/board.html",
@@ -85,7 +87,9 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         naming_of=lambda one: hat.form_of(
             "meeting.propose", season=season, cluster=one.cluster, kind=MeetingKind.YEAREND.value
         ),
-        reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
+        reminder_of=lambda work: (
+            _reminder(ledger, hat, season, work, answer.on) if reminds else None
+        ),
     )
 
 
