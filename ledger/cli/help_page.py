@@ -8,6 +8,7 @@ from typer.main import get_command
 from ledger.cli.program import program
 
 app = program()
+"""The program with all commands; the old name `ledger.cli.app` leads here."""
 WIDTH = 100
 GROUPS = {
     "Bắt đầu": "start serve",

@@ -1,4 +1,4 @@
-"""The commands of `thidua`, each loaded only when it is asked for, and the options before them."""
+"""The commands of `thidua`, loaded as far as needed, and the options that choose a ledger."""
 
 import os
 from collections.abc import Sequence

@@ -55,8 +55,10 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
-    by, standing = hat.actor, standing_bodies(ledger, ledger.today()).values()
-    reminds = by.role is not Role.STANDING_BODY or by.body in standing
+    reminds = (
+        hat.actor.role is not Role.STANDING_BODY
+        or hat.actor.body in standing_bodies(ledger, ledger.today()).values()
+    )
     return render(
         request,
         "desk/board.html",

@@ -82,7 +82,7 @@ def is_overtaken(ledger: Ledger, form: Form) -> bool:
 
 
 def cluster_takes(ledger: Ledger, act: str, season: str, cluster: str) -> bool:
-    """Tell whether the cards of a cluster are at stages that leave an act on all of them work."""
+    """Tell whether the stages of a cluster's cards allow an act on the whole cluster."""
     action = ACTIONS[act]
     if not (action.offer.until_agreed or action.stages or action.offer.stages):
         return True
