@@ -10,7 +10,9 @@ from pathlib import Path
 
 import hypothesis
 import pytest
+from anyio.from_thread import start_blocking_portal
 from psycopg.conninfo import make_conninfo
+from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS
 from ledger.journal.journal import Journal
@@ -64,6 +66,14 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     terminal.write_line(f"\nthe walks put {len(reached & ACTIONS.keys())} acts; never: {missed}")
     if missed:
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
+
+
+@pytest.fixture(scope="session", autouse=True)
+def one_event_loop() -> Iterator[None]:
+    """Serve the requests of all test clients on one loop; each would start threads of its own."""
+    with start_blocking_portal() as portal, pytest.MonkeyPatch.context() as patch:
+        patch.setattr(TestClient, "portal", portal)
+        yield
 
 
 @dataclass(frozen=True)

@@ -43,7 +43,8 @@ def cited_in_tests(root: Path) -> Citations:
     return _gathered(
         (clause, f"{path.relative_to(root)}: {name}")
         for path in sorted((root / "tests").rglob("test_*.py"))
-        for clause, name in _marks(ast.parse(path.read_text(encoding="utf-8")))
+        if "mark.clause" in (source := path.read_text(encoding="utf-8"))
+        for clause, name in _marks(ast.parse(source))
     )
 
 

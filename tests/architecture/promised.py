@@ -27,6 +27,7 @@ from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.cli.program import program
 from ledger.settings import Settings
+from tests.architecture.parsed import tree_of
 
 Lines = Iterator[tuple[str, set[str]]]
 OURS = ("ledger", "api")
@@ -42,7 +43,7 @@ def names() -> Lines:
                 continue
             module = import_module(".".join(parts).removesuffix(".__init__"))
             own = {
-                *_defined(ast.parse(file.read_text("utf-8")).body),
+                *_defined(tree_of(file).body),
                 *vars(module).get("__all__", ()),
             }
             for name in sorted(name for name in own if name[0] != "_" and hasattr(module, name)):

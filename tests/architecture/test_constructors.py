@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from ledger.questions.answer import By, holding, made
+from tests.architecture.parsed import nodes_of
 
 ROOT = Path(__file__).parents[2]
 SHORTCUTS = {"__new__", "__setstate__", "model_construct"}
@@ -16,7 +17,7 @@ def test_no_product_code_builds_an_object_past_its_constructor():
         f"{file.relative_to(ROOT)}:{node.lineno}"
         for part in ("ledger", "api")
         for file in (ROOT / part).rglob("*.py")
-        for node in ast.walk(ast.parse(file.read_text("utf-8")))
+        for node in nodes_of(file, *SHORTCUTS, "made", "holding")
         if (isinstance(node, ast.Attribute) and node.attr in SHORTCUTS)
         or (isinstance(node, ast.alias) and node.name in {"made", "holding"})
     ]

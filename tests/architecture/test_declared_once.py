@@ -13,18 +13,18 @@ from ledger.audit.evidence.single import single_file
 from ledger.kernel.events import TOPICS
 from ledger.office import desk
 from ledger.office.desk.open_matters import MATTERS
+from tests.architecture.parsed import nodes_of, tree_of
 
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted(path for top in ("ledger", "api") for path in (ROOT / top).rglob("*.py"))
+BEGINS = tuple(kind.stream_prefix() for kind in KINDS.values())
 
 
-def ids_in(source: str) -> list[str]:
+def ids_in(nodes: list[ast.AST]) -> list[str]:
     """Return the strings that begin with a kind of stream and a slash."""
-    begins = tuple(kind.stream_prefix() for kind in KINDS.values())
-    tree = ast.parse(source if any(prefix in source for prefix in begins) else "")
-    later = {id(v) for f in ast.walk(tree) if isinstance(f, ast.JoinedStr) for v in f.values[1:]}
-    texts = (n.value for n in ast.walk(tree) if isinstance(n, ast.Constant) and id(n) not in later)
-    return [text for text in texts if isinstance(text, str) and text.startswith(begins)]
+    later = {id(v) for f in nodes if isinstance(f, ast.JoinedStr) for v in f.values[1:]}
+    texts = (n.value for n in nodes if isinstance(n, ast.Constant) and id(n) not in later)
+    return [text for text in texts if isinstance(text, str) and text.startswith(BEGINS)]
 
 
 def test_no_string_spells_the_id_of_a_stream():
@@ -33,7 +33,7 @@ def test_no_string_spells_the_id_of_a_stream():
     spelt = {
         f"{path.relative_to(ROOT)}: {text}"
         for path in SOURCES
-        for text in ids_in(path.read_text("utf-8"))
+        for text in ids_in(nodes_of(path, *BEGINS))
         if path.parent.name != "evidence" or text not in verifier
     }
     assert spelt == set()
@@ -44,7 +44,7 @@ def test_no_string_spells_the_id_of_a_stream():
     [('f"unit/{code}"', ["unit/"]), ('"log/1"', ["log/1"]), ('f"{at}unit/"', []), ('"units/"', [])],
 )
 def test_such_a_string_is_noticed(source, ids):
-    assert ids_in(source) == ids
+    assert ids_in([*ast.walk(ast.parse(source))]) == ids
 
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
@@ -64,7 +64,7 @@ def test_the_desk_has_no_table_of_acts():
     tables = {
         f"{path.name}: {ast.unparse(statement)[:40]}"
         for path in Path(desk.__file__).parent.rglob("*.py")
-        for statement in ast.parse(path.read_text("utf-8")).body
+        for statement in tree_of(path).body
         if isinstance(statement, ast.Assign | ast.AnnAssign)
         and any(getattr(node, "value", None) in [*ACTIONS] for node in ast.walk(statement))
     }
@@ -75,9 +75,7 @@ def test_a_table_elsewhere_names_only_acts_that_exist():
     """Menus and lists of work keep their tables, since the order is their content."""
     known = {*TABLE, *(topic.rpartition(".")[0] for topic in TOPICS), *TOPICS}
     for path in SOURCES:
-        source = path.read_text("utf-8")
-        names_acts = ACTIONS.keys() & re.findall(r'"([a-z-]+\.[a-z-]+)"', source)
-        for table in ast.walk(ast.parse(source)) if names_acts else ():
+        for table in nodes_of(path, *ACTIONS):
             parts = getattr(table, "keys", None) or getattr(table, "elts", ())
             names = {p.value for p in parts if isinstance(p, ast.Constant)}
             dotted = {n for n in names if re.fullmatch(r"[a-z-]+\.[a-z-]+", str(n))}

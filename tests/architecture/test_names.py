@@ -4,6 +4,8 @@ import ast
 from collections import defaultdict
 from pathlib import Path
 
+from tests.architecture.parsed import tree_of
+
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted(file for part in ("ledger", "api") for file in (ROOT / part).rglob("*.py"))
 IN_STORED_SCHEMAS = {
@@ -14,7 +16,7 @@ IN_STORED_SCHEMAS = {
 def test_no_two_public_classes_have_one_name():
     homes = defaultdict(list)
     for file in SOURCES:
-        for node in ast.parse(file.read_text("utf-8")).body:
+        for node in tree_of(file).body:
             if isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
                 homes[node.name].append(file.relative_to(ROOT).as_posix())
     assert {name: files for name, files in homes.items() if len(files) > 1} == IN_STORED_SCHEMAS

@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.architecture.parsed import nodes_of
+
 ROOT = Path(__file__).parents[2]
 NEWER_NAMES = {
     "data_filter", "tar_filter", "fully_trusted_filter", "extraction_filter",  # 3.11.4
@@ -17,9 +19,9 @@ NEWER_ARGUMENTS = {
 """What came to the standard library with a later 3.11 release; type checkers know 3.11 only."""
 
 
-def newer(tree):
+def newer(nodes):
     """Return what a program uses that Python 3.11.0 does not have, with its lines."""
-    for node in ast.walk(tree):
+    for node in nodes:
         name = getattr(node, "attr", None) or getattr(node, "name", None)
         if isinstance(node, ast.Attribute | ast.alias) and name in NEWER_NAMES:
             yield node.lineno, name
@@ -35,12 +37,12 @@ def test_nothing_needs_a_later_release_of_python(part):
     found = [
         f"{file.relative_to(ROOT)}:{line}: {what}"
         for file in sorted((ROOT / part).rglob("*.py"))
-        for line, what in newer(ast.parse(file.read_text("utf-8")))
+        for line, what in newer(nodes_of(file, *NEWER_NAMES, *dict(NEWER_ARGUMENTS)))
     ]
     assert found == []
 
 
 def test_what_came_later_is_found():
-    assert list(newer(ast.parse('kept.extractall(here, filter="data")'))) == [
+    assert list(newer(ast.walk(ast.parse('kept.extractall(here, filter="data")')))) == [
         (1, "extractall(filter=…)")
     ]

@@ -16,6 +16,7 @@ from ledger.aggregates.year import Adoptable, ModelKind, OpinionOn, Period, Reci
 from ledger.kernel.actors import Role
 from ledger.kernel.terms import Conflict
 from ledger.rulebook import complaints, eligibility, regulation, sessions
+from tests.architecture.parsed import tree_of
 
 ROOT = Path(__file__).parents[2]
 WORDS = (ROOT / "docs" / "programmer" / "vocabulary.md").read_text("utf-8")
@@ -90,7 +91,7 @@ def test_every_code_stands_in_the_vocabulary(table):
 
 def test_what_the_vocabulary_names_as_code_exists():
     modules = [*(ROOT / "ledger").rglob("*.py")]
-    known = {name for m in modules for name in names_of(ast.parse(m.read_text("utf-8")))}
+    known = {name for m in modules for name in names_of(tree_of(m))}
     known |= {m.stem for m in modules}
     rows = [line for line in SECTIONS["1"].splitlines() if line.startswith("|")]
     told = {name for row in rows for name in CODED.findall(row)}

@@ -11,8 +11,6 @@ from ledger.rulebook.regulation import SHIPPED, coverage, regulation
 
 ROOT = Path(__file__).resolve().parents[2]
 RULES = regulation("ha-dong-2024")
-CODE = cited_in_code(ROOT)
-TESTS = cited_in_tests(ROOT)
 COVERED = coverage("ha-dong-2024")
 SENTENCE_END = re.compile(r"\.(?= |$)")
 CODED = re.compile(r"`|_|R-\d|[A-Z]{5,}")
@@ -21,7 +19,7 @@ CODED = re.compile(r"`|_|R-\d|[A-Z]{5,}")
 
 @pytest.mark.parametrize("clause", RULES.clauses, ids=lambda clause: clause.id)
 def test_a_clause_is_cited_by_code_or_test_or_says_why_not(clause):
-    cited = clause.id in CODE or clause.id in TESTS
+    cited = clause.id in cited_in_code(ROOT) or clause.id in cited_in_tests(ROOT)
     assert cited or clause.id in COVERED.needs_no_code or clause.id in COVERED.not_yet
 
 
@@ -31,7 +29,11 @@ def test_what_is_not_carried_out_is_a_clause_and_stands_in_one_list():
     assert all(RULES.clause(clause) for clause in (*COVERED.needs_no_code, *COVERED.not_yet))
 
 
-@pytest.mark.parametrize("clause", sorted({*CODE, *COVERED.carried_out}))
+def test_every_clause_that_code_cites_is_listed_as_carried_out():
+    assert cited_in_code(ROOT).keys() - COVERED.carried_out.keys() == set()
+
+
+@pytest.mark.parametrize("clause", COVERED.carried_out)
 def test_a_clause_that_code_cites_says_in_plain_words_what_the_ledger_does(clause):
     told = COVERED.carried_out[clause]
     assert 1 <= len(SENTENCE_END.findall(told.does)) <= 3
@@ -42,7 +44,8 @@ def test_a_clause_that_code_cites_says_in_plain_words_what_the_ledger_does(claus
 
 @pytest.mark.parametrize("clause", COVERED.carried_out)
 def test_the_file_named_for_a_clause_cites_it(clause):
-    assert COVERED.carried_out[clause].code in {cited.split(":")[0] for cited in CODE[clause]}
+    files = {cited.split(":")[0] for cited in cited_in_code(ROOT)[clause]}
+    assert COVERED.carried_out[clause].code in files
 
 
 @pytest.mark.parametrize("id_", SHIPPED)
@@ -51,14 +54,14 @@ def test_every_reading_settled_since_is_of_clauses_that_exist(id_):
         assert all(RULES.clause(clause) for clause in reading.clauses)
 
 
-@pytest.mark.parametrize("clause", sorted({*TESTS, *CODE}))
-def test_only_clauses_that_exist_are_cited(clause):
-    assert RULES.clause(clause)
+def test_only_clauses_that_exist_are_cited():
+    for clause in (*cited_in_tests(ROOT), *cited_in_code(ROOT)):
+        assert RULES.clause(clause)
 
 
 @pytest.mark.parametrize("parameter", [p for _, p in RULES.parameters()], ids=lambda p: p.clause)
 def test_every_clause_with_a_parameter_has_a_test(parameter):
-    assert parameter.clause in TESTS
+    assert parameter.clause in cited_in_tests(ROOT)
 
 
 def test_the_page_quotes_every_clause_and_names_what_is_not_yet_carried_out():
