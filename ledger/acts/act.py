@@ -15,7 +15,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache
-from typing import Annotated, Any, NamedTuple, TypeVar, get_type_hints
+from typing import Annotated, Any, Generic, NamedTuple, TypeVar, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
@@ -50,6 +50,7 @@ from ledger.kernel.values import LAST_POSITION, Code, EffectiveDay, PastDay, Val
 from ledger.ledger import Ledger
 
 S = TypeVar("S", bound=State)
+_Versions = Mapping[str, int] | None
 
 
 class _Private:
@@ -89,17 +90,20 @@ class Desk:
 
     def state(self, kind: type[S], stream: str) -> S:
         """Return the current state of a stream."""
-        return kind.folded(stream, self.ledger.journal.histories([stream])[stream])
+        return self.ledger.states_of(kind, [stream])[0]
 
     def states(self, kind: type[S], streams: Sequence[str]) -> list[S]:
         """Return the current states of several streams of one kind."""
-        histories = self.ledger.journal.histories(streams)
-        return [kind.folded(stream, history) for stream, history in histories.items()]
+        return self.ledger.states_of(kind, streams)
 
     def states_below(self, kind: type[S], prefix: str) -> list[S]:
         """Return the current states of all streams whose ids begin with a prefix."""
         histories = self.ledger.journal.below(prefix)
         return [kind.folded(stream, history) for stream, history in histories.items()]
+
+    def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
+        """Return the stream with these codes, to record a decision on it."""
+        return _OnStream(self, kind, kind.stream_id(*codes))
 
     def decide(
         self,
@@ -154,6 +158,17 @@ class Desk:
         on, dated = act.on or self.mandate.on, bool(self.mandate.dated)
         decision = in_order(act.decision, on, dated=dated)
         return replace(act, decision=decision)
+
+
+class _OnStream(NamedTuple, Generic[S]):
+    desk: Desk
+    kind: type[S]
+    stream: str
+
+    def decide(
+        self, decision: Callable[[S], Decided | Sequence[Decided]], relies_on: _Versions = None
+    ) -> Receipt:
+        return self.desk.decide(self.kind, self.stream, decision, relies_on=relies_on)
 
 
 @cache

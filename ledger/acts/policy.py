@@ -312,10 +312,7 @@ def in_whose_stead(
 
 def _must_be_such(ledger: Ledger, named: str, behalf: Behalf, whom: str) -> None:
     """Refuse a code that is no body of the kinds asked for, nor a unit that is such an office."""
-    streams = [Body.stream_id(named), Council.stream_id(named)]
-    histories = ledger.journal.histories(streams)
-    body = Body.folded(streams[0], histories[streams[0]])
-    council = Council.folded(streams[1], histories[streams[1]])
+    body, council = ledger.state(Body, named), ledger.state(Council, named)
     if body.kind is None and not council.name:
         if named in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
             return

@@ -93,9 +93,7 @@ def begin_by_itself(ledger: Ledger) -> Receipt | None:
 
 def _administrator(ledger: Ledger) -> Actor | None:
     """Return today's administrator, the first one by person code if there are several."""
-    roles = ledger.journal.histories(ledger.journal.streams(RoleBinding.stream_prefix()))
-    for stream, history in roles.items():
-        binding = RoleBinding.folded(stream, history)
+    for binding in ledger.states(RoleBinding).values():
         for body, role in binding.held(ledger.today()):
             if role is Role.ADMIN:
                 return Actor(person=binding.code(1), body=body, role=role)

@@ -228,9 +228,7 @@ def publish(
 ) -> Receipt:
     """Record that a unit nominated for an award was made public, from a first to a last day."""
     must_be_award(desk, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.procedure.publish(
             level,
             first_day=first_day,
@@ -238,7 +236,7 @@ def publish(
             place=place,
             document=document,
             rules=desk.scope.rules,
-        ),
+        )
     )
 
 
@@ -264,12 +262,10 @@ def find_standards(
     for n, found in enumerate(standards):
         standard_in_words(desk, found.standard, "standards", n, "standard")
     must_be_award(desk, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.procedure.find_standards(
             level, standards, document=document, rules=desk.scope.rules
-        ),
+        )
     )
 
 
@@ -308,9 +304,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     guidance = asked_for(desk, season, items, "items")
     must_be_award(desk, level)
     measured = Received(guidance.deadline, guidance.missing(items), guidance.issued or None)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.procedure.receive_file(
             level,
             received_on=received_on or desk.mandate.on,
@@ -349,12 +343,10 @@ def find_file_incomplete(
     """Record what an award file lacks, in words or by the codes of the annual guidance."""
     asked_for(desk, season, [m if is_code(m) else None for m in missing], "missing")
     rules = rules_of_recorded(desk, season, unit, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.find_file_incomplete(
             level, missing, reason=reason, document=document, rules=rules
-        ),
+        )
     )
 
 
@@ -397,8 +389,6 @@ def return_file(
 ) -> Receipt:
     """Return an award file to the unit."""
     rules = rules_of_recorded(desk, season, unit, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
-        lambda a: a.return_file(level, reason=reason, document=document, rules=rules),
+    return desk.on(Award, season, unit).decide(
+        lambda a: a.return_file(level, reason=reason, document=document, rules=rules)
     )

@@ -134,9 +134,7 @@ def nominate(
         field="unit",
     )
     verdict, relies_on = verdict_now(desk, season, unit, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.nominate(
             level,
             meeting=held.stream if held else None,
@@ -173,9 +171,7 @@ def propose(
     """Propose a unit, as the council or the district, or as the standing body for either."""
     must_be_award(desk, level)
     verdict, relies_on = verdict_now(desk, season, unit, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.propose(
             level,
             proposer(desk),
@@ -223,12 +219,10 @@ def return_proposal(
             f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
             under=clause_about("award.propose"),
         )
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.return_proposal(
             level, proposed_by, returned_by=who, document=document, reason=reason, rules=rules
-        ),
+        )
     )
 
 
@@ -264,9 +258,7 @@ def decide(
     must_be_award(desk, level)
     who = decider(desk, outcome, level, authority)
     verdict, relies_on = verdict_now(desk, season, unit, level)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.decide(
             outcome,
             level,
@@ -319,12 +311,10 @@ def cancel(
     """Cancel a granted award, as the authority that granted it."""
     rules = rules_of_recorded(desk, season, unit, level)
     who = _authority(desk, authority, level, rules)
-    return desk.decide(
-        Award,
-        AWARD.format(season=season, unit=unit),
+    return desk.on(Award, season, unit).decide(
         lambda a: a.cancel(
             level, ground, authority=who, document=document, reason=reason, rules=rules
-        ),
+        )
     )
 
 
@@ -395,4 +385,4 @@ def flag_review(
             level, because_of=because_of, cause=cause, now=verdict, rules=desk.scope.rules
         )
 
-    return desk.decide(Award, AWARD.format(season=season, unit=unit), decision, relies_on=relies_on)
+    return desk.on(Award, season, unit).decide(decision, relies_on=relies_on)

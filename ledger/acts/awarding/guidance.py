@@ -46,16 +46,14 @@ def issue(
     with desk.faults.at():
         must_be_awards(desk, "quotas", (q.level for q in quotas))
     _of_council(desk, (q.cluster for q in quotas))
-    return desk.decide(
-        Guidance,
-        GUIDANCE.format(season=season),
+    return desk.on(Guidance, season).decide(
         lambda g: g.issue(
             quotas=quotas,
             items=dossier_items,
             deadline=dossier_deadline,
             document=document,
             rules=desk.scope.rules,
-        ),
+        )
     )
 
 
@@ -85,9 +83,7 @@ def decide_tie(
     of_cluster(desk, units, "units")
     must_be_award(desk, level)
     session = council_meeting(desk, season, meeting)
-    return desk.decide(
-        Guidance,
-        GUIDANCE.format(season=season),
+    return desk.on(Guidance, season).decide(
         lambda g: g.decide_tie(
             cluster,
             level,
@@ -96,7 +92,7 @@ def decide_tie(
             document=document,
             reason=reason,
             rules=desk.scope.rules,
-        ),
+        )
     )
 
 

@@ -45,9 +45,7 @@ def order_erasure(
     erasable, units = _meant(desk, council, positions)
     if approver is not None:
         _must_approve(desk, approver)
-    return desk.decide(
-        ErasureRegister,
-        ErasureRegister.stream_id(council),
+    return desk.on(ErasureRegister, council).decide(
         lambda register: register.order(
             positions,
             erasable=erasable,
@@ -56,7 +54,7 @@ def order_erasure(
             document=document,
             approver=approver,
             by=desk.mandate.by,
-        ),
+        )
     )
 
 

@@ -11,6 +11,7 @@ from ledger.acts.lookups import new, registered, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, standing_body
+from ledger.acts.working_year.year import acting
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.complaint import Complaint, Matter
@@ -49,10 +50,6 @@ OF_COMPLAINT = "seasons/{season}/complaints/{complaint}"
 
 FOR_SETTLER = standing_body(BodyKind.DISTRICT, BodyKind.CITY, BodyKind.OTHER, council=True)
 SETTLERS = (DISTRICT, CITY, FOR_SETTLER)
-
-
-def _settler(desk: Desk) -> str:
-    return desk.mandate.on_behalf_of or desk.mandate.by.body
 
 
 @act(
@@ -96,9 +93,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     who = by.body if by.role is Role.MEMBER else complainant
     registered_units(desk, [who] if who else [], "complainant")
     matter = Matter(unit=unit, against=against, complainant=who)
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=code),
+    return desk.on(Complaint, season, code).decide(
         new(
             lambda c: c.receive(
                 matter,
@@ -108,7 +103,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
                 content=content,
                 document=document,
             )
-        ),
+        )
     )
 
 
@@ -126,10 +121,8 @@ def accept(
     desk: Desk, season: SeasonCode, complaint: Code, *, document: Document | None = None
 ) -> Receipt:
     """Accept a complaint for settlement."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
-        lambda c: c.accept(_settler(desk), document=document),
+    return desk.on(Complaint, season, complaint).decide(
+        lambda c: c.accept(acting(desk), document=document)
     )
 
 
@@ -156,12 +149,10 @@ def refuse(
     reason: Reason = None,
 ) -> Receipt:
     """Refuse to settle a complaint, on a ground of the law."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
+    return desk.on(Complaint, season, complaint).decide(
         lambda c: c.refuse(
-            _settler(desk), ground, document=document, reason=reason, provision=provision
-        ),
+            acting(desk), ground, document=document, reason=reason, provision=provision
+        )
     )
 
 
@@ -183,10 +174,8 @@ def declare_complex(
     document: Document | None = None,
 ) -> Receipt:
     """Declare the matter complex, in the file and with the reason."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
-        lambda c: c.declare_complex(ground, on=desk.mandate.on, reason=reason, document=document),
+    return desk.on(Complaint, season, complaint).decide(
+        lambda c: c.declare_complex(ground, on=desk.mandate.on, reason=reason, document=document)
     )
 
 
@@ -210,12 +199,10 @@ def hold_dialogue(
 ) -> Receipt:
     """Record a dialogue with its minutes."""
     registered(desk, present, "present")
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
+    return desk.on(Complaint, season, complaint).decide(
         lambda c: c.hold_dialogue(
             held_on=held_on or desk.mandate.on, minutes=minutes, present=present, content=content
-        ),
+        )
     )
 
 
@@ -239,10 +226,8 @@ def decide(
     reasons: Reason = None,
 ) -> Receipt:
     """Decide on a complaint; the granting authority changes the award by an act of its own."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
-        lambda c: c.decide(_settler(desk), found, effect, document=document, reasons=reasons),
+    return desk.on(Complaint, season, complaint).decide(
+        lambda c: c.decide(acting(desk), found, effect, document=document, reasons=reasons)
     )
 
 
@@ -265,10 +250,8 @@ def send(
 ) -> Receipt:
     """Send the decision."""
     registered(desk, addressees, "addressees")
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
-        lambda c: c.send(addressees, document=document),
+    return desk.on(Complaint, season, complaint).decide(
+        lambda c: c.send(addressees, document=document)
     )
 
 
@@ -290,10 +273,8 @@ def withdraw(
     reason: ReasonText | None = None,
 ) -> Receipt:
     """Withdraw a complaint by its signed letter."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
-        lambda c: c.withdraw(document=document, reason=reason),
+    return desk.on(Complaint, season, complaint).decide(
+        lambda c: c.withdraw(document=document, reason=reason)
     )
 
 
@@ -316,10 +297,8 @@ def complain_again(
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung khiếu nại")] = None,
 ) -> Receipt:
     """Record a second complaint."""
-    return desk.decide(
-        Complaint,
-        COMPLAINT.format(season=season, complaint=complaint),
+    return desk.on(Complaint, season, complaint).decide(
         lambda c: c.complain_again(
             received_on=received_on or desk.mandate.on, content=content, document=document
-        ),
+        )
     )

@@ -137,9 +137,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     at = meeting_named(desk, season, meeting)
     matter = Matter(raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion)
-    return desk.decide(
-        Dispute,
-        DISPUTE.format(season=season, dispute=code),
+    return desk.on(Dispute, season, code).decide(
         new(
             lambda d: d.raise_disagreement(
                 matter,
@@ -194,10 +192,8 @@ def state_position(
     documents: Documents = (),
 ) -> Receipt:
     """State the position of the author's unit or body."""
-    return desk.decide(
-        Dispute,
-        DISPUTE.format(season=season, dispute=dispute),
-        lambda d: d.state_position(desk.mandate.by.body, statement=statement, documents=documents),
+    return desk.on(Dispute, season, dispute).decide(
+        lambda d: d.state_position(desk.mandate.by.body, statement=statement, documents=documents)
     )
 
 
@@ -558,10 +554,8 @@ def notify(
 ) -> Receipt:
     """Notify members of the council's decision."""
     registered(desk, addressees, "addressees")
-    return desk.decide(
-        Dispute,
-        DISPUTE.format(season=season, dispute=dispute),
-        lambda d: d.notify_decision(addressees, document=document),
+    return desk.on(Dispute, season, dispute).decide(
+        lambda d: d.notify_decision(addressees, document=document)
     )
 
 
@@ -584,8 +578,6 @@ def reopen(
     document: Document | None = None,
 ) -> Receipt:
     """Reopen a settled or decided disagreement; the old decision applies until the next one."""
-    return desk.decide(
-        Dispute,
-        DISPUTE.format(season=season, dispute=dispute),
-        lambda d: d.reopen(reason=reason, document=document),
+    return desk.on(Dispute, season, dispute).decide(
+        lambda d: d.reopen(reason=reason, document=document)
     )

@@ -49,9 +49,7 @@ def replace(
 ) -> Receipt:
     """Record that a document was replaced by another of equivalent form."""
     _known(desk, units)
-    return desk.decide(
-        PaperRegister,
-        PAPERS.format(season=season),
+    return desk.on(PaperRegister, season).decide(
         lambda p: p.replace_paper(
             document,
             replacement,
@@ -59,7 +57,7 @@ def replace(
             replacement_form=replacement_form,
             units=units,
             reason=reason,
-        ),
+        )
     )
 
 
@@ -82,10 +80,8 @@ def correct(
 ) -> Receipt:
     """Record that a document was corrected by an official letter."""
     _known(desk, units)
-    return desk.decide(
-        PaperRegister,
-        PAPERS.format(season=season),
-        lambda p: p.correct(document, letter, units=units, reason=reason),
+    return desk.on(PaperRegister, season).decide(
+        lambda p: p.correct(document, letter, units=units, reason=reason)
     )
 
 
@@ -108,10 +104,8 @@ def recall(
 ) -> Receipt:
     """Record that a document was recalled."""
     _known(desk, units)
-    return desk.decide(
-        PaperRegister,
-        PAPERS.format(season=season),
-        lambda p: p.recall(document, recall, units=units, reason=reason),
+    return desk.on(PaperRegister, season).decide(
+        lambda p: p.recall(document, recall, units=units, reason=reason)
     )
 
 

@@ -68,9 +68,7 @@ def establish(
     document: Paper = None,
 ) -> Receipt:
     """Set up a cluster by a decision of the City, under a new code."""
-    receipt = desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=code),
+    receipt = desk.on(Cluster, code).decide(
         new(
             lambda c: c.establish(
                 name, kind=kind, council=council, from_day=from_day, document=document
@@ -100,10 +98,8 @@ def rename(
     document: Paper = None,
 ) -> Receipt:
     """Rename a cluster from a date on."""
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
-        lambda c: c.rename(name, from_day=from_day, document=document),
+    return desk.on(Cluster, cluster).decide(
+        lambda c: c.rename(name, from_day=from_day, document=document)
     )
 
 

@@ -73,9 +73,7 @@ def introduce(
     """Introduce a member to lead a coming season, at this season's year-end conference."""
     held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
     on = held.held_on or desk.mandate.on
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
+    return desk.on(Cluster, cluster).decide(
         lambda c: c.introduce(
             unit,
             role,
@@ -121,9 +119,7 @@ def assign(
     years = term.term_years if term else None
     if to_day is None and term is None and of is not None:
         to_day = of.ends_on
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
+    return desk.on(Cluster, cluster).decide(
         lambda c: c.assign(
             unit,
             role,
@@ -132,7 +128,7 @@ def assign(
             season=season,
             document=document,
             term_years=years,
-        ),
+        )
     )
 
 
@@ -161,9 +157,7 @@ def hand_over(  # noqa: PLR0913 — each is a field of the body
     document: Document | None = None,
 ) -> Receipt:
     """Let another unit take over a running term."""
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
+    return desk.on(Cluster, cluster).decide(
         lambda c: c.hand_over(
             unit,
             role,
@@ -172,7 +166,7 @@ def hand_over(  # noqa: PLR0913 — each is a field of the body
             to_day=to_day,
             season=season,
             document=document,
-        ),
+        )
     )
 
 
@@ -200,12 +194,10 @@ def end_leadership(
     document: Document | None = None,
 ) -> Receipt:
     """End a term early."""
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
+    return desk.on(Cluster, cluster).decide(
         lambda c: c.end_leadership(
             unit, role, to_day=to_day, reason=reason, season=season, document=document
-        ),
+        )
     )
 
 
@@ -239,9 +231,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
     Without `season`, it is for the season that is ending if either unit leads that one only.
     """
     _delegable(desk, acts)
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
+    return desk.on(Cluster, cluster).decide(
         lambda c: c.delegate(
             desk.mandate.by.body,
             deputy,
@@ -251,7 +241,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
             season=season or desk.scope.season or c.outgoing_season("DEPUTY", deputy, from_day),
             document=document,
             acts=acts,
-        ),
+        )
     )
 
 
@@ -295,8 +285,6 @@ def end_delegation(
 ) -> Receipt:
     """End a delegation early; `season` names whose Head ends it, where seasons overlap."""
     del season  # it is the scope
-    return desk.decide(
-        Cluster,
-        CLUSTER.format(cluster=cluster),
-        lambda c: c.end_delegation(delegation, to_day=to_day, reason=reason, document=document),
+    return desk.on(Cluster, cluster).decide(
+        lambda c: c.end_delegation(delegation, to_day=to_day, reason=reason, document=document)
     )

@@ -42,10 +42,8 @@ def grant(
     kinds |= dict.fromkeys(ALSO_OF_UNITS, ("body", "council", "unit"))
     if role not in {Role.HEAD, Role.DEPUTY}:  # these the decision itself refuses
         registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
-    return desk.decide(
-        RoleBinding,
-        ROLES.format(person=person),
-        lambda r: r.grant(body, role, from_day=from_day, to_day=to_day, document=document),
+    return desk.on(RoleBinding, person).decide(
+        lambda r: r.grant(body, role, from_day=from_day, to_day=to_day, document=document)
     )
 
 

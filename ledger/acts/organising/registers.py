@@ -70,9 +70,7 @@ def establish_council(
     document: Document | None = None,
 ) -> Receipt:
     """Record a further council; the first comes with the ledger itself."""
-    return desk.decide(
-        Council,
-        COUNCIL_STREAM.format(council=code),
+    return desk.on(Council, code).decide(
         new(lambda c: c.establish(name, level=level, from_day=from_day, document=document)),
         relies_on=unused(desk, "council", code),
     )
@@ -99,10 +97,8 @@ def name_standing_body(
 ) -> Receipt:
     """Make a body, or a unit such as the Văn phòng, the council's standing body."""
     registered(desk, [body], "body", "body", "unit")
-    return desk.decide(
-        Council,
-        COUNCIL_STREAM.format(council=council),
-        lambda c: c.name_standing_body(body, from_day=from_day, to_day=to_day, document=document),
+    return desk.on(Council, council).decide(
+        lambda c: c.name_standing_body(body, from_day=from_day, to_day=to_day, document=document)
     )
 
 
@@ -126,10 +122,8 @@ def end_standing_body(
     document: Document | None = None,
 ) -> Receipt:
     """End a body's time as the council's standing body."""
-    return desk.decide(
-        Council,
-        COUNCIL_STREAM.format(council=council),
-        lambda c: c.end_standing_body(body, to_day=to_day, reason=reason, document=document),
+    return desk.on(Council, council).decide(
+        lambda c: c.end_standing_body(body, to_day=to_day, reason=reason, document=document)
     )
 
 
@@ -144,10 +138,8 @@ def end_standing_body(
 def keep_ledger_from(desk: Desk, council: CouncilCode, *, kept_from: KeptFrom) -> Receipt:
     """Say once from which day the ledger is kept: duties that ended before it are not overdue."""
     first_day = desk.ledger.journal.at(1).recorded_at.astimezone(VIETNAM).date()
-    return desk.decide(
-        Council,
-        COUNCIL_STREAM.format(council=council),
-        lambda c: c.keep_ledger_from(kept_from, first_day=first_day),
+    return desk.on(Council, council).decide(
+        lambda c: c.keep_ledger_from(kept_from, first_day=first_day)
     )
 
 
@@ -173,9 +165,7 @@ def register_body(
     """Register a body under a new code."""
     if under is not None:
         registered(desk, [under], "under", "body")
-    return desk.decide(
-        Body,
-        BODY_STREAM.format(body=code),
+    return desk.on(Body, code).decide(
         new(
             lambda b: b.register(name, kind=kind, from_day=from_day, under=under, document=document)
         ),
@@ -201,10 +191,8 @@ def rename_body(
     document: Document | None = None,
 ) -> Receipt:
     """Rename a body from a date on."""
-    return desk.decide(
-        Body,
-        BODY_STREAM.format(body=body),
-        lambda b: b.rename(name, from_day=from_day, document=document),
+    return desk.on(Body, body).decide(
+        lambda b: b.rename(name, from_day=from_day, document=document)
     )
 
 
@@ -227,10 +215,8 @@ def dissolve_body(
 ) -> Receipt:
     """Dissolve a body, naming its successors."""
     registered(desk, successors, "successors", "body")
-    return desk.decide(
-        Body,
-        BODY_STREAM.format(body=body),
-        lambda b: b.dissolve(to_day=to_day, successors=successors, document=document),
+    return desk.on(Body, body).decide(
+        lambda b: b.dissolve(to_day=to_day, successors=successors, document=document)
     )
 
 
@@ -254,10 +240,8 @@ def bind_body(
     document: Document | None = None,
 ) -> Receipt:
     """Bind a body to a council: from then on it acts in the affairs of its councils only."""
-    return desk.decide(
-        Body,
-        BODY_STREAM.format(body=body),
-        lambda b: b.bind(council, from_day=from_day, to_day=to_day, document=document),
+    return desk.on(Body, body).decide(
+        lambda b: b.bind(council, from_day=from_day, to_day=to_day, document=document)
     )
 
 
@@ -281,10 +265,8 @@ def end_body_binding(
     document: Document | None = None,
 ) -> Receipt:
     """End a body's binding to a council."""
-    return desk.decide(
-        Body,
-        BODY_STREAM.format(body=body),
-        lambda b: b.end_binding(council, to_day=to_day, reason=reason, document=document),
+    return desk.on(Body, body).decide(
+        lambda b: b.end_binding(council, to_day=to_day, reason=reason, document=document)
     )
 
 
@@ -309,9 +291,7 @@ def register_unit(
     document: Document | None = None,
 ) -> Receipt:
     """Register a unit under a new code; a notice says if it may be a duplicate."""
-    receipt = desk.decide(
-        Unit,
-        UNIT_STREAM.format(unit=code),
+    receipt = desk.on(Unit, code).decide(
         new(
             lambda u: u.register(
                 name, kind=kind, from_day=from_day, organisation=organisation, document=document
@@ -341,10 +321,8 @@ def rename_unit(
     document: Paper = None,
 ) -> Receipt:
     """Rename a unit from a date on."""
-    return desk.decide(
-        Unit,
-        UNIT_STREAM.format(unit=unit),
-        lambda u: u.rename(name, from_day=from_day, document=document),
+    return desk.on(Unit, unit).decide(
+        lambda u: u.rename(name, from_day=from_day, document=document)
     )
 
 
@@ -399,12 +377,8 @@ def register_organisation(
 ) -> Receipt:
     """Register a party organisation; `managed_by` is the committee that rates it."""
     registered(desk, [managed_by], "managed_by", "body")
-    return desk.decide(
-        PartyOrganisation,
-        ORGANISATION_STREAM.format(organisation=code),
-        new(
-            lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document)
-        ),
+    return desk.on(PartyOrganisation, code).decide(
+        new(lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document))
     )
 
 
@@ -485,8 +459,6 @@ def end_coverage(
     document: Document | None = None,
 ) -> Receipt:
     """End the coverage of a unit after its last day."""
-    return desk.decide(
-        PartyOrganisation,
-        ORGANISATION_STREAM.format(organisation=organisation),
-        lambda o: o.end_coverage(unit, to_day=to_day, reason=reason, document=document),
+    return desk.on(PartyOrganisation, organisation).decide(
+        lambda o: o.end_coverage(unit, to_day=to_day, reason=reason, document=document)
     )

@@ -105,11 +105,8 @@ def adopt(
 ) -> Receipt:
     """Adopt the regulation that applies to the season from a date on."""
     chosen = _to_adopt(desk, regulation, desk.scope.council)
-    return desk.decide(
-        Season,
-        SEASON.format(season=season),
-        lambda s: chosen.adopted_by(s, from_day, document),
-        relies_on=chosen.relies_on,
+    return desk.on(Season, season).decide(
+        lambda s: chosen.adopted_by(s, from_day, document), relies_on=chosen.relies_on
     )
 
 
@@ -130,8 +127,4 @@ def close(
     desk: Desk, season: SeasonCode, *, reason: Reason = None, document: Document | None = None
 ) -> Receipt:
     """Close a season: clusters no longer score in it, but late facts and decisions still count."""
-    return desk.decide(
-        Season,
-        SEASON.format(season=season),
-        lambda s: s.close(reason=reason, document=document),
-    )
+    return desk.on(Season, season).decide(lambda s: s.close(reason=reason, document=document))

@@ -320,10 +320,8 @@ def report(
     document: Document | None = None,
 ) -> Receipt:
     """Report a version, or the latest, to the district and the council."""
-    return desk.decide(
-        CriteriaSet,
-        CRITERIA.format(season=season, cluster=cluster, group=group),
-        lambda s: s.report(to, version=version, document=document),
+    return desk.on(CriteriaSet, season, cluster, group).decide(
+        lambda s: s.report(to, version=version, document=document)
     )
 
 
@@ -351,8 +349,6 @@ def mark_not_applicable(
 ) -> Receipt:
     """Record that a criterion does not apply to a unit."""
     of_cluster(desk, [unit], "unit")
-    return desk.decide(
-        CriteriaSet,
-        CRITERIA.format(season=season, cluster=cluster, group=group),
-        lambda s: s.mark_not_applicable(unit, criterion, reason=reason, document=document),
+    return desk.on(CriteriaSet, season, cluster, group).decide(
+        lambda s: s.mark_not_applicable(unit, criterion, reason=reason, document=document)
     )

@@ -51,10 +51,8 @@ def forward(
     """
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
-    receipt = desk.decide(
-        ReprimandBatch,
-        BATCH.format(season=season, batch=batch),
-        lambda b: b.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil),
+    receipt = desk.on(ReprimandBatch, season, batch).decide(
+        lambda b: b.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil)
     )
     elsewhere = (
         f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
@@ -87,8 +85,6 @@ def withdraw(
 ) -> Receipt:
     """Record that the issuer withdrew a document; acts on the scorecards give the points back."""
     on = desk.mandate.on if desk.mandate.dated else None
-    return desk.decide(
-        ReprimandBatch,
-        BATCH.format(season=season, batch=batch),
-        lambda b: b.withdraw(code, document=document, reason=reason, on=on),
+    return desk.on(ReprimandBatch, season, batch).decide(
+        lambda b: b.withdraw(code, document=document, reason=reason, on=on)
     )

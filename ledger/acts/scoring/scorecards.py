@@ -224,10 +224,8 @@ def request_explanation(
     reason: Reason = None,
 ) -> Receipt:
     """Ask the unit to explain a criterion."""
-    return desk.decide(
-        Scorecard,
-        CARD.format(season=season, unit=unit),
-        lambda card: card.request_explanation(criterion, reason=reason),
+    return desk.on(Scorecard, season, unit).decide(
+        lambda card: card.request_explanation(criterion, reason=reason)
     )
 
 
@@ -255,12 +253,10 @@ def explain(
     documents: Documents = (),
 ) -> Receipt:
     """Explain a criterion, asked or not."""
-    return desk.decide(
-        Scorecard,
-        CARD.format(season=season, unit=unit),
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.explain(
             criterion, explanation=explanation, request=request, documents=documents
-        ),
+        )
     )
 
 
@@ -285,12 +281,10 @@ def answer_explanation(
     reason: Annotated[ReasonText | None, NeededWhen("khi không chấp nhận giải trình")] = None,
 ) -> Receipt:
     """Answer an explanation; a changed figure is an adjustment that cites it."""
-    return desk.decide(
-        Scorecard,
-        CARD.format(season=season, unit=unit),
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.answer_explanation(
             explanation, accepted=accepted, reason=reason, no_head=_no_head(desk)
-        ),
+        )
     )
 
 

@@ -60,12 +60,10 @@ def provide(
         field="criterion",
     )
     source = desk.mandate.on_behalf_of or desk.mandate.by.body
-    return desk.decide(
-        Evidence,
-        EVIDENCE.format(season=season, unit=unit),
+    return desk.on(Evidence, season, unit).decide(
         lambda e: e.provide(
             source, subject, document=document, criterion=criterion, content=content
-        ),
+        )
     )
 
 
@@ -108,9 +106,7 @@ def report_results(
             path=("clusters", n),
         )
     of = clusters or tuple(units)
-    return desk.decide(
-        Season,
-        SEASON.format(season=season),
+    return desk.on(Season, season).decide(
         lambda s: s.report_results(
             of,
             tuple(dict.fromkeys(u for c in of for u in units.get(c, ()))),
@@ -118,7 +114,7 @@ def report_results(
             sent_on=sent_on or desk.mandate.on,
             document=document,
             content=content,
-        ),
+        )
     )
 
 

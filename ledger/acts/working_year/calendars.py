@@ -33,10 +33,8 @@ def issue_address(
     label: AddressLabel | None = None,
 ) -> Receipt:
     """Issue an address whose secret only the author knows; the ledger gets its SHA-256."""
-    return desk.decide(
-        CalendarFeed,
-        FEED.format(season=season, cluster=cluster),
-        lambda feed: feed.issue(secret_sha256, issued_to=desk.mandate.by.body, label=label),
+    return desk.on(CalendarFeed, season, cluster).decide(
+        lambda feed: feed.issue(secret_sha256, issued_to=desk.mandate.by.body, label=label)
     )
 
 

@@ -62,10 +62,8 @@ def withhold(
     reason: Reason = None,
 ) -> Receipt:
     """Withhold the council's agreement to a proposed meeting, or ask for another day or content."""
-    return desk.decide(
-        Meeting,
-        MEETING.format(season=season, meeting=meeting),
-        lambda m: m.withhold(outcome, on_day=on_day, document=document, reason=reason),
+    return desk.on(Meeting, season, meeting).decide(
+        lambda m: m.withhold(outcome, on_day=on_day, document=document, reason=reason)
     )
 
 
@@ -165,10 +163,8 @@ def explain_absence(
             f"lý do vắng của {unit} do chính đơn vị hoặc cụm, khối trưởng ghi",
             under=clause_about("meeting.attendance"),
         )
-    return desk.decide(
-        Meeting,
-        MEETING.format(season=season, meeting=meeting),
-        lambda m: m.explain_absence(unit or by.body, reason=reason, document=document),
+    return desk.on(Meeting, season, meeting).decide(
+        lambda m: m.explain_absence(unit or by.body, reason=reason, document=document)
     )
 
 

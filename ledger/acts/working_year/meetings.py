@@ -64,12 +64,10 @@ def propose(
 ) -> Receipt:
     """Report to the council what a meeting is to be about, and on which day."""
     whose(desk, kind)
-    return desk.decide(
-        Meeting,
-        MEETING.format(season=season, meeting=meeting),
+    return desk.on(Meeting, season, meeting).decide(
         lambda m: m.propose(
             kind, cluster=cluster, on_day=on_day, content=content, document=document
-        ),
+        )
     )
 
 
@@ -94,10 +92,8 @@ def concur(
     document: Document | None = None,
 ) -> Receipt:
     """Agree, for the council, to a proposed meeting's content and to a day."""
-    return desk.decide(
-        Meeting,
-        MEETING.format(season=season, meeting=meeting),
-        lambda m: m.concur(on_day=on_day, content=content, document=document),
+    return desk.on(Meeting, season, meeting).decide(
+        lambda m: m.concur(on_day=on_day, content=content, document=document)
     )
 
 
@@ -155,9 +151,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     registered(desk, strangers, "present", under=quorum)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(members, present, chair, absent_in_writing, standing_body_present)
-    return desk.decide(
-        Meeting,
-        MEETING.format(season=season, meeting=meeting),
+    return desk.on(Meeting, season, meeting).decide(
         lambda m: m.hold(
             kind,
             cluster=cluster,

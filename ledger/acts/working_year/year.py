@@ -81,9 +81,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
             field="adopted_on",
         )
     draft = PaperDraft(document, day, signers, replaces, self_score_due, content)
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.adopt(kind, draft, members=members, session=session),
         relies_on={of.stream: of.version, **({held.stream: held.version} if held else {})},
     )
@@ -115,9 +113,7 @@ def register(  # noqa: PLR0913 — each is a field of the body
     content: Content | None = None,
 ) -> Receipt:
     """Register, as a member, a model or topic with the council and the Head."""
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.register(
             desk.mandate.by.body,
             kind,
@@ -126,7 +122,7 @@ def register(  # noqa: PLR0913 — each is a field of the body
             sent_to=sent_to,
             document=document,
             content=content,
-        ),
+        )
     )
 
 
@@ -155,9 +151,7 @@ def introduce(  # noqa: PLR0913 — each is a field of the body
     """Introduce a model of the unit itself or of another member."""
     of_cluster(desk, [unit] if unit else [], "unit")
     held = meeting_named(desk, season, meeting)
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.introduce(
             title,
             by_unit=acting(desk),
@@ -192,10 +186,8 @@ def spread(
 ) -> Receipt:
     """Record that members adopted a model that was registered or introduced."""
     of_cluster(desk, units, "units")
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
-        lambda y: y.spread(model, units, document=document, content=content),
+    return desk.on(ClusterYear, season, cluster).decide(
+        lambda y: y.spread(model, units, document=document, content=content)
     )
 
 
@@ -218,10 +210,8 @@ def give_opinion(
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung góp ý")] = None,
 ) -> Receipt:
     """Comment, as a member, on a draft of the cluster's rules, programme or criteria."""
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
-        lambda y: y.give_opinion(desk.mandate.by.body, about, content=content, document=document),
+    return desk.on(ClusterYear, season, cluster).decide(
+        lambda y: y.give_opinion(desk.mandate.by.body, about, content=content, document=document)
     )
 
 

@@ -57,9 +57,7 @@ def report(
     content: Content | None = None,
 ) -> Receipt:
     """Send the cluster's report of six months or a year to the council, by its standing body."""
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.report(
             period,
             unit=acting(desk),
@@ -68,7 +66,7 @@ def report(
             through=_channel(desk),
             document=document,
             content=content,
-        ),
+        )
     )
 
 
@@ -92,9 +90,7 @@ def report_unit(
     content: Content | None = None,
 ) -> Receipt:
     """Send, as a member, the unit's own report of six months or a year to the Head."""
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.report(
             period,
             unit=desk.mandate.by.body,
@@ -102,7 +98,7 @@ def report_unit(
             sent_on=sent_on or desk.mandate.on,
             document=document,
             content=content,
-        ),
+        )
     )
 
 
@@ -128,16 +124,14 @@ def appraise(
     """Record that the Head, the council and other bodies appraised members' achievements."""
     of_cluster(desk, units, "units")
     registered(desk, bodies, "bodies")
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.appraise(
             units,
             council=desk.scope.council or "",
             bodies=bodies,
             document=document,
             content=content,
-        ),
+        )
     )
 
 
@@ -168,9 +162,7 @@ def report_agreed(
     at = Meeting.stream_id(season, meeting)
     held = held_meeting(desk, at, MeetingKind.PREPARATORY, own=sent_on, field="sent_on")
     units = _agreed_at(desk, season, held.stream)
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.report_agreed(
             held.stream,
             units,
@@ -207,9 +199,7 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
     """Record an activity other than a conference, and which members took part in it."""
     of_cluster(desk, took_part, "took_part")
     of_cluster(desk, stayed_away, "stayed_away")
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
+    return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.hold_activity(
             title,
             held_on=held_on or desk.mandate.on,
@@ -218,7 +208,7 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
             direction=direction,
             document=document,
             content=content,
-        ),
+        )
     )
 
 
@@ -356,11 +346,8 @@ def _remind(
         return found
 
     to_all = any(not one.units for one in owed)
-    return desk.decide(
-        ClusterYear,
-        YEAR.format(season=season, cluster=cluster),
-        decision,
-        relies_on={of.stream: of.version} if of and to_all else {},
+    return desk.on(ClusterYear, season, cluster).decide(
+        decision, relies_on={of.stream: of.version} if of and to_all else {}
     )
 
 
