@@ -6,7 +6,8 @@ from hashlib import sha256
 from typing import Annotated, Any, NamedTuple, TypeVar
 from urllib.parse import urlencode
 
-from fastapi import Depends, Header, Query
+from fastapi import APIRouter, Depends, Header, Query
+from fastapi.routing import APIRoute
 from pydantic import BeforeValidator, Field
 from pydantic_core import PydanticCustomError
 from starlette.requests import Request
@@ -87,6 +88,19 @@ async def reader(request: Request) -> None:
     """Allow reading only for people with a role today. NotAllowed: the caller has none."""
     if not caller_of(request).reads:
         raise NotAllowed(_WHO_MAY_READ)
+
+
+_READERS: dict[str, Any] = {"dependencies": [Depends(reader)]}
+
+
+def page_router(prefix: str = "", route_class: type[APIRoute] = APIRoute) -> APIRouter:
+    """Return a router for pages, which only people with a role may read."""
+    return APIRouter(prefix=prefix, include_in_schema=False, route_class=route_class, **_READERS)
+
+
+def api_router(prefix: str, tag: str, route_class: type[APIRoute] = APIRoute) -> APIRouter:
+    """Return a router for a part of the API that only people with a role may read."""
+    return APIRouter(prefix=prefix, tags=[tag], route_class=route_class, **_READERS)
 
 
 def _seer(ledger: Asked, caller: By) -> Seer:

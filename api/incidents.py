@@ -157,7 +157,7 @@ class Incidents:
         for name, incident, request in new:
             more = ""
             if incident.words is None:
-                cause = self._clean(_found(incident.cause))
+                cause = self._clean(cause_said(incident.cause))
                 incident.cause = _saying(cause)  # what it was found from need not be kept
                 incident.words, _, more = cause.partition("\n")
                 incident.remind_at = time.monotonic() + incident.interval
@@ -188,7 +188,8 @@ class Incidents:
             _write(f"không lặp lại nữa, {name}{_counted(incident)}")
 
 
-def _found(cause: Cause) -> str:
+def cause_said(cause: Cause) -> str:
+    """Return the words for a cause, also if finding them fails."""
     try:
         return cause()
     except Exception as error:  # noqa: BLE001 — the line is written all the same

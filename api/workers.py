@@ -20,7 +20,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any, Self
 
-from api.incidents import Cause, Incidents
+from api.incidents import Cause, Incidents, cause_said
 
 STOP_SECONDS = 15
 """How long a worker may take to finish its requests before it is killed."""
@@ -190,7 +190,7 @@ class Reported(Incidents):
             name, cause, request, seen = waiting
             at, words = self._found.get(name, (0.0, ""))
             if time.monotonic() - at > _CAUSE_SECONDS:
-                words = _words(cause)
+                words = cause_said(cause)
                 self._found[name] = time.monotonic(), words
             self._write(json.dumps([name, words, request, seen]))
 
@@ -198,13 +198,6 @@ class Reported(Incidents):
         with self._writing, contextlib.suppress(OSError):
             sys.stdout.write(f"{line}\n")
             sys.stdout.flush()
-
-
-def _words(cause: Cause) -> str:
-    try:
-        return cause()
-    except Exception as error:  # noqa: BLE001 — it is reported all the same
-        return f"không rõ nguyên nhân ({type(error).__name__})"
 
 
 def handed_over() -> dict[str, Any]:

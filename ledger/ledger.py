@@ -143,6 +143,11 @@ class Ledger:
         histories = self.journal.below(prefix, until=until)
         return {s.removeprefix(prefix): kind.folded(s, history) for s, history in histories.items()}
 
+    def states_of(self, kind: type[S], streams: Sequence[str], until: Cut | None = None) -> list[S]:
+        """Return the states of some streams of one kind, in their order."""
+        histories = self.journal.histories(streams, until) if streams else {}
+        return [kind.folded(stream, history) for stream, history in histories.items()]
+
     def issued(self, stream: str, version: int, before: int) -> CriteriaSetIssued | None:
         """Return the criteria set that had this version number at a position.
 

@@ -9,11 +9,11 @@ from pathlib import PurePath
 from typing import Annotated, NamedTuple
 from urllib.parse import quote, urlencode
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Depends, Path
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.bodies import LimitedRequest
 from api.desk.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
 from api.desk.filling.filled_form import DEFAULT
@@ -52,7 +52,7 @@ from ledger.tables.questions import answered, answers_in
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 _AROUND = MEGABYTE

@@ -5,12 +5,11 @@ The sheet from which the council decides is in `api.desk.disagreements.hearings`
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends
 from pydantic import BeforeValidator
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, called, render
 from ledger.kernel.actors import Role
@@ -22,7 +21,7 @@ from ledger.questions.disagreements.dispute_list import StateAsked, TurnAsked, d
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import at_work
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 _ANY = BeforeValidator(lambda given: None if given == "" else given)

@@ -2,11 +2,11 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, By, reader
+from api.asking import Asked, By, page_router
 from api.downloads import download
 from api.pages.menu import desk
 from api.pages.rendering import Page, render
@@ -21,7 +21,7 @@ from ledger.questions.organising.regulations import regulation_list, regulation_
 from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.copies import copy_of
 
-router = APIRouter(prefix="/regulations", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/regulations")
 
 _TRAIL = (("Quy định", "/regulations"),)
 

@@ -9,10 +9,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from threading import RLock
 from types import CodeType
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any, NamedTuple, Self, TypeVar
 from urllib.parse import quote, urlencode
 
 from fastapi import Depends
@@ -140,11 +140,21 @@ def _whole_day(at: datetime) -> date | None:
     return day if at == end_of_day(day) else None
 
 
+T = TypeVar("T")
+
+
 class PageCut(NamedTuple):
     """The point in time that a page is asked for. An empty form field counts as not given."""
 
     as_of: int | datetime | None
     valid_on: date | None
+
+    def cached(self, ledger: Ledger, ask: Callable[[Ledger, str, Self], T], season: str) -> T:
+        """Return an answer about a season; that of the present is cached until the next event."""
+        answer = partial(ask, ledger, season, self)
+        if self.as_of is not None or self.valid_on:
+            return answer()
+        return ledger.kept.until_any_event((ask, season, ledger.today()), answer)
 
 
 _UNLESS_EMPTY = BeforeValidator(lambda given: None if given == "" else given)

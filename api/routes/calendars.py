@@ -4,10 +4,10 @@ from email.utils import format_datetime
 from hashlib import sha256
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import APIRouter, Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ, errors, headers
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
@@ -19,9 +19,7 @@ from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import Calendar, FindingsView
 from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 feed_router = APIRouter(tags=["feeds"])
 
 

@@ -2,19 +2,17 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code
 from ledger.questions.disagreements import complaint as complaints
 from ledger.questions.disagreements.complaint import ComplaintView
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 
 Complaint = Annotated[Code, Path(description="Mã khiếu nại.", examples=["KN-01"])]
 

@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code, Points
@@ -15,9 +15,7 @@ from ledger.questions.disagreements.dispute_list import Disputes, StateAsked, Tu
 from ledger.questions.disagreements.dispute_list import disputes as disputes_of_season
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 
 Dispute = Annotated[Code, Path(description="Mã ý kiến khác nhau.", examples=["YK-01"])]
 

@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, reader
+from api.asking import Asked, Sees, api_router
 from api.bodies import Route
 from api.contract import errors
 from api.routes.log import read_log
@@ -15,12 +15,7 @@ from ledger.kernel.values import LAST_POSITION
 
 ZIP = "application/zip"
 
-router = APIRouter(
-    prefix="/v1/evidence-bundles",
-    tags=["evidence-bundle"],
-    dependencies=[Depends(reader)],
-    route_class=Route,
-)
+router = api_router("/v1/evidence-bundles", "evidence-bundle", Route)
 
 
 @router.get(

@@ -9,12 +9,12 @@ from functools import partial
 from typing import Annotated, Literal
 from urllib.parse import quote
 
-from fastapi import APIRouter, Depends, Header, Query
+from fastapi import Depends, Header, Query
 from starlette.datastructures import QueryParams
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
-from api.asking import Asked, AsOf, link_next, marked, reader
+from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
 from api.problems import FieldProblem, NotServed, pointer
 from ledger.kernel.refusals import together
@@ -33,7 +33,7 @@ from ledger.questions.reporting.feed_requests import (
 )
 from ledger.questions.reporting.feeds import LIMIT, LIMIT_MAX, FeedPage, feed
 
-router = APIRouter(prefix="/v1/feeds", tags=["feeds"], dependencies=[Depends(reader)])
+router = api_router("/v1/feeds", "feeds")
 
 JSON, LINES, CSV = "application/json", "application/jsonl", "text/csv"
 OLDER_LINES = "application/x-ndjson"

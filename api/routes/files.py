@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Depends, Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, IdempotencyKey, reader
+from api.asking import Acting, Asked, IdempotencyKey, api_router
 from api.bodies import content, expect_type
 from api.contract import errors, headers
 from api.problems import NotServed
@@ -30,7 +30,7 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
 }
 """What may be kept: the ending of its name when it is given out, and how its content begins."""
 
-router = APIRouter(prefix="/v1/files", tags=["files"], dependencies=[Depends(reader)])
+router = api_router("/v1/files", "files")
 
 
 class FileKept(Value):

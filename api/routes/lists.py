@@ -3,10 +3,10 @@
 from datetime import date
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Depends, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Season, Unit
 from ledger.kernel.actors import Role
@@ -22,9 +22,7 @@ from ledger.questions.scoring.side_by_side import SideBySide
 from ledger.questions.working_year import season_duties as duties
 from ledger.questions.working_year.season_duties import SeasonDuties
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 _LAST_PAGE = 1_000_000
 
 

@@ -8,10 +8,10 @@ https://c2sp.org/tlog-tiles, "Parameters".
 from collections.abc import Callable
 from typing import Annotated, Any, TypeVar
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import APIRouter, Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, api_router
 from api.bodies import Route
 from api.contract import errors
 from api.problems import NotServed
@@ -31,9 +31,7 @@ _OPEN_TO_ALL = {"Access-Control-Allow-Origin": "*", "Cross-Origin-Resource-Polic
 """What proves the ledger may be read by a verifier that runs in a page of somebody else's."""
 
 router = APIRouter(prefix="/tlog", tags=["log"], route_class=Route)
-proofs = APIRouter(
-    prefix="/v1", tags=["log"], dependencies=[Depends(reader)], route_class=Route
-)  # fmt: skip
+proofs = api_router("/v1", "log", Route)
 
 
 def _answers(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:

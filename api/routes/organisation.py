@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from ledger.kernel.values import Code
 from ledger.questions.organising import leadership as leaderships
@@ -13,7 +13,7 @@ from ledger.questions.organising import lineage as lineages
 from ledger.questions.organising.leadership import ClusterLeadership
 from ledger.questions.organising.lineage import Lineage
 
-router = APIRouter(prefix="/v1", tags=["questions"], dependencies=[Depends(reader)])
+router = api_router("/v1", "questions")
 
 
 @router.get(

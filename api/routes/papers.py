@@ -3,10 +3,10 @@
 from hashlib import sha256
 from typing import Annotated, Literal
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, AskedFor, IdempotencyKey, reader
+from api.asking import Acting, Asked, AskedFor, IdempotencyKey, api_router
 from api.bodies import Route
 from api.contract import READ, Responses, errors, headers
 from api.downloads import download
@@ -25,9 +25,7 @@ from ledger.office.desk.papers import IssuedPaper
 
 Format = Literal["pdf", "docx"]
 
-router = APIRouter(
-    prefix="/v1", tags=["papers"], dependencies=[Depends(reader)], route_class=Route
-)  # fmt: skip
+router = api_router("/v1", "papers", Route)
 
 Kind = Annotated[PaperKind, Path(description="Loại văn bản.")]
 About = Annotated[

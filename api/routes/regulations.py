@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, marked, reader
+from api.asking import Asked, api_router, marked
 from api.bodies import Route
 from api.contract import READ, errors
 from api.downloads import download
@@ -20,9 +20,7 @@ from ledger.questions.organising.regulations import (
     regulation_view,
 )
 
-router = APIRouter(
-    prefix="/v1", tags=["questions"], dependencies=[Depends(reader)], route_class=Route
-)
+router = api_router("/v1", "questions", Route)
 _Id = Annotated[Code, Path(description="Mã quy định.", examples=["ha-dong-2024"])]
 _TOML = "application/toml"
 

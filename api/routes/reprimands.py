@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Season, Unit
 from ledger.kernel.values import Code
@@ -14,9 +14,7 @@ from ledger.questions.scoring import reprimands as papers
 from ledger.questions.scoring.double_effect import DoubleEffect, Shortcoming
 from ledger.questions.scoring.reprimands import Reprimands
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 
 
 @router.get(

@@ -2,10 +2,10 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AsOf, Sees, marked, reader
+from api.asking import Asked, AsOf, Sees, api_router, marked
 from api.contract import READ
 from ledger.kernel.values import Code
 from ledger.questions.inspecting import document as documents
@@ -17,7 +17,7 @@ from ledger.questions.organising import person_record
 from ledger.questions.organising.body import BodyView
 from ledger.questions.organising.person_record import PersonView
 
-router = APIRouter(prefix="/v1", tags=["questions"], dependencies=[Depends(reader)])
+router = api_router("/v1", "questions")
 
 PaperCode = Annotated[
     str, Path(pattern="^[0-9a-f]{16}$", description="Mã của văn bản, như kết quả tìm đã cho.")

@@ -3,10 +3,10 @@
 from enum import StrEnum
 from typing import Annotated, Literal
 
-from fastapi import APIRouter, Depends, Query, Request
+from fastapi import Query, Request
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import errors
 from api.downloads import download
 from api.routes.feeds import expect_csv, expect_known
@@ -15,7 +15,7 @@ from ledger.exports.season_reports.files import report_csv, report_sheet
 from ledger.exports.season_reports.query import REPORTS, SeasonReport, season_report
 from ledger.exports.workbooks.sheet import CSV, XLSX, workbook
 
-router = APIRouter(prefix="/v1/seasons/{season}", tags=["feeds"], dependencies=[Depends(reader)])
+router = api_router("/v1/seasons/{season}", "feeds")
 
 ReportName = StrEnum("ReportName", {name.upper(): name for name in REPORTS})  # type: ignore[misc]
 

@@ -2,11 +2,21 @@
 
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Header, Path, Query
+from fastapi import Depends, Header, Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, AsOf, Sees, ValidOn, etag, ledger_of, marked, reader
+from api.asking import (
+    Asked,
+    AskedFor,
+    AsOf,
+    Sees,
+    ValidOn,
+    api_router,
+    etag,
+    ledger_of,
+    marked,
+)
 from api.contract import READ, Responses, headers
 from ledger.kernel.values import Code
 from ledger.questions.awarding import award_register as registers
@@ -24,9 +34,7 @@ from ledger.questions.scoring.explanation import Explanation
 from ledger.questions.scoring.scorecard import ScorecardView
 from ledger.questions.scoring.standings import Standings
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 
 Season = Annotated[Code, Path(description="Mã năm thi đua.", examples=["2024"])]
 Unit = Annotated[Code, Path(description="Mã đơn vị.", examples=["PA"])]

@@ -1,9 +1,8 @@
 """Routes for workbooks (bảng tính) that offices go on working with."""
 
-from fastapi import APIRouter, Depends
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, reader
+from api.asking import Asked, AskedFor, api_router
 from api.contract import Responses, errors
 from api.downloads import download
 from api.routes.units import Cluster, Season, Unit
@@ -11,9 +10,7 @@ from ledger.exports.workbooks.results import Results, cluster_results, season_re
 from ledger.exports.workbooks.self_score_form import SelfScoreForm, self_score_form
 from ledger.exports.workbooks.sheet import XLSX, workbook
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["workbooks"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "workbooks")
 
 
 def _workbook(says: str) -> Responses:

@@ -1,17 +1,14 @@
 """The route for a cluster's working year: what it adopted, registered, reported and held."""
 
-from fastapi import APIRouter, Depends
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, marked, reader
+from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Cluster, Season
 from ledger.questions.working_year import year as years
 from ledger.questions.working_year.year import YearView
 
-router = APIRouter(
-    prefix="/v1/seasons/{season}", tags=["questions"], dependencies=[Depends(reader)]
-)
+router = api_router("/v1/seasons/{season}", "questions")
 
 
 @router.get(

@@ -3,7 +3,17 @@
 import typer
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    Season,
+    ValidOn,
+    day,
+    end_with_json,
+    moment,
+    opened,
+    say,
+)
 from ledger.cli.reading import say_regulation
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
@@ -27,9 +37,7 @@ def awards_command(
     with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         rules = ledger.regulations.by_id(answer.regulation)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Sổ khen thưởng năm {season}, đến sự kiện số {answer.as_of.position}")
     say_regulation(rules, answer.regulation_status)
     if answer.guidance:

@@ -5,7 +5,17 @@ from typing import Annotated
 import typer
 
 from ledger.cli.explaining import say_event
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    Season,
+    ValidOn,
+    day,
+    end_with_json,
+    moment,
+    opened,
+    say,
+)
 from ledger.kernel.values import viet_day
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.organising.clauses import event_clauses
@@ -27,9 +37,7 @@ def complaint_command(
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.events)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"{answer.complaint}: {answer.says}: {answer.stage_name}")
     say(f"Thời hạn tính đến hết ngày {viet_day(answer.counted_on)}")
     for clock in answer.clocks:

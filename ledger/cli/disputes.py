@@ -6,7 +6,17 @@ import typer
 
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
 from ledger.cli.explaining import say_event
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened, say, say_json
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    Season,
+    ValidOn,
+    day,
+    end_with_json,
+    moment,
+    opened,
+    say,
+)
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.dispute import dispute, hearing_file
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
@@ -29,9 +39,7 @@ def dispute_command(
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, [event for part in answer.rounds for event in part.events])
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"{answer.dispute}: {answer.says}")
     for part in answer.rounds:
         say(f"\nVòng {part.round}: {part.stage_name}")
@@ -55,9 +63,7 @@ def hearing_file_command(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
         clauses, rules = event_clauses(ledger, answer.referred), rules_at_hand(ledger, season)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Hồ sơ giải quyết ý kiến {answer.dispute}, vòng {answer.round}. {answer.says}")
     if answer.escalated:
         say(f"Báo cáo Hội đồng: sự kiện số {answer.escalated.position}; {answer.escalated.says}")

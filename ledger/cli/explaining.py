@@ -19,10 +19,10 @@ from ledger.cli.opening import (
     Unit,
     ValidOn,
     day,
+    end_with_json,
     moment,
     opened,
     say,
-    say_json,
 )
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import VIETNAM, viet, viet_day
@@ -62,10 +62,8 @@ def explain_command(
         )
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
         rules = rules_at_hand(ledger, season, answer.valid_on)
-    if json:
-        say_json(answer)
-    else:
-        _say_explanation(answer, clauses, rules)
+    end_with_json(answer, wanted=json)
+    _say_explanation(answer, clauses, rules)
 
 
 def _say_explanation(answer: Explanation, clauses: Mapping[int, str], rules: Regulation) -> None:

@@ -210,3 +210,10 @@ def complain(text: str) -> None:
 def say_json(answer: BaseModel) -> None:
     """Print the body of a route."""
     typer.echo(answer.model_dump_json())
+
+
+def end_with_json(answer: BaseModel, *, wanted: bool) -> None:
+    """Print the body of a route and end the command, if `--json` asks for that."""
+    if wanted:
+        say_json(answer)
+        raise typer.Exit

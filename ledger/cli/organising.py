@@ -4,7 +4,16 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened, say, say_json
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    ValidOn,
+    day,
+    end_with_json,
+    moment,
+    opened,
+    say,
+)
 from ledger.kernel.values import viet_day
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.leadership import (
@@ -33,10 +42,8 @@ def lineage_command(
     """Đơn vị, cơ quan từ đâu mà có, ai kế thừa, việc gì còn để mở sau khi kết thúc hoạt động."""
     with opened() as ledger:
         answer = lineage(ledger, code, as_of=moment(as_of), valid_on=day(valid_on))
-    if json:
-        say_json(answer)
-    else:
-        _say_lineage(answer)
+    end_with_json(answer, wanted=json)
+    _say_lineage(answer)
 
 
 def _say_lineage(answer: Lineage) -> None:
@@ -76,10 +83,8 @@ def leadership_command(
     with opened() as ledger:
         answer = leadership(ledger, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         rotates = rules_at_hand(ledger).asks_for("cluster.rotation")
-    if json:
-        say_json(answer)
-    else:
-        _say_leadership(answer, rotates=rotates)
+    end_with_json(answer, wanted=json)
+    _say_leadership(answer, rotates=rotates)
 
 
 def _say_leadership(answer: ClusterLeadership, *, rotates: bool) -> None:

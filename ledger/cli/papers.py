@@ -5,7 +5,18 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened, say, say_json
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    Season,
+    Unit,
+    ValidOn,
+    day,
+    end_with_json,
+    moment,
+    opened,
+    say,
+)
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.scoring.double_effect import double_effect
 from ledger.questions.scoring.reprimand_deductions import DEDUCTED_BY
@@ -44,9 +55,7 @@ def reprimands_command(
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Văn bản phê bình, nhắc nhở năm {season}, đến sự kiện số {answer.as_of.position}")
     for paper in answer.papers:
         _say_paper(paper, season)
@@ -101,9 +110,7 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
             valid_on=day(valid_on),
         )
         name = ledger.regulations.by_id(answer.before.regulation).award_label
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"{answer.says}.")
     for position in answer.applications:
         say(f"    trừ điểm tại sự kiện số {position}")

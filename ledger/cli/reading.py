@@ -17,6 +17,7 @@ from ledger.cli.opening import (
     ValidOn,
     content_of,
     day,
+    end_with_json,
     exit_on_faults,
     model_in_file,
     moment,
@@ -84,9 +85,7 @@ def scorecard_command(
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         cut_by = ledger.regulations.by_id(answer.scale.regulation if answer.scale else None)
         rules = rules_at_hand(ledger, season, answer.valid_on)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     stage = stages_under(rules)[answer.stage]
     say(f"Phiếu {unit}, năm {season}: {stage}, đến sự kiện số {answer.as_of.position}")
     _say_card(answer, rules, cut_by)
@@ -136,9 +135,7 @@ def standings_command(
     with opened() as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         rules = ledger.regulations.by_id(answer.regulation)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
     say_regulation(rules, answer.regulation_status)
     for row in answer.rows:
@@ -177,9 +174,7 @@ def year_command(
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
     entries = [e for name in dict.fromkeys(LISTS.values()) for e in getattr(answer, name)]
     for entry in entries:
@@ -221,9 +216,7 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(
         f"{answer.before.criteria} lần {answer.before.version} → "
         f"{answer.after.criteria} lần {later}"
@@ -244,9 +237,7 @@ def eligibility_command(
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         rules = ledger.regulations.by_id(answer.regulation)
         earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
     rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
     say(f"{unit}, năm {season}: {viet(answer.points)} điểm{rated}")
@@ -307,9 +298,7 @@ def history_command(
     with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.entries)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     for entry in answer.entries:
         say_event(entry, clauses)
 
@@ -324,9 +313,7 @@ def events_command(
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with opened() as ledger:
         answer = events(ledger, after=after, limit=limit or 100)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     for entry in answer.events:
         says = f"{entry.says}{void_mark(entry)}"
         say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.stream}  {says}")
@@ -343,9 +330,7 @@ def event_command(
     with opened() as ledger:
         answer = event(ledger, position)
         clauses = event_clauses(ledger, [answer.event])
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")
     say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")
     say_source(answer.event, clauses)
@@ -365,12 +350,10 @@ def clause_command(
     else:
         with opened() as ledger:
             answer = clause_of(clause, ledger.regulations.by_id(under))
-    if json:
-        say_json(answer)
-    else:
-        if answer.source:
-            say(f"{answer.status}; nguồn: {answer.source}")
-        say(f"{answer.id}\n{answer.label} {answer.text}".strip())
+    end_with_json(answer, wanted=json)
+    if answer.source:
+        say(f"{answer.status}; nguồn: {answer.source}")
+    say(f"{answer.id}\n{answer.label} {answer.text}".strip())
 
 
 def what_if_command(
@@ -388,10 +371,8 @@ def what_if_command(
         under = {one.regulation for unit in answer.units for one in (unit.before, unit.after)}
         named = {code: _named(ledger.regulations.by_id(code)) for code in under}
         rules = rules_at_hand(ledger, answer.season, answer.valid_on)
-    if json:
-        say_json(answer)
-    else:
-        _say_supposition(answer, named, rules)
+    end_with_json(answer, wanted=json)
+    _say_supposition(answer, named, rules)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:

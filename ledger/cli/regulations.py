@@ -18,6 +18,7 @@ from ledger.cli.opening import (
     complain,
     content_of,
     day,
+    end_with_json,
     expect_writable,
     opened,
     recording,
@@ -200,17 +201,15 @@ def list_command(json: Json = False) -> None:
     with opened() as ledger:
         answer = regulation_list(ledger)
         published = offered_regulations(ledger, published_for(Settings()))
-    if json:
-        say_json(answer)
-    else:
-        for listed in answer.regulations:
-            _say_listed(listed)
-        for one, corrects in published.sound:
-            instead = f", sửa {corrects}" if corrects else ""
-            say(f"Chưa tiếp nhận: {one.id}: {one.rules.title}, của {one.source}{instead}")
-        for damaged in published.damaged:
-            complain(f"Bản công bố {damaged} đã hỏng hoặc bị sửa; hãy công bố lại")
-        say(f"Các ví dụ để chép: {', '.join(examples())}")
+    end_with_json(answer, wanted=json)
+    for listed in answer.regulations:
+        _say_listed(listed)
+    for one, corrects in published.sound:
+        instead = f", sửa {corrects}" if corrects else ""
+        say(f"Chưa tiếp nhận: {one.id}: {one.rules.title}, của {one.source}{instead}")
+    for damaged in published.damaged:
+        complain(f"Bản công bố {damaged} đã hỏng hoặc bị sửa; hãy công bố lại")
+    say(f"Các ví dụ để chép: {', '.join(examples())}")
 
 
 @commands.command("show")
@@ -218,11 +217,9 @@ def show_command(regulation_id: _Id, json: Json = False) -> None:
     """Một quy định trong sổ cái: ai ban hành, bản tóm tắt, các ca mẫu."""
     with opened() as ledger:
         answer = regulation_view(ledger, regulation_id)
-    if json:
-        say_json(answer)
-    else:
-        _say_listed(answer.regulation)
-        _say_rules(answer.summary, answer.cases)
+    end_with_json(answer, wanted=json)
+    _say_listed(answer.regulation)
+    _say_rules(answer.summary, answer.cases)
 
 
 def _say_listed(listed: RegulationListed) -> None:

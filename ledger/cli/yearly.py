@@ -18,11 +18,11 @@ from ledger.cli.opening import (
     ValidOn,
     actor,
     day,
+    end_with_json,
     moment,
     opened,
     recording,
     say,
-    say_json,
 )
 from ledger.cli.reading import say_regulation
 from ledger.kernel.values import viet_day
@@ -63,9 +63,7 @@ def calendar_command(
     if ics_:
         typer.echo(ics(answer, mark, rules).decode(), nl=False)
         return
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     conference = (
         f"; hội nghị tổng kết {viet_day(answer.conference_on)}" if answer.conference_on else ""
     )
@@ -110,9 +108,7 @@ def findings_command(
         else:
             answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
         rules = ledger.regulations.by_id(answer.regulation)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.findings)} phát hiện")
     say_regulation(rules, answer.regulation_status)
     for finding in answer.findings:
@@ -147,9 +143,7 @@ def signals_command(
     with opened() as ledger:
         answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
         rules = ledger.regulations.by_id(answer.regulation)
-    if json:
-        say_json(answer)
-        return
+    end_with_json(answer, wanted=json)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.signals)} dấu hiệu")
     say_regulation(rules, answer.regulation_status)
     for number, signal in enumerate(answer.signals, start=1):

@@ -107,8 +107,7 @@ def _code_alone(found: re.Match[str], names: NamesView) -> str:
 
 def _with_its_kind(ledger: Ledger, kind: str, code: str) -> str:
     if kind == "tổ chức đảng":
-        history = ledger.journal.history(stream := PartyOrganisation.stream_id(code))
-        return f"{kind} {PartyOrganisation.folded(stream, history).name or code}"
+        return f"{kind} {ledger.state(PartyOrganisation, code).name or code}"
     if kind.lower() == "quy định":
         with suppress(Unknown):
             code = f"«{ledger.regulations.title(code)}»"

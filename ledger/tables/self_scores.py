@@ -3,7 +3,6 @@
 from collections.abc import Mapping, Sequence
 
 from ledger.tables.cells import (
-    Reader,
     a_code,
     a_criterion,
     a_day,
@@ -11,7 +10,7 @@ from ledger.tables.cells import (
     entered,
     scored,
 )
-from ledger.tables.table import Column, Layout
+from ledger.tables.table import Column, Layout, spare
 
 MAXIMUM = (
     "Điểm tối đa", "Điểm chuẩn", "Thang điểm", "Tối đa", "Chuẩn", "Điểm quy định", "Khung điểm",
@@ -49,19 +48,15 @@ FORM: Mapping[str, Sequence[str]] = {
 """The columns of a form, with the headings that offices use."""
 
 
-def _spare(name: str, reader: Reader, *headings: str) -> Column:
-    return Column(name, reader, optional=True, blank=True, headings=headings)
-
-
 SELF_SCORES = Layout(
     "self_scores.csv",
     (
         Column("unit", a_code, headings=("Mã đơn vị", "Đơn vị")),
         Column("code", a_criterion, headings=("Mã tiêu chí", "Mã", "Mục")),
         Column("points", scored, blank=True, headings=POINTS),
-        _spare("evidence", a_text, *EVIDENCE),
-        _spare("note", a_text, *NOTE),
-        _spare("measured", entered, *ACHIEVED),
-        _spare("on", a_day, "Ngày gửi"),
+        spare("evidence", a_text, *EVIDENCE),
+        spare("note", a_text, *NOTE),
+        spare("measured", entered, *ACHIEVED),
+        spare("on", a_day, "Ngày gửi"),
     ),
 )

@@ -55,6 +55,11 @@ class Column(NamedTuple):
     asked: bool = False
 
 
+def spare(name: str, reader: Reader, *headings: str) -> Column:
+    """Return a column that may be missing."""
+    return Column(name, reader, optional=True, blank=True, headings=headings)
+
+
 @dataclass(frozen=True, slots=True)
 class Layout:
     """A file's name and its columns."""

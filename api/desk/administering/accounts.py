@@ -2,11 +2,11 @@
 
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Form
+from fastapi import Form
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader, service_address
+from api.asking import Asked, page_router, service_address
 from api.bodies import Route
 from api.desk.administering.invitations import invited_page
 from api.desk.administering.roles import people_by_name
@@ -23,12 +23,7 @@ from ledger.questions.organising.accounts import linked_accounts, started_by_pag
 from ledger.questions.organising.directory import RoleListed, names_now
 from ledger.questions.organising.officials import official_called
 
-router = APIRouter(
-    prefix="/desk/{hat}/accounts",
-    include_in_schema=False,
-    route_class=Route,
-    dependencies=[Depends(reader)],
-)
+router = page_router("/desk/{hat}/accounts", Route)
 _ONESELF_FIRST = (
     "hãy mời chính anh/chị trước: từ lời mời đầu tiên, không ai vào sổ bằng cách chọn người nữa"
 )

@@ -2,11 +2,10 @@
 
 from http import HTTPStatus
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.kernel.actors import Role
@@ -16,9 +15,7 @@ from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.backup.on_request import back_up, backups_folder
 from ledger.questions.organising.directory import names_now
 
-router = APIRouter(
-    prefix="/desk/{hat}/backup", include_in_schema=False, dependencies=[Depends(reader)]
-)
+router = page_router("/desk/{hat}/backup")
 
 
 @router.get("")

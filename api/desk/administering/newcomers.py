@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.administering.invitations import invitation_ways, invited_page
 from api.desk.forms.sent import SentForm
 from api.desk.forms.sheets import action_for
@@ -31,9 +31,7 @@ from ledger.questions.organising.directory import names_now, people
 from ledger.questions.organising.officials import official_called
 from ledger.tables.cells import typed_day
 
-router = APIRouter(
-    prefix="/desk/{hat}/people", include_in_schema=False, dependencies=[Depends(reader)]
-)
+router = page_router("/desk/{hat}/people")
 
 _MORE_ROWS, _MOST_ROWS = 3, 60
 _ROLES = [Role.MEMBER, *(role for role in Role if role not in {*LEADS, Role.MEMBER})]

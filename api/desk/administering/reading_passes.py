@@ -2,11 +2,11 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Form
+from fastapi import Form
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.bodies import Route
 from api.desk.forms.fields import Filled, drawn
 from api.desk.forms.filled import names_of_faults, read_as
@@ -23,12 +23,7 @@ from ledger.office.reading_passes.overview import listed
 from ledger.office.reading_passes.secret import USUAL_LIFE, NewPass, issue
 from ledger.questions.organising.directory import names_now
 
-router = APIRouter(
-    prefix="/desk/{hat}/reading-passes",
-    include_in_schema=False,
-    route_class=Route,
-    dependencies=[Depends(reader)],
-)
+router = page_router("/desk/{hat}/reading-passes", Route)
 
 
 class WantedPass(Value):

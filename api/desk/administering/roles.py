@@ -3,11 +3,10 @@
 from datetime import date
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.sheets import action_for
 from api.desk.forms.subjects import subjects
 from api.desk.hats import Worn
@@ -20,9 +19,7 @@ from ledger.questions.organising.directory import PersonListed, RoleListed, name
 from ledger.questions.organising.officials import official_names
 from ledger.tables.headings import plain
 
-router = APIRouter(
-    prefix="/desk/{hat}/roles", include_in_schema=False, dependencies=[Depends(reader)]
-)
+router = page_router("/desk/{hat}/roles")
 
 _BY_LEADING = frozenset({role for role in Role if granted_role(role) is not role})
 """Roles that nobody is given: people have them while their unit leads a cluster."""

@@ -11,12 +11,11 @@ from functools import partial
 from secrets import token_hex
 from typing import Any, NamedTuple, get_args
 
-from fastapi import APIRouter, Depends
 from pydantic import BaseModel
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every, plain
 from api.desk.forms.line_names import LineNames
 from api.desk.forms.sheets import SHEETS, ActSheet, begun
@@ -42,7 +41,7 @@ from ledger.rulebook.awarding import steps_asked
 from ledger.rulebook.placing import has_places
 from ledger.rulebook.regulation import Regulation, Step
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ABOUT = "about"
 """Ends the name of a row's hidden field: which award the row was about when it was first shown."""

@@ -5,11 +5,10 @@ from dataclasses import replace
 from secrets import token_hex
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.forms.line_names import LineNames
 from api.desk.forms.sheets import SHEETS, ActSheet, begun
@@ -27,7 +26,7 @@ from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.awarding.grades import GradedUnit, cluster_grades
 from ledger.questions.organising.directory import names_in_season
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "grade.decide-all"
 _PATH = "/seasons/{season}/clusters/{cluster}/grades"

@@ -1,10 +1,9 @@
 """The inspectorate's page: inspections opened, concluded and remedied, and whom they defer."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Worn
 from api.pages.rendering import Page, render
@@ -15,7 +14,7 @@ from ledger.questions.awarding.inspections import inspections
 from ledger.questions.organising.directory import names_in_season
 from ledger.rulebook.regulation import InspectionStatus
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 _NEXT = {
     "OPEN": ("conduct.conclude-inspection", "Ghi kết luận"),

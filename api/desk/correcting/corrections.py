@@ -5,12 +5,12 @@ from hashlib import sha256
 from http import HTTPStatus
 from typing import Annotated, NamedTuple, get_args
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from pydantic import BaseModel
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By, reader
+from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, refilled
 from api.desk.forms.fields import Filled
 from api.desk.forms.filled import read_as
@@ -38,7 +38,7 @@ from ledger.questions.plain_words import for_officials
 from ledger.questions.supposing.foreseen import awards_moved, declared_errors, totals_moved
 from ledger.questions.supposing.foreseen_findings import findings_caused
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 DECLARE, RESPELL = "event.declare-error", "event.correct-name"
 _PATH = "/desk/{hat}/corrections"

@@ -6,11 +6,10 @@ ballots on awards.
 
 from collections.abc import Mapping
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT
 from api.desk.disagreements.hearings import BALLOT, DECISION
 from api.desk.hats import Hat, Worn
@@ -25,7 +24,7 @@ from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season, standing_bodies
 from ledger.questions.working_year.turns import Turn, council_ballots
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 IN_SESSION = frozenset({BALLOT, DECISION, AWARD_BALLOT})
 """The acts that are recorded while the council watches."""

@@ -8,11 +8,11 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, By, reader
+from api.asking import Asked, By, page_router
 from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of, stands
 from api.desk.forms.fields import Filled, FormField, drawn
 from api.desk.hats import Hat
@@ -29,7 +29,7 @@ from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_s
 from ledger.questions.organising.directory import names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import at_work
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
 _STEPS = {

@@ -8,11 +8,11 @@ from decimal import Decimal
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.disagreements.council_sessions import IN_SESSION, next_matter
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.fields import Filled
@@ -58,7 +58,7 @@ from ledger.questions.supposing.foreseen import (
 from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.rulebook.leadership import leaders_called
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 _FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})

@@ -7,11 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.fields import Filled, drawn, elsewhere, wrong_fields
@@ -39,7 +38,7 @@ from ledger.questions.organising.coming_season import opened_after
 from ledger.questions.organising.directory import names_now, names_over_time
 from ledger.questions.plain_words import for_officials
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 
 @router.get("")

@@ -7,11 +7,10 @@ from itertools import count
 from secrets import token_hex
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.forms.filled import typed_from
 from api.desk.forms.rows import APART
@@ -38,7 +37,7 @@ from ledger.questions.organising.coming_season import (
 )
 from ledger.questions.organising.directory import names_now
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "season.open-next"
 _OF_SEASON = ("name", "starts_on", "ends_on", "regulation")

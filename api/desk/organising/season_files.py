@@ -15,12 +15,12 @@ from pathlib import PurePath
 from tempfile import TemporaryDirectory
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Depends, Path
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.bodies import LimitedRequest
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
@@ -45,7 +45,7 @@ from ledger.tables.limits import MEGABYTE, MOST_BYTES, check_unpacked
 from ledger.tables.noted import with_notes
 from ledger.tables.questions import answered, answers_in
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = SEASON_LOAD.act
 _PATH = "/season-files"

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path
+from fastapi import Path
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.administering.invitations import invitation_ways, invited_page
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
@@ -34,7 +34,7 @@ from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.questions import answered, answers_in
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 _ACT, _PATH = "unit-list", "/unit-list"
 _TERMS = ("from_day", "document", "certificate")

@@ -7,11 +7,10 @@ check page and the receipt are those of any other act.
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.forms.recording import Id, opened_form, send
 from api.desk.forms.sent import Sent, SentForm
@@ -61,9 +60,7 @@ _DRAWN_AS = {
 }  # fmt: skip
 _QUOTED = 200
 
-router = APIRouter(
-    prefix=f"/desk/{{hat}}{_PATH}", include_in_schema=False, dependencies=[Depends(reader)]
-)
+router = page_router(f"/desk/{{hat}}{_PATH}")
 
 
 class DrawnRow(NamedTuple):

@@ -10,11 +10,10 @@ from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from secrets import token_hex
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, drawn
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
 from api.desk.hats import Hat, Worn
@@ -32,7 +31,7 @@ from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.criteria_source import criteria_source
 from ledger.rulebook.leaf import OUTSIDE_BASE
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "criteria.issue"
 _PATH = "/seasons/{season}/clusters/{cluster}/criteria/{group}"

@@ -1,10 +1,9 @@
 """The address of a unit's own card (phiếu của đơn vị): its scorecard, or the way to send one."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.hats import Worn
 from api.pages.rendering import Page, address, render
 from ledger.kernel.actors import Role
@@ -13,7 +12,7 @@ from ledger.kernel.values import Code
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.own_card import own_card
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 
 @router.get("/own-card")

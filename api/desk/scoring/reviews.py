@@ -8,11 +8,10 @@ from decimal import Decimal, InvalidOperation
 from secrets import token_hex
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, drawn
 from api.desk.forms.line_names import LineNames
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
@@ -29,7 +28,7 @@ from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "cluster.adjust"
 _PATH = "/seasons/{season}/clusters/{cluster}/review"

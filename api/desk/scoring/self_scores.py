@@ -6,11 +6,10 @@ from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from secrets import token_hex
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, FormRow, drawn, elsewhere, every
 from api.desk.forms.sheets import SHEETS, ActSheet, begun
 from api.desk.hats import Hat, Worn
@@ -31,7 +30,7 @@ from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import Summing
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "scorecard.submit"
 _PATH = "/seasons/{season}/units/{unit}/self-score"

@@ -1,6 +1,5 @@
 """The scores that a form of verification (thẩm định) is about, shown above its fields."""
 
-from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import before_council
 from ledger.ledger import Ledger
@@ -16,8 +15,7 @@ def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardView]:
     if form.act == "cluster.verify-scores":
         cards = cards_in(ledger, place["season"], place["cluster"])
     elif form.act == "scorecard.verify":
-        stream = CARD.format(**place)
-        cards = [Scorecard.folded(stream, ledger.journal.history(stream))]
+        cards = [ledger.state(Scorecard, place["season"], place["unit"])]
     else:
         return []
     rules = rules_at_hand(ledger, place["season"])

@@ -4,11 +4,10 @@ from datetime import date
 from itertools import groupby
 from operator import attrgetter
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
 from api.pages.offers import can_be_met
@@ -21,7 +20,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letters, shared
-from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.directory import is_former_standing_body, names_in_season
 from ledger.questions.organising.present_roles import at_work, bygone_seasons
 from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
@@ -30,7 +29,7 @@ from ledger.questions.working_year.turns import turns
 _SEES_LETTERS = frozenset({Role.ADMIN, Role.STANDING_BODY})
 """Who can do something about a letter that was not sent."""
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 
 @router.get("/work")
@@ -55,10 +54,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
-    reminds = (
-        hat.actor.role is not Role.STANDING_BODY
-        or hat.actor.body in standing_bodies(ledger, ledger.today()).values()
-    )
+    reminds = not is_former_standing_body(ledger, hat.actor, season)
     return render(
         request,
         "desk/board.html",

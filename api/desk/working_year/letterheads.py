@@ -2,11 +2,10 @@
 
 from dataclasses import replace
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, drawn
 from api.desk.forms.filled import as_typed, read_as
 from api.desk.forms.sent import SentForm
@@ -18,9 +17,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import letterheads
 from ledger.questions.organising.directory import names_now
 
-router = APIRouter(
-    prefix="/desk/{hat}/letterheads", include_in_schema=False, dependencies=[Depends(reader)]
-)
+router = page_router("/desk/{hat}/letterheads")
 
 
 @router.get("/{office}")

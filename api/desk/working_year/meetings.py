@@ -11,11 +11,10 @@ from itertools import count
 from secrets import token_hex
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, every
 from api.desk.forms.sheets import SHEETS, ActSheet, begun
 from api.desk.hats import Hat, Worn
@@ -38,7 +37,7 @@ from ledger.questions.working_year.cluster_meeting import (
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 KINDS = {
     "cluster.hold-preparatory": MeetingKind.PREPARATORY,

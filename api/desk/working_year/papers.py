@@ -8,11 +8,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By, reader
+from api.asking import Asked, By, page_router
 from api.desk.forms.fields import Filled, FormField, drawn, plain
 from api.desk.forms.filled import read_as
 from api.desk.forms.sent import Sent, SentForm
@@ -42,7 +41,7 @@ from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import clusters_of
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 ENVIRONMENT.globals["periodic_reports"] = PERIODIC_REPORTS
 
 _MEETING = frozenset({"began", "ended", "hall", "chair", "secretary"})
@@ -69,7 +68,7 @@ class PaperProgress(NamedTuple):
 def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: CutAsked) -> Response:
     """Return the papers of the council, and the way to those of each cluster."""
     found = disputes(ledger, season, **cut._asdict()).disputes
-    known = Season.folded(stream := Season.stream_id(season), ledger.journal.history(stream))
+    known = ledger.state(Season, season)
     names = names_in_season(ledger, season, **cut._asdict())
     of_council = kinds_about("council", rules_at_hand(ledger, season))
     wanted = [WantedPaper(kind, known.council) for kind in of_council]

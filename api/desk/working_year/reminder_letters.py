@@ -1,10 +1,9 @@
 """A reminder (thư nhắc) for one cluster: who has not done what, to print, to copy and to record."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, drawn
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Worn
@@ -16,7 +15,7 @@ from ledger.questions.organising.directory import names_in_season
 from ledger.questions.plain_words import with_titles
 from ledger.questions.working_year.reminder_letter import Overdue, reminder_letter
 
-router = APIRouter(prefix="/desk/{hat}", include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router("/desk/{hat}")
 
 ACT = "year.remind-all"
 

@@ -2,11 +2,11 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.awarding.pipeline import STEPS, pipeline_of
 from api.pages.rendering import CutAsked, Page, called, render
 from api.pages.working_year.narrowing import WHOLE, NarrowedTo, page_of
@@ -17,7 +17,7 @@ from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.findings.kinds import TITLES
 from ledger.rulebook.awarding import DOSSIER, STRUCTURE
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/seasons/{season}/awards")

@@ -1,16 +1,15 @@
 """The page of the awards that rest on a figure which has changed since."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, render
 from ledger.kernel.values import Code
 from ledger.questions.awarding.changed_awards import changed_awards
 from ledger.questions.organising.directory import names_in_season, season_listed
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/seasons/{season}/awards/changed")

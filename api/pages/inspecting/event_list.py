@@ -7,12 +7,11 @@ from datetime import date
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends
 from pydantic import ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.downloads import download
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from ledger.exports.workbooks.events import sheet_of_events
@@ -44,7 +43,7 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.officials import with_official
 from ledger.questions.plain_words import role_at
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 _VIET_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
 _ISO_DAY = re.compile(r"(\d{4})-(\d\d)-(\d\d)")

@@ -2,11 +2,11 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, ledger_of, reader
+from api.asking import Asked, Sees, ledger_of, page_router
 from api.pages.inspecting.facts import SHOWN_APART, event_of
 from api.pages.rendering import CutAsked, Page, render
 from ledger.aggregates.scorecard.movements import lines_set
@@ -22,7 +22,7 @@ from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 _NO_COVERAGE = Coverage(needs_no_code={}, not_yet={}, carried_out={})
 

@@ -1,14 +1,13 @@
 """The page of the transparency log: its progress, and how an outsider verifies it."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import Page, render
 from ledger.questions.inspecting.proof import log_state_view
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/log")

@@ -7,13 +7,12 @@ import time
 from typing import NamedTuple
 
 from anyio import to_thread
-from fastapi import APIRouter, Depends
 from starlette.datastructures import UploadFile
 from starlette.formparsers import MultiPartException
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, By, Sees, reader
+from api.asking import Asked, By, Sees, page_router
 from api.bodies import LimitedRequest
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.act import ACTIONS
@@ -31,7 +30,7 @@ from ledger.questions.inspecting.bundles import bundles_made
 from ledger.questions.organising.directory import names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 SENT_BYTES = 32_000_000
 """The largest bundle that is checked here; one with a thousand events has about 5 MB."""
@@ -115,9 +114,8 @@ def verifier() -> Response:
 
 def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentRole]:
     """Return the roles in which a person may make a bundle on a unit's score today."""
-    today, stream = ledger.today(), RoleBinding.stream_id(person)
+    today, binding = ledger.today(), ledger.state(RoleBinding, person)
     scope = resolve(ledger, {"season": season, "unit": unit}, today, strict=False)
-    binding = RoleBinding.folded(stream, ledger.journal.history(stream))
     standing = standing_bodies(ledger, today)
     return [
         role

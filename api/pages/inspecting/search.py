@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Path, Query
+from fastapi import Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, reader
+from api.asking import Asked, Sees, page_router
 from api.pages.rendering import CutAsked, Page, render
 from ledger.aggregates.name_register import ERASED
 from ledger.kernel.actors import Role
@@ -20,7 +20,7 @@ from ledger.questions.organising.directory import directory, names_over_time
 from ledger.questions.organising.officials import official_called
 from ledger.questions.organising.person_record import person
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 HEADINGS = {
     "unit": "Đơn vị",

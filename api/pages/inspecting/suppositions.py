@@ -6,11 +6,11 @@ They answer what follows if a disagreement is upheld, from any figure, and under
 from collections.abc import Mapping
 from typing import Annotated, NamedTuple
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
@@ -25,7 +25,7 @@ from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.supposing.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
 from ledger.questions.supposing.what_if import Supposition, UnitSupposed, what_if
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 class AwardSupposed(NamedTuple):

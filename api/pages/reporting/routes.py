@@ -3,11 +3,10 @@
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader, service_address
+from api.asking import Asked, page_router, service_address
 from api.downloads import download
 from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
 from api.pages.reporting.charts import Measure, ReportChart, ReportCharts, mean_days
@@ -22,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
 from ledger.questions.organising.directory import NamesView, season_in_words
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 class _Reports(NamedTuple):
@@ -47,7 +46,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         request,
         "reporting/reports.html",
         Page(f"Báo cáo, năm {season}", *cut),
-        **_kept(ledger, season, cut)._asdict(),
+        **cut.cached(ledger, _reports, season)._asdict(),
         season=season,
         origin=service_address(request),
         mean_days=mean_days,
@@ -57,7 +56,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
 @router.get("/seasons/{season}/reports.xlsx")
 def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return the tables of the page in one workbook."""
-    found = _kept(ledger, season, cut)
+    found = cut.cached(ledger, _reports, season)
     at = found.answer.as_of
     book = workbook([report_sheet(name, rows) for name, rows in found.tables.items()], at)
     return download(book, XLSX, f"bao-cao-{season}.xlsx", at)
@@ -66,7 +65,7 @@ def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
 @router.get("/seasons/{season}/reports/{report}.svg")
 def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -> Response:
     """Return a chart as a picture that needs no stylesheet, and says what it is of."""
-    found = _kept(ledger, season, cut)
+    found = cut.cached(ledger, _reports, season)
     picture = ENVIRONMENT.get_template("reporting/chart.svg").render(
         chart=found.charts[report.value],
         season=season_in_words(ledger, season, "Năm thi đua"),
@@ -88,7 +87,7 @@ def losses_page(
     criterion: Code,
 ) -> Response:
     """Return what each unit lost on one criterion of a set."""
-    found = _kept(ledger, season, cut)
+    found = cut.cached(ledger, _reports, season)
     rows = [
         row
         for row in found.tables["losses"]
@@ -105,14 +104,6 @@ def losses_page(
         season=season,
         rows=rows,
     )
-
-
-def _kept(ledger: Ledger, season: str, cut: PageCut) -> _Reports:
-    """Return the reports; those of the present are kept until the next event."""
-    if cut.as_of is not None or cut.valid_on:
-        return _reports(ledger, season, cut)
-    key = (_reports, season, ledger.today())
-    return ledger.kept.until_any_event(key, lambda: _reports(ledger, season, cut))
 
 
 def _reports(ledger: Ledger, season: str, cut: PageCut) -> _Reports:

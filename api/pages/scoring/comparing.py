@@ -2,12 +2,12 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from pydantic import BeforeValidator
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, render
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
@@ -19,7 +19,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.scoring.side_by_side import side_by_side
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 _Chosen = Annotated[Code | None, BeforeValidator(lambda given: given or None)]
 

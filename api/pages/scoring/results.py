@@ -1,15 +1,14 @@
 """The results of a season, or of one of its clusters, as a workbook."""
 
-from fastapi import APIRouter, Depends
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked
 from api.routes.workbooks import given_results
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.kernel.values import Code
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/seasons/{season}/results.xlsx")

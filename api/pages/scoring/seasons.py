@@ -4,16 +4,15 @@ Each asks all its questions for one point in time.
 """
 
 from collections import Counter
-from collections.abc import Callable
 from itertools import islice
-from typing import Annotated, NamedTuple, TypeVar
+from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.awarding.pipeline import Pipeline, pipeline_of
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.scoring import season_summary as summary
@@ -38,9 +37,7 @@ from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import dossiers_of_season, duties_in, findings_in
 from ledger.questions.working_year.season_duties import not_in_time
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
-
-T = TypeVar("T")
+router = page_router()
 
 
 class _Glance(NamedTuple):
@@ -70,7 +67,7 @@ def cut(
 @router.get("/seasons/{season}")
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a season at a glance."""
-    glance = _kept(ledger, _glance, season, cut)
+    glance = cut.cached(ledger, _glance, season)
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     return render(
@@ -124,18 +121,10 @@ def _overview(ledger: Ledger, season: str, cut: PageCut) -> SeasonOverview:
     return season_overview(ledger, season, **cut._asdict())
 
 
-def _kept(ledger: Ledger, ask: Callable[[Ledger, str, PageCut], T], season: str, cut: PageCut) -> T:
-    """Return an answer about a whole season; that of the present is kept until the next event."""
-    if cut.as_of is not None or cut.valid_on:
-        return ask(ledger, season, cut)
-    key = (ask, season, ledger.today())
-    return ledger.kept.until_any_event(key, lambda: ask(ledger, season, cut))
-
-
 @router.get("/seasons/{season}/units")
 def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all units of a season by cluster, each with its rank and total."""
-    answer = _kept(ledger, _overview, season, cut)
+    answer = cut.cached(ledger, _overview, season)
     return render(
         request,
         "season_units.html",

@@ -10,12 +10,11 @@ from functools import cached_property, lru_cache
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends
 from markupsafe import Markup, escape
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, caller_of, reader
+from api.asking import Asked, Sees, caller_of, page_router
 from api.pages.menu import desk
 from api.pages.rendering import CutAsked, Page, PageCut, address, escaped, render
 from api.pages.scoring.unit_course import (
@@ -44,7 +43,7 @@ from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 Cell = tuple[Decimal | None, int | None, bool]

@@ -4,11 +4,11 @@ from collections import Counter
 from operator import attrgetter
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, caller_of, reader
+from api.asking import Asked, caller_of, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
 from api.pages.scrutiny.overview import at_a_glance, grouped, kept_signals, signals_said
@@ -26,7 +26,7 @@ from ledger.office.case_files.reading import concluded_signals
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.organising.directory import directory, names_in_season
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 OfCluster = Annotated[str, Query(max_length=64)]
 _ROWS, _OTHER_SEASONS = 10, 2

@@ -5,11 +5,11 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, called, render
 from api.pages.working_year.duty_grid import by_month
 from api.pages.working_year.harm import first_to_see, kind_of, serious, spread, topic_name
@@ -24,7 +24,7 @@ from ledger.questions.working_year.calendar import (
 )
 from ledger.questions.working_year.findings.kinds import KINDS
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/calendar")

@@ -1,10 +1,9 @@
 """The page of a season's late and missing duties, over all clusters."""
 
-from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, reader
+from api.asking import Asked, page_router
 from api.downloads import download
 from api.pages.inspecting.event_list import day_typed
 from api.pages.rendering import CutAsked, Page, render
@@ -21,7 +20,7 @@ from ledger.kernel.values import Code
 from ledger.questions.organising.directory import names_in_season, season_listed
 from ledger.questions.working_year.season_duties import LATENESS, season_duties
 
-router = APIRouter(include_in_schema=False, dependencies=[Depends(reader)])
+router = page_router()
 
 
 @router.get("/seasons/{season}/duties")

@@ -43,11 +43,6 @@ class ClusterCuts(NamedTuple):
         """Whether it raises the signal."""
         return self.chance is not None and self.chance <= _LEVEL
 
-    @property
-    def cuts_fewer(self) -> bool:
-        """Whether it cuts a smaller share of its units than the others do."""
-        return self.cut * self.others_reviewed < self.others_cut * len(self.reviewed)
-
 
 def cluster_cuts(record: SeasonRecord) -> tuple[ClusterCuts, ...]:
     """Return a row for each cluster, by code."""

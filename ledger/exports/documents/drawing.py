@@ -254,8 +254,7 @@ class Drawing:
         streams = [
             Body.stream_id(code) for code in bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
         ]
-        histories = self._ledger.journal.histories(streams, Cut(self.position))
-        bodies = [Body.folded(stream, histories[stream]) for stream in streams]
+        bodies = self._ledger.states_of(Body, streams, Cut(self.position))
         there = [b for b in bodies if b.code(1) in self._names and b.exists(self._day)]
         serving = [b for b in there if self._season.council in b.councils.on(self._day)]
         free = [b for b in there if not b.councils.on(self._day)]

@@ -300,11 +300,9 @@ class Choices(KnownPlace):
         """Return for each party organisation the cluster of a unit that it covers or covered."""
         clusters, units = self._members
         return {
-            stream.partition("/")[2]: clusters[cluster][0]
-            for stream, history in self._ledger.journal.below(
-                PartyOrganisation.stream_prefix()
-            ).items()
-            for covered in PartyOrganisation.folded(stream, history).coverages
+            code: clusters[cluster][0]
+            for code, organisation in self._ledger.states(PartyOrganisation).items()
+            for covered in organisation.coverages
             if covered.what in units
             for cluster in units[covered.what].clusters
             if cluster in clusters
@@ -612,10 +610,7 @@ class Choices(KnownPlace):
     def _reprimands(self) -> list[ChoiceGroup]:
         """Return the documents of criticism and reminder by batch."""
         found = []
-        for stream, history in self._ledger.journal.below(
-            ReprimandBatch.stream_prefix(self.season)
-        ).items():
-            batch = ReprimandBatch.folded(stream, history)
+        for batch in self._ledger.states(ReprimandBatch, self.season).values():
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
                 found.append(ChoiceGroup(f"Đợt {batch_named(batch.code(2))}", papers))

@@ -279,8 +279,7 @@ class KnownPlace:
     @cached_property
     def _held(self) -> list[Meeting]:
         """Return all meetings of the season, planned ones too."""
-        below = self._ledger.journal.below(STREAMS["meeting"].format(season=self.season))
-        return [Meeting.folded(stream, history) for stream, history in below.items()]
+        return [*self._ledger.states(Meeting, self.season).values()]
 
     @property
     def meeting(self) -> Meeting | None:
@@ -379,10 +378,7 @@ class KnownPlace:
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:
-        below = self._ledger.journal.below(Award.stream_prefix(self.season)).items()
-        return {
-            stream.rpartition("/")[2]: Award.folded(stream, history) for stream, history in below
-        }
+        return self._ledger.states(Award, self.season)
 
     @property
     def unrated(self) -> Mapping[str, str]:
@@ -408,9 +404,8 @@ class KnownPlace:
     @cached_property
     def ratings(self) -> Mapping[str, Rating]:
         """Return the present ratings of the season, by party organisation."""
-        ratings = self._ledger.journal.below(PartyRating.stream_prefix(self.season))
-        known = {s.rpartition("/")[2]: PartyRating.folded(s, h).rating for s, h in ratings.items()}
-        return {code: rating for code, rating in known.items() if rating}
+        known = self._ledger.states(PartyRating, self.season)
+        return {code: state.rating for code, state in known.items() if state.rating}
 
     @property
     def proposed_levels(self) -> Mapping[str, tuple[Level, ...]]:
@@ -648,10 +643,8 @@ class KnownPlace:
     def units_reprimanded(self) -> Mapping[str, frozenset[str]]:
         """Return the units that each of these documents names."""
         units: dict[str, frozenset[str]] = {}
-        for stream, history in self._ledger.journal.below(
-            ReprimandBatch.stream_prefix(self.season)
-        ).items():
-            for paper in ReprimandBatch.folded(stream, history).documents.values():
+        for batch in self._ledger.states(ReprimandBatch, self.season).values():
+            for paper in batch.documents.values():
                 printed = paper.document.printed
                 units[printed] = units.get(printed, frozenset()).union(paper.units)
         return units

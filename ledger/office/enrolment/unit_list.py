@@ -20,7 +20,7 @@ from ledger.tables.candidates import (
     with_chosen_columns,
     with_named_column,
 )
-from ledger.tables.cells import BadCell, Reader, a_text, words
+from ledger.tables.cells import BadCell, a_text, words
 from ledger.tables.headings import MOVED, Header, is_foot, is_total, plain
 from ledger.tables.left_out import around_left_out, rows_left_out
 from ledger.tables.opening import open_sheets
@@ -35,6 +35,7 @@ from ledger.tables.table import (
     cell_at,
     fault_at,
     find_table,
+    spare,
     split_by_comma,
     unreadable_table,
 )
@@ -76,14 +77,10 @@ def _an_email(cell: Cell, _: Answers) -> str:
     return address
 
 
-def _optional(name: str, reader: Reader, *headings: str) -> Column:
-    return Column(name, reader, optional=True, blank=True, headings=headings)
-
-
 UNIT_LIST = Layout(
     "danh-sach-don-vi.xlsx",
     (
-        _optional("number", a_text, "STT", "TT", "Số TT", "Số thứ tự"),
+        spare("number", a_text, "STT", "TT", "Số TT", "Số thứ tự"),
         Column(
             "unit",
             _a_name,
@@ -93,24 +90,24 @@ UNIT_LIST = Layout(
                 "Tên trường", "Tên cơ quan", "Thành viên", "Tên",
             ),
         ),
-        _optional(
+        spare(
             "cluster", _a_name, "Cụm, khối", "Cụm, khối thi đua", "Cụm thi đua", "Khối thi đua",
             "Khối, cụm", "Tên cụm, khối", "Thuộc cụm, khối", "Cụm", "Khối", "Tên cụm", "Tên khối",
         ),
-        _optional(
+        spare(
             "lead", _a_lead, "Trưởng, phó", "Cụm trưởng, cụm phó", "Khối trưởng, khối phó",
             "Trưởng hoặc phó", "Vai trò", "Vai trò trong cụm", "Vai trò trong khối",
         ),
-        _optional(
+        spare(
             "person", _a_name, "Người liên hệ", "Cán bộ phụ trách", "Người phụ trách", "Đầu mối",
             "Cán bộ đầu mối", "Đầu mối liên hệ", "Cán bộ thi đua", "Họ và tên", "Họ tên",
         ),
-        _optional(
+        spare(
             "email", _an_email, "Thư điện tử", "Email", "E-mail", "Địa chỉ email", "Địa chỉ thư",
             "Địa chỉ thư điện tử", "Hộp thư",
         ),
-        _optional("party", _a_name, "Tổ chức đảng", "Chi bộ", "Chi bộ, đảng bộ", "Đảng bộ, chi bộ"),
-        _optional("note", a_text, "Ghi chú"),
+        spare("party", _a_name, "Tổ chức đảng", "Chi bộ", "Chi bộ, đảng bộ", "Đảng bộ, chi bộ"),
+        spare("note", a_text, "Ghi chú"),
     ),
 )  # fmt: skip
 _READ = UNIT_LIST.columns[1:-1]

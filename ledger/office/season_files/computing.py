@@ -63,9 +63,8 @@ def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> lis
     season = files.season["id"]
     found = [Scorecard.stream_id(season, unit) for unit in units]
     rules = (row["rule"] for row in files.criteria.rows)
-    held = ledger.journal.histories(ledger.journal.streams(CriteriaSet.stream_prefix(season)))
     if any(isinstance(r, Quantitative) and r.formula == "AGAINST_LEADER" for r in rules) or any(
-        CriteriaSet.folded(stream, history).compares for stream, history in held.items()
+        issued.compares for issued in ledger.states(CriteriaSet, season).values()
     ):
         found += ledger.journal.streams(Scorecard.stream_prefix(season))
     return list(dict.fromkeys(found))

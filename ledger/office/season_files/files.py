@@ -46,7 +46,6 @@ from ledger.tables.candidates import at_header, choose, column_of, remark, years
 from ledger.tables.cells import (
     DAY,
     BadCell,
-    Reader,
     a_choice,
     a_code,
     a_criterion,
@@ -72,6 +71,7 @@ from ledger.tables.table import (
     TablePart,
     find_table,
     read_table,
+    spare,
     together,
     unreadable_table,
 )
@@ -100,11 +100,6 @@ def _a_name(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
     return on_one_line(a_text(cell, answers))
 
 
-def _spare(name: str, reader: Reader, *headings: str) -> Column:
-    """Return a column that may be missing."""
-    return Column(name, reader, optional=True, blank=True, headings=headings)
-
-
 UNITS = Layout(
     "units.csv",
     (
@@ -113,9 +108,9 @@ UNITS = Layout(
         Column("cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")),
         Column("from", a_day, headings=_FROM, asked=True),
         Column("to", a_day, blank=True, headings=_TO, asked=True),
-        _spare("kind", a_choice(names=names_of(UnitKind)), "Loại đơn vị", "Loại"),
-        _spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
-        _spare("decision", a_text, *_DECISION),
+        spare("kind", a_choice(names=names_of(UnitKind)), "Loại đơn vị", "Loại"),
+        spare("group", a_code, "Nhóm tiêu chí", "Nhóm"),
+        spare("decision", a_text, *_DECISION),
     ),
 )
 CLUSTERS = Layout(
@@ -125,8 +120,8 @@ CLUSTERS = Layout(
         Column("kind", a_choice(names=names_of(ClusterKind)), headings=("Cụm hay khối", "Loại")),
         Column("name", _a_name, headings=("Tên cụm, khối", "Tên cụm", "Cụm, khối", "Tên")),
         Column("decision", a_text, headings=_DECISION),
-        _spare("from", a_day, *_FROM, "Ngày thành lập"),
-        _spare("criteria_on", a_day, "Ngày ban hành tiêu chí"),
+        spare("from", a_day, *_FROM, "Ngày thành lập"),
+        spare("criteria_on", a_day, "Ngày ban hành tiêu chí"),
     ),
 )
 LEADERS = Layout(
@@ -155,7 +150,7 @@ def _as_issued(name: str, *first: str, optional: bool = False, blank: bool = Tru
 _CLUSTER = Column(
     "cluster", a_code, headings=("Mã cụm, khối", "Cụm, khối", "Mã cụm", "Cụm", "Khối")
 )
-_GROUP = _spare("group", a_code, "Nhóm tiêu chí", "Nhóm")
+_GROUP = spare("group", a_code, "Nhóm tiêu chí", "Nhóm")
 CRITERIA = Layout(
     "criteria.csv",
     (

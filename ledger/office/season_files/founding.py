@@ -127,8 +127,7 @@ def appoint_administrator(
             "chỉ định người quản trị chỉ làm được qua kết nối của chủ cơ sở dữ liệu "
             "(DATABASE_URL), không qua kết nối của dịch vụ"
         )
-    today, stream, faults = ledger.today(), Body.stream_id(body), Faults()
-    registered = Body.folded(stream, ledger.journal.history(stream))
+    today, registered, faults = ledger.today(), ledger.state(Body, body), Faults()
     faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
     faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")
     faults.refuse()

@@ -42,8 +42,7 @@ class Checklist(NamedTuple):
 
 def first_council(ledger: Ledger) -> Council:
     """Return the council with which the ledger began."""
-    stream = ledger.journal.at(1).stream
-    return Council.folded(stream, ledger.journal.history(stream))
+    return ledger.states_of(Council, [ledger.journal.at(1).stream])[0]
 
 
 def checklist(ledger: Ledger) -> Checklist:

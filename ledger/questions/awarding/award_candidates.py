@@ -122,9 +122,7 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
 
 def _nominated(ledger: Ledger, season: str) -> tuple[dict[str, Award], dict[str, Eligibility]]:
     """Return the awards and the eligibility of the nominated units, by unit."""
-    histories = ledger.journal.below(Award.stream_prefix(season)).items()
-    states = (Award.folded(stream, history) for stream, history in histories)
-    nominated = {award.code(2): award for award in states if award.nominated}
+    nominated = {unit: one for unit, one in ledger.states(Award, season).items() if one.nominated}
     return nominated, {one.unit: one for one in eligibilities(ledger, season, [*nominated])}
 
 

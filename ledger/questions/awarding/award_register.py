@@ -271,9 +271,9 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
         raise unknown_season(ledger, season)
     state = Season.folded(Season.stream_id(season), history)
     clusters = {
-        stream.partition("/")[2]: cluster
-        for stream, of_cluster in journal.below(Cluster.stream_prefix(), until=cut).items()
-        if (cluster := Cluster.folded(stream, of_cluster)).council == state.council
+        code: cluster
+        for code, cluster in ledger.states(Cluster, until=cut).items()
+        if cluster.council == state.council
     }
     of_unit: dict[str, str] = {}
     for code, cluster in sorted(clusters.items()):

@@ -510,9 +510,7 @@ def _lowered(
     lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
     if not lowered:
         return None
-    stream = Award.stream_id(*about)
-    history = ledger.journal.histories([stream], cut)[stream]
-    first = Award.folded(stream, history).nominated_for
+    first = ledger.state(Award, *about, until=cut).nominated_for
     verdict = lowered.get(first) if first else None
     if first is None or verdict is None or verdict.award is None:
         return None

@@ -36,8 +36,7 @@ def decided_grades(
     ledger: Ledger, season: str, units: Sequence[str], cut: Cut | None = None
 ) -> dict[str, UnitGrade]:
     """Return the decided grades of some units, by unit."""
-    histories = ledger.journal.histories([grade_stream(season, unit) for unit in units], cut)
-    states = (UnitGrade.folded(stream, history) for stream, history in histories.items())
+    states = ledger.states_of(UnitGrade, [grade_stream(season, unit) for unit in units], cut)
     return {state.code(2): state for state in states}
 
 

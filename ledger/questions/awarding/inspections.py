@@ -33,8 +33,7 @@ class InspectionView:
 
 def inspections(ledger: Ledger, season: str) -> list[InspectionView]:
     """Return the inspections of a season as they are now: those that need something first."""
-    histories = ledger.journal.below(Conduct.stream_prefix(season)).items()
-    records = [Conduct.folded(stream, history) for stream, history in histories]
+    records = ledger.states(Conduct, season).values()
     units = [record.code(2) for record in records if record.inspections]
     deferring = {
         position

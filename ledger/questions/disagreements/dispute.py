@@ -155,7 +155,7 @@ def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
     """Return the flaw of a decision whose session had no quorum."""
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
-    held = Meeting.folded(session, ledger.journal.histories([session])[session])
+    (held,) = ledger.states_of(Meeting, [session])
     return () if held.quorate else (f"phiên họp {too_few(held.quorum_of)}",)
 
 

@@ -144,7 +144,7 @@ def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
     if (begun := dispute.arose) is None:
         return date.min
     if stream := getattr(begun.facts, "meeting", None):
-        return Meeting.folded(stream, ledger.journal.history(stream, cut)).held_on or begun.on
+        return ledger.states_of(Meeting, [stream], cut)[0].held_on or begun.on
     return begun.on
 
 
@@ -167,8 +167,7 @@ class _Clusters:
         self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
         standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
         self._standing_body = standing.get(season.council)
-        streams = ledger.journal.streams(Cluster.stream_prefix(), cut)
-        every = (Cluster.folded(s, h) for s, h in ledger.journal.histories(streams, cut).items())
+        every = ledger.states(Cluster, until=cut).values()
         self._known = {c.code(1): c for c in every if c.council == season.council}
         self._deadlines: dict[str, Mapping[DisputeStage, _Deadline]] = {}
 

@@ -28,9 +28,7 @@ class PaperFate:
 
 def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
     """Return all recorded replacements, corrections and recalls of documents, in order."""
-    streams = ledger.journal.streams(PaperRegister.stream_prefix(), cut)
-    histories = ledger.journal.histories(streams, cut)
-    found = [n for s, h in histories.items() for n in PaperRegister.folded(s, h).noted]
+    found = [n for state in ledger.states(PaperRegister, until=cut).values() for n in state.noted]
     return tuple(sorted(found, key=lambda n: n.position))
 
 

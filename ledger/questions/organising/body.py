@@ -144,8 +144,7 @@ def terms_led(ledger: Ledger, unit: str) -> tuple[TermLed, ...]:
 
 def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
     """Return the terms of heads and deputies of some clusters, the latest first."""
-    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(clusters)])
-    states = [Cluster.folded(stream, history) for stream, history in histories.items()]
+    states = ledger.states_of(Cluster, [Cluster.stream_id(code) for code in sorted(clusters)])
     found = [
         TermLed(
             cluster=state.code(1),

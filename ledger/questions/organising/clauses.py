@@ -47,9 +47,8 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
     on = day or ledger.today()
 
     def looked_up() -> Regulation:
-        stream = Season.stream_id(season)
-        state = Season.folded(stream, ledger.journal.history(stream) if season else ())
-        if state.starts_on:  # one that adopted none is under the default, as its acts are
+        state = ledger.state(Season, season) if season else None
+        if state and state.starts_on:  # one that adopted none is under the default, like its acts
             return ledger.regulations.of(state, state.within(on))
         return ledger.regulations.nearest(None, on)
 

@@ -14,7 +14,7 @@ from ledger.aggregates.role_binding import ALSO_OF_UNITS, RoleBinding
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.kernel.actors import CITY, Role
+from ledger.kernel.actors import CITY, Actor, Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
@@ -195,8 +195,7 @@ class MeetingNames:
         Clusters use the same code again in another year.
         """
         if code not in self._held:
-            histories = self.ledger.journal.histories(self._streams[code], self._until)
-            states = [Meeting.folded(stream, history) for stream, history in histories.items()]
+            states = self.ledger.states_of(Meeting, self._streams[code], self._until)
             self._held[code] = sorted(
                 (m.held_on, f"{m.kind.gathering} ngày {viet_day(m.held_on)}")
                 for m in states
@@ -382,8 +381,8 @@ def _status(ledger: Ledger, regulation: str, council: str, last_day: date) -> st
 
 
 def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:
-    histories = ledger.journal.histories([Cluster.stream_id(code) for code in sorted(codes)])
-    return {s.partition("/")[2]: Cluster.folded(s, h) for s, h in histories.items()}
+    streams = [Cluster.stream_id(code) for code in sorted(codes)]
+    return {cluster.code(1): cluster for cluster in ledger.states_of(Cluster, streams)}
 
 
 def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
@@ -417,12 +416,8 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
-    stream = RoleBinding.stream_id(person)
-    return ledger.kept.answer(
-        {"role"},
-        stream,
-        lambda: RoleBinding.folded(stream, ledger.journal.histories([stream])[stream]),
-    )
+    key = RoleBinding.stream_id(person)
+    return ledger.kept.answer({"role"}, key, lambda: ledger.state(RoleBinding, person))
 
 
 def councils_served(
@@ -437,11 +432,15 @@ def councils_served(
     return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
 
 
+def is_former_standing_body(ledger: Ledger, by: Actor, season: str) -> bool:
+    """Tell whether somebody has that role, but a season's council has another body today."""
+    if by.role is not Role.STANDING_BODY:
+        return False
+    council = ledger.state(Council, ledger.state(Season, season).council)
+    return council.standing_body(ledger.today()) != by.body
+
+
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
     """Return the standing body of each council on a day, as known now or at a point in time."""
-    found = {}
-    for stream, history in ledger.journal.below(Council.stream_prefix(), until=until).items():
-        council = Council.folded(stream, history)
-        if body := council.standing_body(on):
-            found[council.code(1)] = body
-    return found
+    councils = ledger.states(Council, until=until)
+    return {code: body for code, one in councils.items() if (body := one.standing_body(on))}

@@ -282,6 +282,5 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
     """Return the names of all units that ever led the cluster or had a delegation, by code."""
     units = {t.what.unit for t in state.leadership.terms}
     units |= {u for d in state.delegations.rows for u in (d.what.head, d.what.deputy)}
-    histories = ledger.journal.histories([Unit.stream_id(u) for u in sorted(units)], cut)
-    found = {s.partition("/")[2]: Unit.folded(s, h).names for s, h in histories.items()}
-    return {u: found[u] or Names().borne(u, date.min) for u in units}
+    known = ledger.states_of(Unit, [Unit.stream_id(u) for u in sorted(units)], cut)
+    return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in known}

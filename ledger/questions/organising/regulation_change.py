@@ -96,7 +96,7 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
     """
     if not events or not isinstance(adopted := events[0].facts, RegulationAdopted):
         return None
-    season = Season.folded(events[0].stream, ledger.journal.history(events[0].stream))
+    (season,) = ledger.states_of(Season, [events[0].stream])
     code = season.code(1)
     cards = [*ledger.states(Scorecard, code).values()]
     before = ledger.regulations.of(season, adopted.from_day)

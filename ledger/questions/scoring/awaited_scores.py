@@ -31,9 +31,7 @@ def cards_in(ledger: Ledger, season: str, cluster: str) -> list[Scorecard]:
 
 def cards_of(ledger: Ledger, season: str, units: Sequence[str]) -> list[Scorecard]:
     """Return the scorecards of some units as they are now."""
-    streams = [Scorecard.stream_id(season, unit) for unit in units]
-    cards = ledger.journal.histories(streams) if streams else {}
-    return [Scorecard.folded(stream, history) for stream, history in cards.items()]
+    return ledger.states_of(Scorecard, [Scorecard.stream_id(season, unit) for unit in units])
 
 
 def stages_in(ledger: Ledger, season: str, cluster: str) -> dict[str, CardStage]:
@@ -50,9 +48,7 @@ def stages_in(ledger: Ledger, season: str, cluster: str) -> dict[str, CardStage]
 
 
 def _members(ledger: Ledger, season: str, cluster: str) -> list[str]:
-    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
-    found = ledger.journal.histories(own)
-    members = places(Cluster.folded(own[1], found[own[1]]), Season.folded(own[0], found[own[0]]))
+    members = places(ledger.state(Cluster, cluster), ledger.state(Season, season))
     return [member.unit for member in members]
 
 

@@ -168,8 +168,7 @@ def cluster_review(
 
 def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dict[str, Scorecard]:
     streams = [Scorecard.stream_id(season, unit) for unit in members]
-    histories = ledger.journal.histories(streams, cut)
-    return {s.rpartition("/")[2]: Scorecard.folded(s, h) for s, h in histories.items()}
+    return {card.code(2): card for card in ledger.states_of(Scorecard, streams, cut)}
 
 
 def _tables(
@@ -180,10 +179,9 @@ def _tables(
     A card keeps the issue under which it was sent, and a later issue may give its codes to other
     criteria. Where cards differ, a code has the meaning of the latest issue that a card has.
     """
-    histories = ledger.journal.below(CriteriaSet.stream_prefix(season, cluster), until=cut)
-    if elsewhere := {card.criteria for card in cards.values() if card.criteria} - histories.keys():
-        histories = {**histories, **ledger.journal.histories(sorted(elsewhere), cut)}
-    sets = [CriteriaSet.folded(stream, history) for stream, history in histories.items()]
+    sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
+    elsewhere = {c.criteria for c in cards.values() if c.criteria} - {s.stream for s in sets}
+    sets += ledger.states_of(CriteriaSet, sorted(elsewhere), cut)
     found: dict[str, Criterion] = {}
     on_cards: dict[str, _Table] = {}
     for one in sets:

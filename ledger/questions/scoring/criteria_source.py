@@ -26,8 +26,7 @@ def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> Cr
             (season,),
         ).fetchall()
     for one in (season, *(code for (code,) in before)):
-        found = ledger.journal.below(CriteriaSet.stream_prefix(one, cluster)).items()
-        sets = [CriteriaSet.folded(stream, history) for stream, history in found]
+        sets = ledger.states(CriteriaSet, one, cluster).values()
         issued = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
         if one == season:
             issued = {code: table for code, table in issued.items() if code == group}

@@ -153,7 +153,7 @@ def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
     """Return the names of the criteria, in the issue under which a card was sent."""
     if not card.criteria:
         return {}
-    issued = CriteriaSet.folded(card.criteria, ledger.journal.history(card.criteria))
+    (issued,) = ledger.states_of(CriteriaSet, [card.criteria])
     return {code: leaf.name for code, leaf in issued.leaves(version=card.criteria_version).items()}
 
 

@@ -47,8 +47,7 @@ def reprimands(
     """
     cut, at = ledger.cut(as_of, valid_on)
     journal, known = ledger.journal, Cut(cut.position)
-    of_seasons = journal.below(Season.stream_prefix(), until=known)
-    seasons = {s.partition("/")[2]: Season.folded(s, h) for s, h in of_seasons.items()}
+    seasons = ledger.states(Season, until=known)
     if season not in seasons or seasons[season].starts_on is None:
         raise unknown_season(ledger, season, "season")
     here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}

@@ -56,19 +56,16 @@ def season_overview(
 ) -> SeasonOverview:
     """Return the standings of every cluster. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    known, stream = Cut(cut.position), Season.stream_id(season)
-    year = Season.folded(stream, ledger.journal.history(stream, known))
+    known = Cut(cut.position)
+    year = ledger.state(Season, season, until=known)
     if year.starts_on is None or year.ends_on is None:
         raise unknown_season(ledger, season)
     day = year.within(valid_on or date.max)
     rules = ledger.regulations.of(year, day)
     clusters = {
-        stream.partition("/")[2]: (cluster, members)
-        for stream, history in sorted(
-            ledger.journal.below(Cluster.stream_prefix(), until=known).items()
-        )
-        if (cluster := Cluster.folded(stream, history)).council == year.council
-        and (members := places(cluster, year, valid_on))
+        code: (cluster, members)
+        for code, cluster in sorted(ledger.states(Cluster, until=known).items())
+        if cluster.council == year.council and (members := places(cluster, year, valid_on))
     }
     units = sorted({unit for _, members in clusters.values() for unit, _ in members})
     scores = scores_at(ledger, season, units, cut)
@@ -94,7 +91,7 @@ def season_overview(
         starts_on=year.starts_on,
         ends_on=year.ends_on,
         council=year.council,
-        closed=year.closed and Season.folded(stream, ledger.journal.history(stream, cut)).closed,
+        closed=year.closed and ledger.state(Season, season, until=cut).closed,
         chosen=year.regulation is not None,
         regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, day, cut),

@@ -24,7 +24,6 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     head_alone,
 )
-from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet
@@ -35,7 +34,7 @@ from ledger.questions.awarding.grades import decided_grades
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.awaited_scores import awaited_scores, cards_in, cards_of, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
@@ -82,10 +81,8 @@ class Turn:
 
 def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
-    if by.role is Role.STANDING_BODY:
-        council = ledger.state(Season, season).council
-        if standing_bodies(ledger, ledger.today()).get(council or "") != by.body:
-            return ()
+    if is_former_standing_body(ledger, by, season):
+        return ()
     parts = (
         _criteria, _self_score, _explanations, _changed_points, _disputes, _meetings, _reviews,
         _changes, _cards, _closing, _guidance, _grades, _awards, _doubtful,
@@ -141,11 +138,7 @@ def _closing(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
     if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
         return
-    rules, below = (
-        rules_at_hand(ledger, season),
-        ledger.journal.below(Meeting.stream_prefix(season)),
-    )
-    meetings = [Meeting.folded(stream, history) for stream, history in below.items()]
+    rules, meetings = rules_at_hand(ledger, season), [*ledger.states(Meeting, season).values()]
     for cluster in _of_role(ledger, season, by):
         stages = {*stages_in(ledger, season, cluster).values()}
         if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
