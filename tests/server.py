@@ -20,6 +20,20 @@ from ledger.journal.server.postmaster import Postmaster
 ROOM_BYTES = 2_000_000_000
 CLONE = Path(__file__).resolve().parent.parent
 TEMPLATE = "thidua_template"
+SETTINGS = {
+    "max_connections": "300",
+    "autovacuum": "off",
+    # Thousands of databases are copied, and each is read by new sessions.
+    "io_method": "sync",
+    "min_dynamic_shared_memory": "32MB",
+    "log_checkpoints": "off",
+}
+_CATALOGUES = """
+    select string_agg(oid::regclass::text, ', ') from pg_class
+     where relnamespace = 'pg_catalog'::regnamespace and relkind = 'r' and not relisshared
+"""
+_OWNERS: dict[str, psycopg.Connection] = {}
+"""This process's connection to the run's server, on which it makes and drops databases."""
 
 
 def place() -> Path:
@@ -39,8 +53,10 @@ def server() -> Iterator[str]:
     for left in directory.parent.glob(f"{directory.name.rpartition('-')[0]}-*"):
         if not Path("/proc", left.name.rpartition("-")[2]).exists():
             shutil.rmtree(left, ignore_errors=True)
-    settings = {"max_connections": "300", "autovacuum": "off"}
-    with embedded(directory, fsync=False, settings=settings) as conninfo:
+    with (
+        embedded(directory, fsync=False, settings=SETTINGS) as conninfo,
+        psycopg.connect(conninfo, autocommit=True) as _OWNERS[conninfo],
+    ):
         yield conninfo
 
 
@@ -66,9 +82,19 @@ def template(
             owner.execute(
                 SQL("CREATE DATABASE {} TEMPLATE {} ENCODING 'UTF8'").format(draft, Identifier(of))
             )
-            build(make_conninfo(conninfo, dbname=f"{name}_draft"))
+            build(address := make_conninfo(conninfo, dbname=f"{name}_draft"))
+            if of == "template0":
+                _shrink(address)
             owner.execute(SQL("ALTER DATABASE {} RENAME TO {}").format(draft, Identifier(name)))
     return name
+
+
+def _shrink(address: str) -> None:
+    """Make a template quicker to copy: most of it is PostgreSQL's own catalogue."""
+    with psycopg.connect(address, autocommit=True) as owner:
+        owner.execute("delete from pg_description where objoid < 16384")  # of what is built in
+        owner.execute(f"vacuum full {owner.execute(_CATALOGUES).fetchone()[0]}")
+    psycopg.connect(address).close()  # a first session writes the cache that later ones read
 
 
 def untouched(conninfo: str, database: str) -> bool:
@@ -94,7 +120,10 @@ def database(conninfo: str, of: str = "template0") -> Iterator[str]:
     name = f"test_{uuid4().hex}"
     copied = SQL("CREATE DATABASE {} TEMPLATE {} STRATEGY file_copy")
     dropped = SQL("DROP DATABASE {} WITH (FORCE)")
-    with psycopg.connect(conninfo, autocommit=True) as owner:
+    with contextlib.ExitStack() as stack:
+        owner = _OWNERS.get(conninfo) or stack.enter_context(
+            psycopg.connect(conninfo, autocommit=True)
+        )
         owner.execute(copied.format(Identifier(name), Identifier(of)))
         try:
             yield make_conninfo(conninfo, dbname=name)
