@@ -250,3 +250,11 @@ def test_taking_back_a_restoring_voids_only_what_it_restored(office):
     alone = take_back(office, opened, along="NOTHING").position
     restoring = take_back(office, alone, along="ACT").position
     assert voided(office, take_back(office, restoring, along="ACT")) == ["fact.entered-in-error"]
+
+
+def test_a_term_that_began_after_a_mistaken_ending_stays_and_is_named(office):
+    of, last = {"council": "HD", "body": "PNV"}, date(2024, 12, 25)
+    ended = office.put("council.end-standing-body", COUNCIL, to_day=last, **of).position
+    again = office.put("council.name-standing-body", COUNCIL, from_day=date(2025, 1, 1), **of)
+    of_ending = falling(office.stand.ledger, ended, "DEPENDENT")
+    assert (of_ending.along, [*of_ending.staying]) == ({}, [again.position])

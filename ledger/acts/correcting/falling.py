@@ -7,6 +7,7 @@ one that names a mistaken unit among others. So does what somebody did in a role
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import chain
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
@@ -86,6 +87,15 @@ _AFTER: Mapping[str, tuple[tuple[str, ...], ...]] = {
 }
 """What an event goes on from in its stream, where that is not what it `follows`: each a topic
 without its version, and the fields in which both agree."""
+_ANEW: Mapping[str, tuple[str, ...]] = {
+    "body.bound": ("body.binding-ended", "council"),
+    "cluster.leadership-assigned": ("cluster.leadership-ended", "role"),
+    "cluster.member-admitted": ("cluster.member-left", "unit"),
+    "council.standing-body-named": ("council.standing-body-ended",),
+    "party-organisation.unit-covered": ("party-organisation.unit-coverage-ended", "unit"),
+    "role.granted": ("role.ended", "body", "role"),
+}
+"""The ending that made room for a new term, in the same form. The term stays without it."""
 
 
 class Falling(NamedTuple):
@@ -233,9 +243,13 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
 
 def _steps(recorded: AnyRecorded) -> Iterator[Key]:
     """Yield the event as a step that others of its stream may go on from."""
-    facts, topic = recorded.facts, recorded.topic.rpartition(".")[0]
-    for fields in _AGREEING.get(topic, ()):
-        yield (recorded.stream, topic, fields, *(getattr(facts, name, None) for name in fields))
+    topic = recorded.topic.rpartition(".")[0]
+    yield from (_step(recorded, topic, *fields) for fields in _AGREEING.get(topic, ()))
+
+
+def _step(recorded: AnyRecorded, topic: str, *fields: str) -> Key:
+    """Return the step of a topic that agrees with an event in its stream and in some fields."""
+    return recorded.stream, topic, fields, *(getattr(recorded.facts, n, None) for n in fields)
 
 
 def _goes_on_from(topic: str) -> tuple[tuple[str, ...], ...]:
@@ -246,7 +260,7 @@ def _goes_on_from(topic: str) -> tuple[tuple[str, ...], ...]:
 
 _GOES_ON_FROM = {topic: _goes_on_from(topic) for topic in TOPICS}
 _AGREEING: dict[str, set[tuple[str, ...]]] = defaultdict(set)
-for _first, *_fields in (step for steps in _GOES_ON_FROM.values() for step in steps):
+for _first, *_fields in chain(_ANEW.values(), *_GOES_ON_FROM.values()):
     _AGREEING[_first].add(tuple(_fields))
 
 
@@ -259,9 +273,8 @@ def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
     yield from (need for need in needs(recorded, givers) if need[0] not in loose)
     if isinstance(facts, SelfScoreSubmitted):
         yield from leanings(recorded)
-    for topic, *fields in _GOES_ON_FROM[recorded.topic]:
-        step = recorded.stream, topic, tuple(fields), *(getattr(facts, n, None) for n in fields)
-        yield step, "làm tiếp theo sự kiện số {}"
+    for step in _GOES_ON_FROM[recorded.topic]:
+        yield _step(recorded, *step), "làm tiếp theo sự kiện số {}"
     named = [*named_by_stream(recorded.stream).items(), *facts, *getattr(facts, "matter", ())]
     kind, *codes = recorded.stream.split("/")
     named += [("organisation" if kind == "party-rating" else kind, code) for code in codes[-1:]]
@@ -284,6 +297,8 @@ _LOOSE: Mapping[type, tuple[str, ...]] = {
 def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     """Yield what an event names without needing it."""
     yield from leanings(recorded)
+    if ending := _ANEW.get(recorded.topic.rpartition(".")[0]):
+        yield _step(recorded, *ending), "bắt đầu sau việc kết thúc ở sự kiện số {}"
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     written = recorded.facts.model_dump_json() if lost else ""
