@@ -438,11 +438,11 @@ class Journal:
         """Return the ids of streams that begin with a prefix such as `conduct/2024/`, in order."""
         return self._recorder.streams(prefix, until.position if until else None)
 
-    def at(self, position: int) -> AnyRecorded:
-        """Return the event at a position; Unknown if there is none."""
+    def at(self, position: int, field: str | None = None) -> AnyRecorded:
+        """Return the event at a position; Unknown, about the field that named it, if none is."""
         found = self._recorder.select("where notification_id = %s", (position,), whole=True)
         if not found:
-            raise Unknown(f"không có sự kiện số {position}")
+            raise Unknown(f"không có sự kiện số {position}", field=field)
         return found[0]
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:

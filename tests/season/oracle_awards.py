@@ -5,7 +5,17 @@ from typing import Any
 
 from tests.season.oracle_cluster import yearend
 from tests.season.oracle_conduct import fallen, missed
-from tests.season.oracle_facts import SEASON, Fact, counting, meets, memberships, quorate
+from tests.season.oracle_facts import (
+    SEASON,
+    TODAY,
+    Fact,
+    counting,
+    holds,
+    meets,
+    memberships,
+    of,
+    quorate,
+)
 from tests.season.oracle_figures import LOCKED, card_of
 from tests.season.oracle_rights import stead
 
@@ -134,6 +144,8 @@ def declare_error(history: list[Fact], known: list[Fact], act: Any, scope: Any, 
         no(403)
     if rested_on(known, target):
         no(422, "A.I.3")  # a figure would go on by a decision that never was
+    if leaves_no_administrator(history, target):
+        no(422)
     if twice_a_member(history, target):
         no(422, "A.I.1")
     both = [(target, None), *((f, len(history) + 1) for f in fallen(history, target))]
@@ -169,6 +181,18 @@ def locked(history: list[Fact], known: list[Fact], target: Fact) -> bool:
         target = next(f for f in history if f["at"] == target["target"])
     in_review = stage in {"REVIEW", "REVIEWED"} and target["what"] == "self-scored"
     return in_review or stage in LOCKED | {"CLOSED"}
+
+
+def leaves_no_administrator(history: list[Fact], target: Fact) -> bool:
+    """Tell whether, without a fact on roles, today would lose its last administrator."""
+    if not target["stream"].startswith("role/"):
+        return False
+    declared = {"what": "entered in error", "target": target["at"], "at": len(history) + 1}
+    before, after = (
+        any(holds(known, f["person"], f["body"], "ADMIN", TODAY) for f in of(known, "role granted"))
+        for known in map(counting, (history, [*history, declared]))
+    )
+    return before and not after
 
 
 def twice_a_member(history: list[Fact], target: Fact) -> bool:

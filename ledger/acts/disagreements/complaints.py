@@ -80,7 +80,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung khiếu nại")] = None,
 ) -> Receipt:
     """Record a complaint about a decision on a unit's award; a member complains in its own name."""
-    decided = desk.ledger.journal.at(against)
+    decided = desk.ledger.journal.at(against, "against")
     of_award = isinstance(decided.facts, AwardDecided | AwardCancelled)
     desk.faults.check(
         of_award and decided.stream == Award.stream_id(season, unit),

@@ -115,7 +115,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     of_figure = kind == "SCORE" or claimed is not None
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
     if disputed is not None:
-        spoken_of = desk.ledger.journal.at(disputed)
+        spoken_of = desk.ledger.journal.at(disputed, "disputed")
         if desk.faults.check(
             spoken_of.stream == card.stream,
             f"sự kiện số {disputed} không thuộc phiếu của đơn vị",
