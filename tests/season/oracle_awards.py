@@ -132,7 +132,8 @@ def declare_error(history: list[Fact], known: list[Fact], act: Any, scope: Any, 
     """Declare a fact entered in error: void from the start; above the lock only by the council's
     side (R-27)."""
     target = scope.target
-    if not act.body.get("reason") or stands_and_falls(target):
+    is_needed = leaves_no_administrator(history, target)
+    if not act.body.get("reason") or stands_and_falls(target) or is_needed:
         no(422)
     gone = set()
     for f in reversed(history):
@@ -144,8 +145,6 @@ def declare_error(history: list[Fact], known: list[Fact], act: Any, scope: Any, 
         no(403)
     if rested_on(known, target):
         no(422, "A.I.3")  # a figure would go on by a decision that never was
-    if leaves_no_administrator(history, target):
-        no(422)
     if twice_a_member(history, target):
         no(422, "A.I.1")
     both = [(target, None), *((f, len(history) + 1) for f in fallen(history, target))]

@@ -120,9 +120,11 @@ def silent(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> set[str]:
         return told(ledger, act)
 
     monkeypatch.setattr(playing, "told", trying)
-    with stands() as stand:
-        for _ in play(stand, seed, 150):
-            pass
+    for each in (seed, 1_000 + seed):  # a seed that leaves out many acts is followed by another
+        if len(tried) <= 30:
+            with stands() as stand:
+                for _ in play(stand, each, 150):
+                    pass
     assert len(tried) > 30
     return {field for field, accepted in tried.items() if accepted}
 

@@ -247,7 +247,8 @@ class Walk:
         would, kind, says = self._in_twin(act)
         is_same = [*map(decided, own)] == [decided(r) for r in would if not is_computed(r)]
         if left == own and is_same:
-            self._to_twin(act, events)
+            if own or not kind:  # else it is a flag on an award that never was, and stays
+                self._to_twin(act, events)
             return
         begun = (r.stream.rpartition("/")[2] for r in made if isinstance(r.facts, BEGINNINGS))
         in_passing = any(code in str(act) and code not in repr(own) for code in begun)

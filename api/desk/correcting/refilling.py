@@ -93,7 +93,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
             listed = [
                 {"unit": e.get("unit"), **dict(row)} for e in tellers for row in e.get(name) or ()
             ]
-            rows = listed if name in whole else _rows(item, known)
+            has_list = name in whole or any(name in one for one in known)
+            rows = listed if has_list else _rows(item, known)
             typed = _with_rows(typed, name, item, rows)
         elif name in whole and name != SEEN:
             others = [(n, v) for n, v in typed if n.partition(".")[0] != name]

@@ -20,6 +20,7 @@ from ledger.aggregates.dispute import DisagreementRaised, Dispute, HearingFileFr
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade
 from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
     LineRecomputed,
     RecomputationFlagged,
     Scorecard,
@@ -297,6 +298,9 @@ _LOOSE: Mapping[type, tuple[str, ...]] = {
 def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     """Yield what an event names without needing it."""
     yield from leanings(recorded)
+    if isinstance(recorded.facts, CouncilScoreDetermined):
+        for cited in recorded.facts.reprimands:
+            yield ("papers", cited.batch), "dẫn văn bản chuyển tại sự kiện số {}"
     if ending := _ANEW.get(recorded.topic.rpartition(".")[0]):
         yield _step(recorded, *ending), "bắt đầu sau việc kết thúc ở sự kiện số {}"
     for position in positions_named(recorded.facts):
