@@ -69,10 +69,10 @@ def offers(
 
 
 def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | None) -> bool:
-    """Tell whether a cluster's stage allows a duty now, and whether a deputy is delegated it."""
+    """Tell whether a cluster's stage allows a duty now, and whether a unit still has the right."""
     if cluster is None or "cluster" not in ACTIONS[act].parameters:
         return True
-    if by.role is Role.DEPUTY:
+    if by.role in {Role.DEPUTY, Role.MEMBER}:
         today, binding = ledger.today(), roles_of(ledger, by.person)
         scope = resolve(ledger, {"season": season, "cluster": cluster}, today, strict=False)
         if not held(rights_in(scope, act), by, today, replace(scope, act=act), binding, {}):

@@ -52,7 +52,7 @@ FIRST: dict[str, tuple[str, ...]] = {
 SAME: dict[str, tuple[tuple[str, ...], str]] = {
     "concluded": (("inspected",), "code"),
     "remedied": (("inspected", "concluded"), "code"),
-    "exception revoked": (("exception approved",), "code"),
+    "exception revoked": (("excepted",), "code"),
     "annulled": (("disciplined",), "code"),
     "advanced": (("prosecuted",), "code"),
     "prosecution ended": (("prosecuted", "advanced"), "code"),

@@ -25,7 +25,9 @@ def cluster_in_register(known: list[Fact], unit: str) -> str | None:
     """Return the cluster a unit stands under: the first it did not leave, else the first it
     did."""
     rows = [m for m in memberships(known) if m["unit"] == unit and meets(m, STARTS, ENDS)]
-    latest = {m["cluster"]: m for m in rows}
+    latest = {
+        m["cluster"]: m for m in rows if of(known, "cluster established", cluster=m["cluster"])
+    }
     stays = [c for c, m in latest.items() if m["to"] is None or m["to"] >= ENDS]
     if stays:
         return max(stays)
