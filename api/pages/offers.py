@@ -15,7 +15,7 @@ from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
-from ledger.acts.steps import rights_in, stages_in
+from ledger.acts.steps import lacks, rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
@@ -99,10 +99,12 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
     binding = roles_of(ledger, person)
     standing = standing_bodies(ledger, today)
     found = []
+    outside = ledger.regulations.outside_seasons(scope.council, today) or scope.rules
     possible = [
         (a, query)
         for a, query in _about(about, topic, scope, today)
         if takes(ledger, a.name, query, usual=False)
+        if "season" in query or not lacks(outside, a.name)
     ]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)

@@ -255,7 +255,7 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         said = _said(text)
         position = max(position, moved_at)
         if "rating" in said:
-            ratings.append((said["status"] == "OFFICIAL", moved_at, said))
+            ratings.append((said["status"] == "OFFICIAL", max(said["positions"]), said))
         else:
             found.update(said)
     rating, rested_on, rated_by = _rating(ratings, found.get("replacement"))

@@ -19,6 +19,7 @@ from tests.acts.conftest import (
     FIRST,
     HEAD,
     PAPER,
+    PARTY,
     STANDING,
     UNITS,
     A,
@@ -258,3 +259,18 @@ def test_a_term_that_began_after_a_mistaken_ending_stays_and_is_named(office):
     again = office.put("council.name-standing-body", COUNCIL, from_day=date(2025, 1, 1), **of)
     of_ending = falling(office.stand.ledger, ended, "DEPENDENT")
     assert (of_ending.along, [*of_ending.staying]) == ({}, [again.position])
+
+
+def test_a_revision_that_is_taken_back_does_not_make_its_rating_the_later_of_two(office):
+    office.rated(A)
+    office.rated(LAST, "NOT_COMPLETED")
+    of = {"season": "2024", "document": PAPER}
+    certified = {"units": [A], "certified_by": "Quận ủy"}
+    office.put("party-rating.certify-coverage", PARTY, organisation=f"DB-{LAST}", **certified, **of)
+    office.submitted(A)
+    before = office.eligibility(A, "CITY_FLAG")
+    revised = {"organisation": f"DB-{A}", "level": "GOOD", "seen": "EXCELLENT", "reason": "xét lại"}
+    wrong = office.put("party-rating.revise", PARTY, rated_by="Quận ủy", **revised, **of).position
+    assert office.eligibility(A, "CITY_FLAG") != before
+    take_back(office, wrong)
+    assert office.eligibility(A, "CITY_FLAG") == before

@@ -288,7 +288,7 @@ class Walk:
             self.twin = None  # it is about the mistake itself, which the twin cannot know
             return
         there, _, _, says = told(self.twin.ledger, replace(moved, version=None))
-        if not there and act.name in {DECLARE, "person.erase"}:  # a name stays until it is erased
+        if not there and act.name in _ON_HISTORY:
             self.twin = None
             return
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
@@ -332,6 +332,8 @@ class Walk:
 
 
 _BY_TOPIC = "select array_agg(at_position order by at_position) from reading.event group by topic order by topic"
+_ON_HISTORY = {DECLARE, "person.erase", "evidence-bundle.make"}
+"""Acts that can be about what a mistake left: its events, a name, the history of a void card."""
 _ALONG = (None, None, "DEPENDENT", "ACT")
 _ABOVE = ("STANDING_BODY", "COUNCIL")
 

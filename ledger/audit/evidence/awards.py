@@ -193,7 +193,8 @@ def _ratings(
     for stream in streams:
         history = [event for event in events if event.stream == stream]
         rating: dict[str, Any] | None = None
-        for event in counting(history):
+        valid = [*counting(history)]
+        for event in valid:
             topic, facts = event.topic.removeprefix("party-rating."), event.facts
             if topic in {"recorded.v1", "revised.v1"}:
                 rating = {**facts, "level": facts.get("after", facts.get("level"))}
@@ -203,7 +204,7 @@ def _ratings(
                 rating = None
         if rating is not None and unit in rating["covers"]:
             official, by = rating["status"] == "OFFICIAL", rating.get("evaluator", "")
-            yield official, history[-1].position, rating["level"], by
+            yield official, valid[-1].position, rating["level"], by
 
 
 def verdicts(
