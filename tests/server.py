@@ -55,8 +55,9 @@ def server() -> Iterator[str]:
             shutil.rmtree(left, ignore_errors=True)
     with (
         embedded(directory, fsync=False, settings=SETTINGS) as conninfo,
-        psycopg.connect(conninfo, autocommit=True) as _OWNERS[conninfo],
+        psycopg.connect(conninfo, autocommit=True) as owner,
     ):
+        _OWNERS.setdefault(conninfo, owner)  # a test may join the server a second time
         yield conninfo
 
 
