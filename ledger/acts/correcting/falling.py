@@ -93,10 +93,11 @@ _ANEW: Mapping[str, tuple[str, ...]] = {
     "cluster.leadership-assigned": ("cluster.leadership-ended", "role"),
     "cluster.member-admitted": ("cluster.member-left", "unit"),
     "council.standing-body-named": ("council.standing-body-ended",),
+    "criteria.set-issued": ("criteria.set-issued",),
     "party-organisation.unit-covered": ("party-organisation.unit-coverage-ended", "unit"),
     "role.granted": ("role.ended", "body", "role"),
 }
-"""The ending that made room for a new term, in the same form. The term stays without it."""
+"""What made room for a new term or version, in the same form. That stays without it."""
 
 
 class Falling(NamedTuple):
@@ -301,8 +302,8 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     if isinstance(recorded.facts, CouncilScoreDetermined):
         for cited in recorded.facts.reprimands:
             yield ("papers", cited.batch), "dẫn văn bản chuyển tại sự kiện số {}"
-    if ending := _ANEW.get(recorded.topic.rpartition(".")[0]):
-        yield _step(recorded, *ending), "bắt đầu sau việc kết thúc ở sự kiện số {}"
+    if before := _ANEW.get(recorded.topic.rpartition(".")[0]):
+        yield _step(recorded, *before), "ghi tiếp sau sự kiện số {}"
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     written = recorded.facts.model_dump_json() if lost else ""
