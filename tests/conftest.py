@@ -73,6 +73,7 @@ def one_event_loop() -> Iterator[None]:
     """Serve the requests of all test clients on one loop; each would start threads of its own."""
     with start_blocking_portal() as portal, pytest.MonkeyPatch.context() as patch:
         patch.setattr(TestClient, "portal", portal)
+        os.register_at_fork(after_in_child=patch.undo)  # a child has no thread with that loop
         yield
 
 
