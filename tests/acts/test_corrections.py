@@ -89,6 +89,16 @@ def test_a_duplicate_unit_goes_with_its_membership_role_party_and_card_and_comes
     assert ranks(office) == before
 
 
+def test_a_ballot_from_before_a_mistaken_admission_stays(office):
+    office.put("unit.register", STANDING, code="X9", name="Phường Mới", from_day=FIRST)
+    vote = {"level": "CITY_FLAG", "members": 15, "present": 15, "document": PAPER}
+    results = [{"unit": "X9", "in_favour": 15}]
+    office.put("award.record-ballot", STANDING, season="2024", results=results, **vote)
+    admission = {"unit": "X9", "from_day": FIRST, "document": PAPER, "on_behalf_of": "TP"}
+    admitted = office.put("cluster.admit", STANDING, cluster="C1", **admission).position
+    assert voided(office, take_back(office, admitted)) == ["cluster.member-admitted"]
+
+
 def test_a_bundle_that_was_handed_over_does_not_go_with_its_unit(office):
     office.reviewed(LAST)
     as_administrator_too(office)

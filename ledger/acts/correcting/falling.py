@@ -136,7 +136,7 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     counted = [r for r in told if r.position not in void]
     # What was recorded before a restoring did not go on from it.
     since = position if isinstance(named.facts, EnteredInError) else 0
-    fallen, leaning = _fallen(counted, after - before, since)
+    fallen, leaning = _fallen(counted, after - before, _joined(told), since)
     out = {r.position for r in counted if r.position in after or r.position in fallen}
     touched = {
         stream: [r for r in histories[stream] if _counts(r, void)]
@@ -162,7 +162,7 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     counted = [r for r in events if r.position not in void or since[r.position] > min(restored)]
     blocked = {
         position: cause._replace(why=f"{cause.why}, mà sự kiện đó đang là ghi nhầm")
-        for position, cause in _fallen(counted, void)[0].items()
+        for position, cause in _fallen(counted, void, _joined(events))[0].items()
         if position in restored
     }
     anew = {_thing(r): r.position for r in events if r.position not in void}
@@ -191,12 +191,12 @@ def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _fallen(
-    events: Sequence[AnyRecorded], gone: Collection[int], since: int = 0
+    events: Sequence[AnyRecorded], gone: Collection[int], joined: Mapping[Key, int], since: int = 0
 ) -> tuple[dict[int, ExclusionCause], dict[int, ExclusionCause]]:
     """Return the events after `since` that fall with some that are gone, and those naming one.
 
     An entry of a register may have been made again after what needs it, so the events are read
-    until no further one falls.
+    until no further one falls. What was recorded before a unit first `joined` did without that.
     """
     entries = _entries(events)
     fallen: dict[int, ExclusionCause] = {}
@@ -206,7 +206,8 @@ def _fallen(
         givers, leaning, known = dict(lost), dict[int, ExclusionCause](), len(fallen)
         for recorded in events:
             if (position := recorded.position) not in out and position > since:
-                if cause := _first_out(_needs(recorded, givers), givers, out):
+                needed = (n for n in _needs(recorded, givers) if joined.get(n[0], 0) < position)
+                if cause := _first_out(needed, givers, out):
                     fallen[position] = cause
                     out.add(position)
                 elif cause := _first_out(_leanings(recorded, lost), givers, out):
@@ -241,6 +242,12 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
                 ):
                     entries["member", stream.partition("/")[2], e.unit].append(recorded.position)
     return entries
+
+
+def _joined(events: Sequence[AnyRecorded]) -> dict[Key, int]:
+    """Return where each unit first became a member in each season, by mistake or not."""
+    admissions = [r for r in events if isinstance(r.facts, (SeasonOpened, MemberAdmitted))]
+    return {key: at[0] for key, at in _entries(admissions).items() if key[0] == "member"}
 
 
 def _steps(recorded: AnyRecorded) -> Iterator[Key]:
