@@ -439,7 +439,7 @@ class Journal:
         return self._recorder.streams(prefix, until.position if until else None)
 
     def at(self, position: int, field: str | None = None) -> AnyRecorded:
-        """Return the event at a position; Unknown, about the field that named it, if none is."""
+        """Return the event at a position. If there is none, raise Unknown and name `field`."""
         found = self._recorder.select("where notification_id = %s", (position,), whole=True)
         if not found:
             raise Unknown(f"không có sự kiện số {position}", field=field)

@@ -92,7 +92,7 @@ def alike(what: str, ours: Sequence[Any], theirs: Sequence[Any]) -> None:
 @law
 def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     addresses = Addresses(walk.ledger, walk.sampling, near)
-    for person, address in addresses.every() if whole else addresses.some(3):
+    for person, address in addresses.every() if whole else addresses.some(4):
         yield partial(answers, person, address)
         if re.match(r"/desk/[^/]+/acts/", address):
             yield partial(is_checked, person, address)

@@ -97,7 +97,8 @@ _ANEW: Mapping[str, tuple[str, ...]] = {
     "party-organisation.unit-covered": ("party-organisation.unit-coverage-ended", "unit"),
     "role.granted": ("role.ended", "body", "role"),
 }
-"""What made room for a new term or version, in the same form. That stays without it."""
+"""What made room for a new term or version, written as in `_AFTER`. If it falls, the new one
+stays and is named as staying."""
 
 
 class Falling(NamedTuple):
@@ -196,7 +197,7 @@ def _fallen(
     """Return the events after `since` that fall with some that are gone, and those naming one.
 
     An entry of a register may have been made again after what needs it, so the events are read
-    until no further one falls. What was recorded before a unit first `joined` did without that.
+    until no further one falls. An event from before a unit first `joined` needs no admission.
     """
     entries = _entries(events)
     fallen: dict[int, ExclusionCause] = {}
