@@ -27,8 +27,9 @@ run: setup ## chạy sổ cái tại HOST:PORT (mặc định 127.0.0.1:8000)
 start: setup ## chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua start
 
+# A third worker fills the cores while the others wait for PostgreSQL.
 test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
-	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 -m "not slow and not browser"
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 3 --dist worksteal -m "not slow and not browser"
 
 check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệu sinh ra
 	.venv/bin/ruff format --check .

@@ -26,6 +26,7 @@ SETTINGS = {
     # Thousands of databases are copied, and each is read by new sessions.
     "io_method": "sync",
     "min_dynamic_shared_memory": "32MB",
+    "shared_buffers": "32MB",
     "log_checkpoints": "off",
 }
 _CATALOGUES = """
@@ -74,10 +75,12 @@ def template(
 
     It gets its name when it is whole, so a failed build leaves nothing that looks like one.
     """
+    is_there = "SELECT FROM pg_database WHERE datname = %s"
+    if conninfo in _OWNERS and _OWNERS[conninfo].execute(is_there, [name]).rowcount:
+        return name
     with psycopg.connect(conninfo, autocommit=True) as owner:
         owner.execute("SELECT pg_advisory_lock(hashtext(%s))", [name])
-        found = owner.execute("SELECT FROM pg_database WHERE datname = %s", [name])
-        if found.rowcount == 0:
+        if owner.execute(is_there, [name]).rowcount == 0:
             draft = Identifier(f"{name}_draft")
             owner.execute(SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(draft))
             owner.execute(
