@@ -8,7 +8,6 @@ from starlette.requests import Request
 from api.asking import ROLE_OF_BODY, Asked, By, acting
 from api.pages.hat import ROOMS, Hat
 from ledger.acts.policy import holds_role
-from ledger.acts.steps import present_scopes, scopes_of
 from ledger.kernel.refusals import NotAllowed
 from ledger.questions.organising.present_roles import at_work, seasons_of
 
@@ -30,8 +29,7 @@ def _hat(
     own = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
     seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
     named = request.path_params.get("season") or request.query_params.get("season")
-    scopes = scopes_of(ledger, worn.actor, [named]) if named else present_scopes(ledger, worn.actor)
-    worn = Hat(worn.actor, next(own, worn.actor.role.viet), seasons, scopes=scopes).about(named)
+    worn = Hat.at_work(ledger, worn.actor, next(own, worn.actor.role.viet), seasons, named)
     request.state.hat = worn
     return worn
 

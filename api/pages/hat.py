@@ -8,8 +8,10 @@ from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
 from ledger.acts.rights import Right
 from ledger.acts.scope import Scope
-from ledger.acts.steps import is_asked, rights_among
+from ledger.acts.steps import is_asked, present_scopes, rights_among, scopes_of
 from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import is_former_standing_body
 
 _LEADERS = (
     ("Bộ tiêu chí", "criteria.issue"),
@@ -77,6 +79,8 @@ class Hat(NamedTuple):
     """The season that the page is about, if it is one of several: links to other pages keep it."""
     scopes: tuple[Scope, ...] = (Scope(),)
     """Under what the role works: in the season of the page, or else in each of its seasons."""
+    is_former: bool = False
+    """Whether another body is the standing body there today; forms for earlier days still open."""
 
     def rights(self, act: str) -> tuple[Right, ...]:
         """Return who may submit an act here; nobody, if the regulation does not have it."""
@@ -85,6 +89,16 @@ class Hat(NamedTuple):
     def may(self, act: str) -> bool:
         """Tell whether this role is one of those that may submit an act here."""
         return any(right.role is self.actor.role for right in self.rights(act))
+
+    @classmethod
+    def at_work(
+        cls, ledger: Ledger, by: Actor, title: str, seasons: tuple[str, ...], season: str | None
+    ) -> "Hat":
+        """Return the hat of a role that works in some seasons, on a page about one or none."""
+        scopes = scopes_of(ledger, by, [season]) if season else present_scopes(ledger, by)
+        shown = [scope.season for scope in scopes if scope.season and scope.season_state]
+        is_former = bool(shown) and all(is_former_standing_body(ledger, by, s) for s in shown)
+        return cls(by, title, seasons, scopes=scopes, is_former=is_former).about(season)
 
     @property
     def written(self) -> str:
@@ -120,7 +134,8 @@ class Hat(NamedTuple):
         act = to.removeprefix("/loads/")
         if act.startswith("/"):
             return True
-        return act in ACTIONS and self.may(act) and any(is_asked(s.rules, act) for s in self.scopes)
+        may = act in ACTIONS and self.may(act) and not self.is_former
+        return may and any(is_asked(s.rules, act) for s in self.scopes)
 
     def room(self, to: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""

@@ -15,10 +15,11 @@ from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
-from ledger.acts.steps import lacks, rights_in, stages_in
+from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
+from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import MATTERS, cluster_takes, done_by, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
@@ -45,7 +46,6 @@ class Offer(NamedTuple):
 
 
 _STAGE = "select stage from reading.score where season = %s and unit = %s"
-_END_A_CLUSTER = frozenset({"cluster.dissolve", "cluster.merge"})
 _RESTS_ON = frozenset(
     {"role", "unit", "body", "council", "cluster", "season", "party-organisation", "regulation",
      *(kind for name, kind in MATTERS.items() if name in THINGS)}
@@ -95,22 +95,26 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         named = {"season": scope.season, "cluster": scope.cluster, "unit": scope.unit}
         about |= {name: code for name, code in named.items() if code}
     else:
-        scope = resolve(ledger, about, today, strict=False)
+        try:
+            scope = resolve(ledger, about, today)
+        except Unknown:  # it was declared an error
+            return []
     binding = roles_of(ledger, person)
     standing = standing_bodies(ledger, today)
     found = []
-    outside = ledger.regulations.outside_seasons(scope.council, today) or scope.rules
+    # An act that names no season falls under the council's own regulation, on any page.
+    own = resolve(ledger, {"council": scope.council} if scope.council else {}, today, strict=False)
+    outside = replace(scope, rules=own.rules, of_commune=own.of_commune)
     possible = [
-        (a, query)
+        (a, query, scope if "season" in query else outside)
         for a, query in _about(about, topic, scope, today)
         if takes(ledger, a.name, query, usual=False)
-        if "season" in query or not lacks(outside, a.name)
     ]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
         serves = councils_served(ledger, role.body, today, standing)
-        for action, query in possible:
-            may, of_act = rights_in(scope, action.name), replace(scope, act=action.name)
+        for action, query, where in possible:
+            may, of_act = rights_in(where, action.name), replace(where, act=action.name)
             is_allowed = held(may, by, today, of_act, binding, standing, serves)
             if is_allowed and role.body not in done_by(ledger, action.name, query):
                 found.append(_offer(role, action, query, scope))
@@ -131,7 +135,7 @@ def _about(
     ends = scope.cluster_state.to_day if scope.cluster_state else None
     for action in ACTIONS.values():
         path = set(action.parameters)
-        if ends and path == {"cluster"} and (ends < today or action.name in _END_A_CLUSTER):
+        if ends and path == {"cluster"} and (ends < today or action.offer.ends_cluster):
             continue
         if not path <= about.keys() or (closed and action.ends_with_season):
             continue

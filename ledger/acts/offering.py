@@ -40,7 +40,10 @@ class Offering(NamedTuple):
     """How an act is offered; by default always, and to one person at a time."""
 
     when: Callable[[Any], object] | None = None
-    """Whether the matter that its path ends with allows it; by default, until that has ended."""
+    """Whether the matter that its path ends with allows it.
+
+    By default a meeting always does, and another matter until it has ended.
+    """
     done_by: Callable[[Any], Collection[str]] | None = None
     """The bodies that have done it on that matter, if each may do so only once."""
     levels: Callable[[Award, Level], object] | None = None
@@ -51,6 +54,8 @@ class Offering(NamedTuple):
     """The stages of a card in which it is possible, where they depend on the regulation."""
     until_agreed: bool = False
     """Whether it is on all cards of a cluster, until that has agreed its scores."""
+    ends_cluster: bool = False
+    """Whether it is refused as soon as the cluster has a last day, even one that is to come."""
     needs: tuple[OptionalStep, ...] = ()
     """A regulation without these does not have the act."""
     asked: Callable[[Regulation], object] | None = None

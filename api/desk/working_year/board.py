@@ -20,7 +20,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letters, shared
-from ledger.questions.organising.directory import is_former_standing_body, names_in_season
+from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import at_work, bygone_seasons
 from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
@@ -54,7 +54,6 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
-    reminds = not is_former_standing_body(ledger, hat.actor, season)
     return render(
         request,
         "desk/board.html",
@@ -85,9 +84,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         naming_of=lambda one: hat.form_of(
             "meeting.propose", season=season, cluster=one.cluster, kind=MeetingKind.YEAREND.value
         ),
-        reminder_of=lambda work: (
-            _reminder(ledger, hat, season, work, answer.on) if reminds else None
-        ),
+        reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
     )
 
 
@@ -117,7 +114,9 @@ def _with_late_units(answer: Board) -> list[str]:
 def _reminder(ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date) -> str | None:
     """Return the address of a reminder to all who owe a duty, filled in."""
     act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
-    if work.cluster is None or not can_be_met(ledger, hat.actor, act, season, work.cluster):
+    if hat.is_former or work.cluster is None:
+        return None
+    if not can_be_met(ledger, hat.actor, act, season, work.cluster):
         return None
     return hat.form_of(
         act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,

@@ -98,7 +98,7 @@ def places(
         )
         if role.role not in READERS:
             seasons_worked = seasons_of(at.roles, role.body, role.role)
-            hat = Hat(by, role.title, seasons_worked, scopes=scopes).about(season)
+            hat = Hat.at_work(ledger, by, role.title, seasons_worked, season)
             rooms = (*hat.rooms, ("Việc khác", hat.acts))
             place = place._replace(rooms=rooms, tasks=_tasks(ledger, place, hat))
         found.append(place)

@@ -112,6 +112,7 @@ def rename(
     may=(CITY, FOR_CITY),
     stream=CLUSTER,
     looks_ahead=True,
+    offer=Offering(ends_cluster=True),
 )
 def dissolve(
     desk: Desk,
@@ -137,6 +138,7 @@ def dissolve(
     may=(CITY, FOR_CITY),
     stream=CLUSTER,
     looks_ahead=True,
+    offer=Offering(ends_cluster=True),
 )
 def merge(
     desk: Desk,
