@@ -192,6 +192,24 @@ def test_what_was_entered_in_error_is_neither_done_nor_found(office):
     assert duty(office, "SIGNING", as_of=whole).state == "IN_TIME"
 
 
+@pytest.mark.clause("B.II.3")
+def test_a_closed_card_that_the_council_decides_on_is_among_its_duties_again(office):
+    def is_owed():
+        duties = calendar(office.stand.ledger, "2024", "C1").duties
+        return any(d.duty == f"VERIFICATION/{A}" for d in duties)
+
+    office.agreed(A)
+    assert is_owed()
+    office.put("scorecard.close", STANDING, outcome="NOT_ASSESSED", reason="rời", **office.of(A))
+    assert not is_owed()
+    seen = office.card(A).own["I.3"]
+    office.put(
+        "scorecard.determine", COUNCIL, lines=[{"criterion": "I.3", "points": seen - 1, "seen": seen}],
+        reason="xét lại", document=PAPER, **office.of(A),
+    )  # fmt: skip
+    assert is_owed()
+
+
 @pytest.mark.clause("A.I.3")
 def test_a_disagreement_open_at_the_conference_is_found_and_cured_when_reported(office):
     office.reviewed(A)

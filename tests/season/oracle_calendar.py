@@ -19,6 +19,7 @@ from tests.season.oracle_facts import (
     quorate,
     roster,
 )
+from tests.season.oracle_figures import card_of
 
 DUE = {
     "SIGNING": (date(2024, 3, 31), date(2024, 3, 31)),  # within the first quarter
@@ -162,16 +163,6 @@ def hangs_on(meeting: Fact | None, kind: str) -> date:
     return day if meeting["held"] else min(day, DUE[kind][0])
 
 
-def without_card(known: list[Fact], unit: str) -> bool:
-    """Tell whether the last word on a card is that none was sent, or that it was closed."""
-    words = [
-        f["what"]
-        for f in of(known, "self-scored", "missing", "card closed")
-        if f.get("card") == unit
-    ]
-    return bool(words) and words[-1] != "self-scored"
-
-
 def duties(history: list[Fact], cluster: str, on: date) -> dict[str, tuple[str, int]]:
     """Return the state of each duty that is compared."""
     known = seen(history, on)
@@ -272,7 +263,7 @@ def before_conference(
         ]
         yield from owed_by(known, cluster, on, f"NEXT_{role}", (day, day), here)
     for unit in roster(known, cluster, day_of_season(day)):
-        if without_card(known, unit):
+        if card_of(known, unit).stage in {"MISSING", "CLOSED"}:
             continue
         notices = [
             f["on"]

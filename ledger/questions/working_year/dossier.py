@@ -25,7 +25,7 @@ from ledger.aggregates.meeting import (
     MeetingProposed,
 )
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import ScorecardClosed, SelfScoreMissing, SelfScoreSubmitted
+from ledger.aggregates.scorecard import CardStage, Scorecard, ScorecardClosed, SelfScoreMissing
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
@@ -40,7 +40,7 @@ from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regu
 
 E = TypeVar("E", bound=Event)
 
-_BEGINS_OR_ENDS = (SelfScoreSubmitted, SelfScoreMissing, ScorecardClosed)
+_WITHOUT_CARD = (CardStage.MISSING, CardStage.CLOSED)
 _OF_UNITS = ("scorecard", "award", "conduct", "grade")
 _OF_SEASON = ("meeting", "dispute", "party-rating")
 _OF_DAYS = (
@@ -270,12 +270,9 @@ class Dossier:
     @cached_property
     def without_card(self) -> frozenset[str]:
         """Return the units that left, or are recorded as having sent no self-score."""
-        gone = set()
-        for stream, history in self._chosen(("scorecard",)):
-            last = [r.facts for r in history if isinstance(r.facts, _BEGINS_OR_ENDS)]
-            if last and not isinstance(last[-1], SelfScoreSubmitted):
-                gone.add(stream.split("/")[2])
-        return frozenset(gone)
+        streams = {r.stream for r in self.of((SelfScoreMissing, ScorecardClosed), "scorecard")}
+        cards = (Scorecard.folded(stream, self.streams[stream]) for stream in streams)
+        return frozenset(c.code(2) for c in cards if c.stage in _WITHOUT_CARD)
 
     @cached_property
     def sittings(self) -> tuple[Sitting, ...]:
