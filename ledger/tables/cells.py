@@ -24,7 +24,6 @@ POINTS = "số có tối đa hai chữ số thập phân, như 12,5 hoặc 12.50
 DAY = "ngày/tháng/năm như 31/12/2024, hoặc năm-tháng-ngày như 2024-12-31"
 MEASURED = "số có tối đa sáu chữ số thập phân, như 97,25"
 
-_DIGITS = re.compile(r"[0-9]{1,15}")
 _PLAIN = re.compile(r"[0-9]{1,15}(?:[.,][0-9]+)?")
 _THOUSANDS = re.compile(r"[0-9]{1,3}(?:([., '])[0-9]{3})(?:\1[0-9]{3})*(?:(?!\1)[.,][0-9]+)?")
 _TWO_MEANINGS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")

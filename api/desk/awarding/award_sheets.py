@@ -18,7 +18,7 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every, plain
 from api.desk.forms.line_names import LineNames
-from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -26,7 +26,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.fields import words_of
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
+from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, kept_until
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
@@ -140,8 +140,7 @@ def page(
 ) -> Response:
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(step, request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 
 
 def draw(

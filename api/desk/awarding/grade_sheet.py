@@ -11,7 +11,7 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.forms.line_names import LineNames
-from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -20,7 +20,7 @@ from ledger.acts.steps import scopes_of
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
+from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.awarding.grades import GradedUnit, cluster_grades
@@ -46,8 +46,7 @@ class GradeRow(NamedTuple):
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
     """Return the sheet with the draft that the people of the office share."""
     form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 def begin(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:

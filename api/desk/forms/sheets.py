@@ -19,7 +19,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
+from ledger.office.desk import shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, Typed
 
@@ -60,6 +60,11 @@ def new_form(ledger: Ledger, by: Actor, action: Action, place: Mapping[str, str]
     if sheet is not None and sheet.begin is not None:
         return sheet.begin(ledger, by, place)
     return proposed(action, Choices(ledger, by, action, place), place)
+
+
+def as_stored(ledger: Ledger, form: Form) -> Filled:
+    """Return what a form has, with its files; one that was never stored has none."""
+    return Filled(form.typed, files=uploads.listed(ledger, form) if form.id else [])
 
 
 def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:

@@ -14,7 +14,7 @@ from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
 from api.desk.forms.filled import typed_from
 from api.desk.forms.rows import APART
-from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.menu import NEXT_SEASON
 from api.pages.rendering import Page, render
@@ -26,7 +26,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads, shared, uploads
+from ledger.office.desk import letterheads, shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, Typed
 from ledger.questions.organising.coming_season import (
@@ -64,8 +64,7 @@ class CarriedTable(NamedTuple):
 def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
     """Return the sheet with the draft that the people of the standing body share."""
     form = begun(ledger, hat, ACT, {"season": season})
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 def begin(ledger: Ledger, _by: Actor, place: Mapping[str, str]) -> Typed:

@@ -15,7 +15,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.fields import Filled, drawn
-from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
@@ -23,7 +23,7 @@ from ledger.aggregates.criteria import VIET_REWARDED, Criterion
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code, viet, with_point
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
+from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.clauses import rules_at_hand
@@ -61,8 +61,7 @@ def page(
 ) -> Response:
     """Return the sheet with the draft that the head and the deputy share."""
     form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster, "group": group})
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:

@@ -14,7 +14,7 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, drawn
 from api.desk.forms.line_names import LineNames
-from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, begun
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
@@ -22,7 +22,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, with_point
 from ledger.ledger import Ledger
-from ledger.office.desk import reissues, shared, uploads
+from ledger.office.desk import reissues, shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.directory import names_in_season
@@ -53,8 +53,7 @@ class Change(NamedTuple):
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
     """Return the sheet with the draft that the head and the deputy share."""
     form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:

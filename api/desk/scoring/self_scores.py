@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, FormRow, drawn, elsewhere, every
-from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from api.routes.workbooks import given_form
@@ -21,7 +21,7 @@ from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code, with_point
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
+from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, kept_until
 from ledger.questions.organising.directory import names_in_season
@@ -59,8 +59,7 @@ class ScoredRow:
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet with the draft that the people of the unit share."""
     form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 @router.get(_PATH + ".xlsx")

@@ -16,7 +16,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, every
-from api.desk.forms.sheets import SHEETS, ActSheet, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -24,7 +24,7 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
+from ledger.office.desk import shared
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.questions.organising.coming_season import a_year_later
@@ -82,8 +82,7 @@ def _page(
     request: Request, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]
 ) -> Response:
     form = begun(ledger, hat, act, place)
-    files = uploads.listed(ledger, form) if form.id else []
-    return draw(request, ledger, hat, form, Filled(form.typed, files=files))
+    return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
 def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:

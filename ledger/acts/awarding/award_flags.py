@@ -5,7 +5,12 @@ from datetime import date
 from typing import Any
 
 from ledger.acts.act import Desk
-from ledger.acts.scoring.recomputing import imagined, recomputations, recomputations_of_clusters
+from ledger.acts.scoring.recomputing import (
+    imagined,
+    recomputations,
+    recomputations_of_clusters,
+    versions,
+)
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.conduct import Conduct
@@ -49,11 +54,6 @@ def histories_about(desk: Desk, season: str, unit: str) -> Histories:
             *sorted(ratings.union(journal.streams(PartyRating.stream_prefix(season)))),
         ]
     )
-
-
-def versions(histories: Histories) -> dict[str, int]:
-    """Return the version of each stream, on which an act relies that was decided from them."""
-    return {stream: len(history) for stream, history in histories.items()}
 
 
 def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:

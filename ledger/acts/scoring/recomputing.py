@@ -101,7 +101,7 @@ def recomputations(
         return Recomputed()
     made = imagined(desk, acts)
     sets |= dict.fromkeys(_comparing(_with(before, made)))
-    found = Recomputed(reliance=_versions(before))
+    found = Recomputed(reliance=versions(before))
     for of in sets:
         _recompute(desk, of.split("/")[1], of, made, found)
     return found
@@ -181,7 +181,7 @@ def _known(desk: Desk, season: str, criteria: str) -> tuple[dict[str, Any], dict
     histories = desk.ledger.journal.histories(
         [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
     )
-    return dict(histories), _versions(histories)
+    return dict(histories), versions(histories)
 
 
 def _set(criteria: str, histories: Histories, year: Season) -> Compared:
@@ -230,7 +230,8 @@ def _season(desk: Desk, season: str) -> Season:
     return desk.ledger.state(Season, season)
 
 
-def _versions(histories: Histories) -> dict[str, int]:
+def versions(histories: Histories) -> dict[str, int]:
+    """Return the version of each stream, on which an act relies that was decided from them."""
     return {stream: len(history) for stream, history in histories.items()}
 
 
