@@ -18,6 +18,7 @@ from ledger.proofs.merkle.reading import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import committed
 from ledger.proofs.signing.promises import PromiseReader
+from ledger.questions.inspecting.log_root import log_root
 from tests.conftest import built
 from tests.log.conftest import spoilable
 from tests.log.logged import TRUST, Logged, as_superuser
@@ -41,6 +42,16 @@ def test_what_is_recorded_is_integrated_bit_by_bit_or_at_once(logged):
 
 
 @pytest.mark.slow
+def test_the_root_is_known_between_integration_and_the_next_checkpoint(logged):
+    ledger, head = logged.stand.ledger, logged.record(3)
+    before = log_root(ledger, head)
+    assert integrated(logged) == head
+    ledger.log = logged.view
+    assert log_root(ledger, head) == before
+    logged.round()
+    assert log_root(ledger, head) == before == logged.view.published().checkpoint.root
+
+
 def test_many_waiting_are_checked_by_several_processes(logged, monkeypatch):
     monkeypatch.setattr("ledger.log.integrator.MANY", 3000)
     head = logged.record(RUN + 1500, units=50)

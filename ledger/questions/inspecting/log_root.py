@@ -1,11 +1,13 @@
 """Query: the root of the transparency log over all events up to a position."""
 
+from contextlib import suppress
 from datetime import date, datetime
 
 from ledger.journal.server.replication import wait_replicated
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
 from ledger.proofs.merkle.proofs import root_from_tiles
+from ledger.proofs.merkle.reading import ProofError
 from ledger.proofs.merkle.tree import Frontier
 from ledger.rulebook.regulation import Regulation
 
@@ -22,7 +24,8 @@ def log_root(ledger: Ledger, position: int) -> bytes:
     the signed entries, once they are replicated.
     """
     if ledger.log and position <= ledger.log.integrated():
-        return root_from_tiles(position, ledger.log.tile)
+        with suppress(ProofError):  # a partial tile is written only with the next checkpoint
+            return root_from_tiles(position, ledger.log.tile)
     tree = Frontier()
     with ledger.glancing() as connection:
         tree.append_many(b"".join(leaf for (leaf,) in connection.execute(_LEAVES, (position,))))
