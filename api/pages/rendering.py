@@ -488,7 +488,8 @@ def mend_link(
         topic, stream, by = origin_of(ledger, position)
     else:
         topic, stream, by = event.topic, event.stream, event.by
-        says = "Khôi phục" if event.voided_by or topic == EnteredInError.topic else says
+        takes_back = topic == EnteredInError.topic and not meant_by(ledger, position)[1]
+        says = "Khôi phục" if bool(event.voided_by) != takes_back else says
     if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
         return Markup()
     return _MEND.format(position, "?along=ACT" if whole else "", says)

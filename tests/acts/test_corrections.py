@@ -284,3 +284,36 @@ def test_a_revision_that_is_taken_back_does_not_make_its_rating_the_later_of_two
     assert office.eligibility(A, "CITY_FLAG") != before
     take_back(office, wrong)
     assert office.eligibility(A, "CITY_FLAG") == before
+
+
+def test_a_unit_is_not_restored_beside_one_that_was_registered_again_by_its_name(office):
+    def register(code, name):
+        return office.put("unit.register", STANDING, code=code, name=name, from_day=FIRST).position
+
+    gone = [take_back(office, register(code, f"Tổ {code}")).position for code in ("T1", "T2")]
+    again = register("T1-2", "Tổ T1")
+    assert f"đã ghi lại ở sự kiện số {again}" in refused(office, Refused, gone[0], along="ACT")
+    assert take_back(office, gone[1], along="ACT").events
+
+
+@pytest.mark.parametrize(
+    ("act", "by", "given", "clashes"),
+    [
+        ("cluster.leave", CITY, {"unit": LAST, "to_day": date(2025, 12, 30)}, True),
+        ("cluster.leave", CITY, {"unit": LAST, "to_day": date(2025, 12, 31)}, False),
+        ("cluster.assign-leadership", COUNCIL, {"unit": A, "from_day": date(2025, 12, 31)}, True),
+        ("cluster.assign-leadership", COUNCIL, {"unit": A, "from_day": date(2026, 1, 1)}, False),
+    ],
+)
+def test_a_term_is_not_restored_beside_a_later_departure_or_term(office, act, by, given, clashes):
+    term = {"cluster": "C1", "role": "HEAD", "document": PAPER}
+    begun = office.put(
+        "cluster.assign-leadership", COUNCIL, unit=LAST, from_day=date(2025, 1, 1), **term
+    )
+    gone = take_back(office, begun.position).position
+    more = term if by is COUNCIL else {"cluster": "C1", "document": PAPER}
+    later = office.put(act, by, **given, **more).events[0].position
+    if clashes:
+        assert f"(sự kiện số {later}), ghi sau đó" in refused(office, Refused, gone, along="ACT")
+    else:
+        assert take_back(office, gone, along="ACT").events

@@ -19,11 +19,13 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.pages.mending import role_to_mend
 from api.pages.rendering import Page, render
-from ledger.acts.act import ACTIONS
+from ledger.acts.act import ACTIONS, Action
 from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
 from ledger.acts.correcting.spellings import name_given
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
+from ledger.acts.steps import stages_in
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.actors import Actor
@@ -33,6 +35,7 @@ from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import new_id
 from ledger.questions.answer import event_view
+from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials
 from ledger.questions.supposing.foreseen import awards_moved, declared_errors, totals_moved
@@ -150,6 +153,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         first=event_view(events[0]),
         lists={title: described(ledger, some, names) for title, some in lists.items() if some},
         again=act_that_records(hat, mistake),
+        card=next((named_by_stream(e.stream) for e in events[:1] if Scorecard.owns(e.stream)), {}),
     )
 
 
@@ -200,6 +204,7 @@ def _page(
     seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
+    again = act_that_records(hat, of.meant)
     whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
     return render(
         request,
@@ -221,11 +226,21 @@ def _page(
         caused=findings_caused(ledger, events),
         raised=signals_raised(ledger, events),
         spelling=name_given(ledger, named),
-        again=act_that_records(hat, of.meant),
+        again=again,
+        can_stay=_can_be_recorded_again(ledger, named, again),
         filled=filled,
         mark=_mark(seen) if seen else "",
         id=new_id(),
     )
+
+
+def _can_be_recorded_again(ledger: Ledger, named: AnyRecorded, action: Action | None) -> bool:
+    """Tell whether a card's stage takes an act again while the later events stay."""
+    if action is None or not action.stages or not Scorecard.owns(named.stream):
+        return True
+    card = Scorecard.folded(named.stream, ledger.journal.history(named.stream), [named.position])
+    rules = rules_at_hand(ledger, card.code(1))
+    return card.stage in stages_in(rules, action.name, action.stages)
 
 
 def _preview(

@@ -94,6 +94,8 @@ def ways(hit: Hit) -> list[Way]:
             Way("Bộ tiêu chí", f"/events/{hit.at}"),
         ],
     }
+    if hit.is_void:
+        return [Way("Lần ghi nhầm", f"/events/{hit.at}")]
     body = [Way("Tên gọi, người làm việc", f"/bodies/{code}")]
     return own.get(hit.kind) or (of_season.get(hit.kind) if hit.season else None) or body
 

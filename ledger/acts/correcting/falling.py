@@ -14,7 +14,13 @@ from typing import Literal, NamedTuple
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import Award, AwardReviewFlagged
-from ledger.aggregates.cluster import MemberAdmitted
+from ledger.aggregates.cluster import (
+    ClusterDissolved,
+    ClusterEstablished,
+    LeadershipAssigned,
+    MemberAdmitted,
+    MemberLeft,
+)
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.dispute import DisagreementRaised, Dispute, HearingFileFrozen
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade
@@ -27,9 +33,10 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.season import SeasonOpened
+from ledger.aggregates.unit import UnitRegistered
 from ledger.aggregates.year import ClusterYear
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded, EnteredInError, voided
+from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded, EnteredInError, Event, voided
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import Key, Need, gives, leanings, needs
@@ -166,18 +173,37 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
         for position, cause in _fallen(counted, void, _joined(events))[0].items()
         if position in restored
     }
-    anew = {_thing(r): r.position for r in events if r.position not in void}
+    valid = [r for r in events if r.position not in void]
+    anew = {thing: r.position for r in valid for thing in _things(r)}
     for position, recorded in restored.items():
-        if (again := anew[_thing(recorded)]) > since[position]:
+        if (again := max(anew[thing] for thing in _things(recorded))) > since[position]:
             why = f"đã ghi lại ở sự kiện số {again}; hãy bỏ lần ghi lại đó trước"
             blocked[position] = ExclusionCause(again, why)
+        elif isinstance(recorded.facts, LeadershipAssigned):
+            for r in (r for r in valid if r.stream == recorded.stream):
+                if r.position > since[position] and _clashes(recorded.facts, r.facts):
+                    why = f"trái với «{r.facts.words()}» (sự kiện số {r.position}), ghi sau đó"
+                    blocked[position] = ExclusionCause(r.position, why)
     return blocked
 
 
-def _thing(recorded: AnyRecorded) -> Key:
-    """Return what an event is about, as far as one that replaces it is about the same."""
+def _clashes(term: LeadershipAssigned, later: Event) -> bool:
+    """Tell whether an event would have ended a term, or been refused, had the term counted then."""
+    match later:
+        case MemberLeft(unit=term.unit) | ClusterDissolved():
+            return later.to_day < term.to_day
+        case LeadershipAssigned(role=term.role, season=term.season):
+            return later.from_day <= term.to_day and term.from_day <= later.to_day
+        case _:
+            return False
+
+
+def _things(recorded: AnyRecorded) -> Iterator[Key]:
+    """Yield what an event is about, as far as one that replaces it is about the same."""
     names = ("code", "unit", "criterion", "level", "role", "body", "kind", "stated_by", "inquiry")
-    return recorded.stream, recorded.topic, *(getattr(recorded.facts, n, None) for n in names)
+    yield recorded.stream, recorded.topic, *(getattr(recorded.facts, n, None) for n in names)
+    if isinstance(recorded.facts, UnitRegistered | ClusterEstablished):  # perhaps under a new code
+        yield recorded.topic, recorded.by.body, recorded.facts.name
 
 
 def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
@@ -315,6 +341,6 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     written = recorded.facts.model_dump_json() if lost else ""
-    yield from (
-        (key, "có nhắc đến nơi đã ghi ở sự kiện số {}") for key in lost if f'"{key[-1]}"' in written
-    )
+    for key in lost:
+        if f'"{key[-1]}"' in written:
+            yield key, "chỉ nhắc tên, nên không bỏ theo sự kiện số {}"

@@ -8,7 +8,9 @@ from typing import Any
 
 from psycopg import Connection
 
+from ledger.journal.journal import Cut
 from ledger.journal.names import persons_named
+from ledger.kernel.events import STREAMS, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import fold_marks, position_written
 from ledger.ledger import Ledger
@@ -75,7 +77,7 @@ class Hit:
 
     `season` is that of the thing, or for units and clusters the last one with their figures. `of`
     is the code of the unit or body that it belongs to; `name` is a person's, for those who may see
-    it.
+    it. `is_void`: the event was declared an error.
     """
 
     kind: str
@@ -85,6 +87,7 @@ class Hit:
     says: str
     at: int
     name: str | None = None
+    is_void: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -127,8 +130,7 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
             begun, found = True, _found(ledger, connection, words, cut.position, begun=True)
     found |= {kind: _rightly_spelt(ledger, found[kind], as_of) for kind in NAMED}
     hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
-    with ledger.glancing() as connection:
-        hits = _with_seasons(connection, hits)
+    hits = _completed(ledger, hits, cut)
     return answer.model_copy(
         update={"begun": begun, "event": _event(ledger, asked, cut.position), "hits": tuple(hits)}
     )
@@ -210,17 +212,27 @@ def _distance(hit: Hit, wanted: Sequence[str]) -> tuple[int, bool, int, int]:
     return missing, f" {' '.join(wanted)} " not in f" {' '.join(words)} ", len(hit.says), -hit.at
 
 
-def _with_seasons(connection: Connection[Any], hits: Sequence[Hits]) -> list[Hits]:
-    """Return hits in which units and clusters have the last season with their figures."""
-    codes = [hit.code for of_kind in hits for hit in of_kind.found if hit.season is None]
-    seasons = dict(connection.execute(_SEASONS, {"codes": codes}).fetchall())
-    return [
-        replace(
-            of_kind,
-            found=tuple(replace(h, season=h.season or seasons.get(h.code)) for h in of_kind.found),
-        )
-        for of_kind in hits
-    ]
+def _completed(ledger: Ledger, hits: Sequence[Hits], cut: Cut) -> list[Hits]:
+    """Return hits with the void ones marked; units and clusters get their last scored season."""
+    shown = [hit for of_kind in hits for hit in of_kind.found]
+    with ledger.glancing() as connection:
+        codes = [hit.code for hit in shown if hit.season is None]
+        seasons = dict(connection.execute(_SEASONS, {"codes": codes}).fetchall())
+    histories = ledger.journal.histories([*{s for hit in shown if (s := _stream(hit))}], cut)
+    void = frozenset[int]().union(*map(voided, histories.values()))
+
+    def completed(hit: Hit) -> Hit:
+        is_void = hit.at in void and hit.kind != "paper"
+        return replace(hit, season=hit.season or seasons.get(hit.code), is_void=is_void)
+
+    return [replace(of_kind, found=tuple(map(completed, of_kind.found))) for of_kind in hits]
+
+
+def _stream(hit: Hit) -> str | None:
+    """Return the stream of what was found; None for a paper or criterion, which many may name."""
+    kind = STREAMS.get({"leader": "cluster", "person": "role"}.get(hit.kind, hit.kind))
+    season = (hit.season,) if hit.kind == "dispute" else ()
+    return kind.stream_id(*season, hit.code) if kind else None
 
 
 def _event(ledger: Ledger, asked: str, upto: int) -> Hit | None:

@@ -3,14 +3,15 @@
 from collections.abc import Collection, Sequence
 from datetime import date
 
-from ledger.aggregates.cluster import Cluster, LeadershipAssigned, MemberAdmitted
+from ledger.aggregates.cluster import Cluster, ClusterDissolved, LeadershipAssigned, MemberAdmitted
+from ledger.aggregates.organisation import Dissolved
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.events import AnyRecorded, spellings, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
-from ledger.questions.answer import Answer, cut_view
+from ledger.questions.answer import Answer, EventView, cut_view, event_view
 from ledger.questions.organising.directory import RoleListed
 from ledger.questions.organising.present_roles import leader_title
 
@@ -75,6 +76,10 @@ class BodyView(Answer):
     led: tuple[TermLed, ...]
     seasons: tuple[str, ...]
     """The seasons in which a unit has a scorecard, the latest first."""
+    is_void: bool = False
+    """Whether its registration was declared an error."""
+    ended: EventView | None = None
+    """The event by which it was dissolved or merged."""
 
 
 def body(ledger: Ledger, code: str) -> BodyView:
@@ -89,7 +94,9 @@ def body(ledger: Ledger, code: str) -> BodyView:
         ]
         clusters = memberships(connection, code)
         seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
-    given = spellings(ledger.journal.history(f"{named[0][0]}/{code}"))
+    own = ledger.journal.history(f"{named[0][0]}/{code}")
+    given = spellings(own)
+    ends = (r for r in standing(own) if isinstance(r.facts, Dissolved | ClusterDissolved))
     # What was registered in error bears no name, and is shown under the last one recorded.
     borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
     histories = ledger.journal.histories(worked) if worked else {}
@@ -124,6 +131,8 @@ def body(ledger: Ledger, code: str) -> BodyView:
         ),
         led=_terms(ledger, {code}) if named[0][0] == "cluster" else terms_led(ledger, code),
         seasons=tuple(seasons),
+        is_void=not given,
+        ended=next(map(event_view, ends), None),
     )
 
 

@@ -78,6 +78,7 @@ class AwardMoved(NamedTuple):
     unit: str
     before: str | None
     after: str | None
+    season: str = ""
 
 
 def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMoved, ...]:
@@ -98,7 +99,7 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
         then = {s: [*h, *(e for e in events if e.stream == s)] for s, h in histories.items()}
         before, after = (_highest(ledger, h, season, unit) for h in (histories, then))
         if after not in {_PENDING, before}:
-            found.append(AwardMoved(unit, None if before == _PENDING else before, after))
+            found.append(AwardMoved(unit, None if before == _PENDING else before, after, season))
     return tuple(found)
 
 

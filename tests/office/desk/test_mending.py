@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from api.pages.offers import offers
 from tests.acts.conftest import ADMIN, FIRST, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.acts.test_corrections import adjusted, first_of, take_back
 
@@ -73,3 +74,57 @@ def test_a_merger_opens_with_its_own_rows_and_an_empty_box_stays_empty(office, a
         o.attributes["value"] for s in rows for o in s.all("option") if "selected" in o.attributes
     ]
     assert [*filter(None, chosen)] == [merged]
+
+
+def test_a_void_unit_is_marked_where_it_is_found_and_nothing_is_offered_on_it(office, at_desk):
+    made = office.put("unit.register", STANDING, code="MOI", name="Thôn Đông", from_day=FIRST)
+    clerk = at_desk(STANDING.person)
+    pages = ("/search?q=thon", "/bodies/MOI")
+    assert not any("bỏ vì ghi nhầm" in clerk.read(page).main.text for page in pages)
+    assert offers(office.stand.ledger, STANDING.person, {"season": "2024", "unit": "MOI"})
+    take_back(office, made.position)
+    for page in pages:
+        assert "bỏ vì ghi nhầm" in clerk.read(page).main.text
+        assert "Thôn Đông" in clerk.read(page).main.text
+    assert not offers(office.stand.ledger, STANDING.person, {"season": "2024", "unit": "MOI"})
+
+
+def test_the_page_of_a_merged_unit_leads_to_the_correction_of_the_merger(office, at_desk):
+    *_, heir, merged = UNITS
+    office.put(
+        "unit.reorganise", STANDING, to_day=date(2024, 7, 1), document=PAPER,
+        transfers=[{"predecessor": merged, "successor": heir}],
+    )  # fmt: skip
+    ended = office.stand.journal.history(f"unit/{merged}")[-1].position
+    page = at_desk(STANDING.person).read(f"/bodies/{merged}").main
+    assert "kết thúc hoạt động sau ngày 01/07/2024" in page.text
+    assert page.all("a", href=f"/events/{ended}/correction?along=ACT")
+
+
+def test_later_steps_are_kept_only_where_the_card_takes_the_act_again(office, at_desk):
+    clerk = at_desk(STANDING.person)
+    office.reviewed(A)
+    page = clerk.read(f"/events/{first_of(office, f'scorecard/2024/{A}')}/correction").main
+    assert "Sẽ bỏ cùng lúc 3 việc" in page.text
+    assert "Giữ các việc sau" not in page.text
+    page = clerk.read(f"/events/{first_of(office, 'cluster/C1')}/correction").main
+    assert "Giữ các việc sau" in page.text
+
+
+def test_a_restoring_is_mended_not_restored_and_its_receipt_leads_to_the_card(office, at_desk):
+    office.reviewing(A)
+    declared = take_back(office, adjusted(office).position).position
+    clerk, card = at_desk(STANDING.person), f"/seasons/2024/units/{A}/scorecard"
+    assert [a.text for a in leads_to(clerk.read(card), declared)] == ["Khôi phục"]
+    restoring = take_back(office, declared, along="ACT").position
+    assert [a.text for a in leads_to(clerk.read(card), restoring)] == ["Sửa sai"]
+    assert "Bỏ lại việc đã khôi phục" in clerk.read(f"{DESK}/corrections/{restoring}").main.text
+    assert clerk.read(f"{DESK}/corrections/{restoring}/receipt").main.all("a", href=card)
+
+
+def test_a_body_that_is_not_the_standing_body_has_no_room_with_an_act(office, at_desk):
+    role = {"body": A, "role": "STANDING_BODY", "from_day": FIRST}
+    office.put("role.grant", ADMIN, FIRST, person="q-77", **role)
+    for person, body, is_offered in ((STANDING.person, "PNV", True), ("q-77", A, False)):
+        page = at_desk(person).read(f"/desk/{body}:STANDING_BODY/seasons/2024/work")
+        assert ("/acts/award.propose-all" in page.response.text) is is_offered
