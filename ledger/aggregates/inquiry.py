@@ -44,11 +44,6 @@ AskedAt = Annotated[
 ]
 
 
-def inquiry_stream(season: str, unit: str) -> str:
-    """Return the id of the stream of what a unit was asked in a season."""
-    return Inquiries.stream_id(season, unit)
-
-
 def days_late(due: date | None, day: date) -> int:
     """Return by how many days a day is after the one named for the answer."""
     return max((day - due).days, 0) if due else 0

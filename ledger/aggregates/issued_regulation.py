@@ -20,11 +20,6 @@ from ledger.kernel.values import Code, DocumentRef, Text, Value
 from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
 
 
-def regulation_stream(id: str) -> str:  # noqa: A002 — the word that fits
-    """Return the stream of an issued regulation."""
-    return f"{REGULATIONS}{id}"
-
-
 class OwnNames(Value):
     """What an office calls its bodies, in place of the names in a file that it takes over."""
 

@@ -10,7 +10,6 @@ from ledger.aggregates.issued_regulation import (
     REGULATIONS,
     IssuedRegulation,
     RegulationIssued,
-    regulation_stream,
 )
 from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.history_marks import OfThisHistory
@@ -96,7 +95,7 @@ class Regulations:
         return self._issue(id).text
 
     def _issue(self, id: str) -> RegulationIssued:  # noqa: A002 — the word that fits
-        stream = regulation_stream(id)
+        stream = IssuedRegulation.stream_id(id)
         history = self._journal.histories([stream])[stream]
         if not history or not isinstance(issued := history[0].facts, RegulationIssued):
             ids = ", ".join(rules.id for rules in self.offered())

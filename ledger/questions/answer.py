@@ -7,6 +7,7 @@ from functools import cache, lru_cache
 from typing import Any, NamedTuple, get_args
 
 from ledger.aggregates.season import Season, SeasonOpened
+from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, voided
 from ledger.kernel.fields import BASIS, STATED, fields_with
@@ -69,6 +70,13 @@ class EventView:
     correlation: str | None = None
     conflict: str | None = None
     voided_by: int | None = None
+
+
+def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
+    """Return a season at a point in time. Unknown: nothing was recorded of it by then."""
+    if not (state := ledger.state(Season, season, until=cut)).version:
+        raise unknown_season(ledger, season)
+    return state
 
 
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:

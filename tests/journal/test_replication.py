@@ -17,7 +17,7 @@ from starlette.testclient import TestClient
 
 from api.app import create_app
 from api.switchboard.application import Switchboard
-from ledger.aggregates.issued_regulation import IssuedRegulation, regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.unit import Unit
 from ledger.journal.recorder import DATABASE_AWAY
@@ -294,7 +294,7 @@ def test_a_role_that_ended_after_a_failover_lost_events_reads_on_no_host(primary
         for _ in range(3):
             one.journal.decide(Unit, "unit/MAT", rename, under=UNDER)
         web = serving(one)
-        rules, stream = from_text(WARD), regulation_stream(from_text(WARD).id)
+        rules, stream = from_text(WARD), IssuedRegulation.stream_id(from_text(WARD).id)
         one.journal.decide(
             IssuedRegulation,
             stream,

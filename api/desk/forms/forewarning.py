@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 
 from api.desk.forms.trying import tried
-from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered, inquiry_stream
+from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.audit.signals.query import signals_raised
 from ledger.audit.signals.view import SignalView
 from ledger.journal.journal import Act
@@ -39,7 +39,7 @@ def reasons_given(
     by_stream: dict[str, list[SignalView]] = {}
     for signal in signals_raised(ledger, events):
         season = next(event for event in events if unit_of(event)).stream.split("/")[1]
-        by_stream.setdefault(inquiry_stream(season, signal.units[0]), []).append(signal)
+        by_stream.setdefault(Inquiries.stream_id(season, signal.units[0]), []).append(signal)
     if not by_stream:
         raise Conflict("dữ liệu vừa thay đổi, nên việc này không còn gây dấu hiệu")
     return [

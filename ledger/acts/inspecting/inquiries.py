@@ -13,7 +13,6 @@ from ledger.aggregates.inquiry import (
     EventsAskedAbout,
     Inquiries,
     QuestionText,
-    inquiry_stream,
 )
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
@@ -55,9 +54,7 @@ def ask(
         head = scope.cluster_state and scope.cluster_state.holder("HEAD", scope.day(on), season)
         says = f"năm này đơn vị {unit} không có cụm, khối trưởng; hãy hỏi chính đơn vị"
         desk.faults.check(head, says, field="of_head")
-    return desk.decide(
-        Inquiries,
-        inquiry_stream(season, head or unit),
+    return desk.on(Inquiries, season, head or unit).decide(
         lambda i: i.ask(question, about=unit, on=on, as_head=of_head, events=events, due=due),
     )
 
@@ -79,8 +76,6 @@ def answer_inquiry(
     document: Document | None = None,
 ) -> Receipt:
     """Answer a question to the unit; a head answers under its own unit, also after its term."""
-    return desk.decide(
-        Inquiries,
-        inquiry_stream(season, unit),
+    return desk.on(Inquiries, season, unit).decide(
         lambda i: i.answer(inquiry, answer, on=desk.mandate.on, document=document),
     )

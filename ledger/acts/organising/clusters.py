@@ -244,8 +244,7 @@ def admit(
     set up meanwhile cannot have the unit yet.
     """
     stream = CLUSTER.format(cluster=cluster)
-    others = [s for s in desk.ledger.journal.streams(Cluster.stream_prefix()) if s != stream]
-    clusters = desk.states(Cluster, others)
+    clusters = [c for c in desk.ledger.states(Cluster).values() if c.stream != stream]
     joins, relied = _joining(desk, [unit], from_day, to_day, document, clusters)
     reliance = {**relied, **{c.stream: c.version for c in clusters}}
     return record_of_clusters(desk, [cluster], [Act(Cluster, stream, joins)], relies_on=reliance)

@@ -412,10 +412,8 @@ def cover(
     """
     registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
-    others = [
-        s for s in desk.ledger.journal.streams(PartyOrganisation.stream_prefix()) if s != stream
-    ]
-    organisations = desk.states(PartyOrganisation, others)
+    known = desk.ledger.states(PartyOrganisation)
+    organisations = [other for code, other in known.items() if code != organisation]
     elsewhere = next(
         (o.code(1) for o in organisations if o.coverages.clash(unit, from_day, to_day)), None
     )

@@ -7,7 +7,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.rights import ADMIN, REGISTRY
 from ledger.aggregates.council import Council
-from ledger.aggregates.issued_regulation import IssuedRegulation, OwnNames, regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation, OwnNames
 from ledger.journal.journal import Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -101,9 +101,7 @@ def issue(
         _can_replace(desk, rules, council, issued)
     if taken_from and own_names is None:
         own_names = proposed_names(desk.ledger, rules, council)
-    receipt = desk.decide(
-        IssuedRegulation,
-        regulation_stream(rules.id),
+    receipt = desk.on(IssuedRegulation, rules.id).decide(
         lambda s: s.issue(
             rules,
             text,

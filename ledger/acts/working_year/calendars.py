@@ -54,8 +54,7 @@ def revoke_address(
     secret_sha256: Annotated[SecretHash, CodeOf("calendar-address")],
 ) -> Receipt:
     """Revoke an address; its own body or unit, the Head and the standing body may do so."""
-    stream = FEED.format(season=season, cluster=cluster)
-    feed = desk.state(CalendarFeed, stream)
+    feed = desk.ledger.state(CalendarFeed, season, cluster)
     issued_to = dict(feed.in_use).get(secret_sha256)
     by = desk.mandate.by
     if issued_to not in {None, by.body} and by.role not in {Role.HEAD, Role.STANDING_BODY}:
@@ -63,9 +62,6 @@ def revoke_address(
             f"địa chỉ này cấp cho {issued_to}; chỉ {issued_to}, cụm, khối trưởng và Thường trực "
             "Hội đồng TĐKT được thu hồi"
         )
-    return desk.decide(
-        CalendarFeed,
-        stream,
-        lambda known: known.revoke(secret_sha256),
-        relies_on={stream: feed.version},
+    return desk.on(CalendarFeed, season, cluster).decide(
+        lambda known: known.revoke(secret_sha256), relies_on={feed.stream: feed.version}
     )

@@ -119,14 +119,11 @@ def detail(
     document: Document | None = None,
 ) -> Receipt:
     """Record who came from each unit; who else should have come is computed from the guidance."""
-    stream = MEETING.format(season=season, meeting=meeting)
     of = desk.scope.cluster_state
-    held_on = desk.state(Meeting, stream).held_on
+    held_on = desk.ledger.state(Meeting, season, meeting).held_on
     head = of.holder("HEAD", held_on, season) if of and held_on else None
     came = [Delegates(d.unit, d.came, d.right) for d in delegates]
-    return desk.decide(
-        Meeting,
-        stream,
+    return desk.on(Meeting, season, meeting).decide(
         lambda m: m.detail(
             came,
             head=head,

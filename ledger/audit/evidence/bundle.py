@@ -14,7 +14,7 @@ from typing import Any
 
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
-from ledger.aggregates.issued_regulation import regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.season import Season
 from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
 from ledger.audit.evidence.awards import rules_name
@@ -230,6 +230,6 @@ def _rules(rows: Sequence[SealedEvent]) -> dict[str, bytes]:
     }
     for name in filter(None, named):
         for stream, of in facts:
-            if stream == regulation_stream(name) and "text" in of:
+            if stream == IssuedRegulation.stream_id(name) and "text" in of:
                 texts[name] = of["text"].encode()
     return {rules_name(name): texts[name] for name in sorted(texts)}

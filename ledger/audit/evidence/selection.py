@@ -12,7 +12,7 @@ from typing import Any
 
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.evidence import Evidence
-from ledger.aggregates.issued_regulation import regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
@@ -78,7 +78,7 @@ def _regulations(ledger: Ledger, season: str, cut: Cut) -> Iterator[str]:
     """Yield the streams of the issued regulations that a season adopted."""
     for adopted in ledger.state(Season, season, until=cut).regulations:
         if adopted.regulation not in SHIPPED:
-            yield regulation_stream(adopted.regulation)
+            yield IssuedRegulation.stream_id(adopted.regulation)
 
 
 def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:

@@ -12,7 +12,7 @@ from functools import cached_property
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import DisagreementRaised, Dispute
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.inquiry import ReasonVolunteered, inquiry_stream
+from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Paper, Scorecard
 from ledger.aggregates.season import Season
@@ -126,13 +126,13 @@ def season_record(
         for s in (
             Unit.stream_id(unit),
             Scorecard.stream_id(season, unit),
-            inquiry_stream(season, unit),
+            Inquiries.stream_id(season, unit),
         )
     )
     histories = read.histories([guidance, *streams])
     quotas = Guidance.folded(guidance, histories[guidance]).quotas
     papers, disputed = _papers(read, season, seasons), _disputed(read, season)
-    said = (r for unit in homes for r in standing(histories[inquiry_stream(season, unit)]))
+    said = (r for unit in homes for r in standing(histories[Inquiries.stream_id(season, unit)]))
     reasoned = {r.command for r in said if type(r.facts) is ReasonVolunteered} - {None}
     units: dict[str, list[UnitRecord]] = {code: [] for code in sorted(wanted)}
     members: dict[str, int] = defaultdict(int)

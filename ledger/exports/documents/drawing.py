@@ -8,7 +8,6 @@ from typing import NamedTuple, TypedDict
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.meeting import MeetingKind
-from ledger.aggregates.season import Season
 from ledger.exports.documents.award_proposal import ProposingCouncil, award_proposal
 from ledger.exports.documents.disagreement_report import disagreement_report
 from ledger.exports.documents.hearing_paper import hearing_paper
@@ -27,7 +26,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.questions.answer import Moment, cut_view, unknown_season
+from ledger.questions.answer import Moment, cut_view, season_at
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.placing import Placings
 from ledger.questions.disagreements.dispute import hearing_file
@@ -76,15 +75,11 @@ class Drawing:
     ) -> None:
         """Take the point in time, by default now. Unknown: there was no such season by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        stream = Season.stream_id(season)
-        history = ledger.journal.histories([stream], Cut(cut.position))[stream]
-        if not history:
-            raise unknown_season(ledger, season)
         self.as_of = cut_view(at)
         self.valid_on = valid_on
         self._ledger = ledger
         self._code = season
-        self._season = Season.folded(stream, history)
+        self._season = season_at(ledger, season, Cut(cut.position))
         self._settings = settings
         self._scores: dict[str, ClusterScores] = {}
         self._places: dict[str, ClusterNames] = {}

@@ -115,12 +115,9 @@ def places(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
 ) -> ClusterNames:
     """Return the names and titles around a cluster. Unknown: there was no such cluster by then."""
-    streams = of_season, of_cluster = Season.stream_id(season), Cluster.stream_id(cluster)
-    histories = ledger.journal.histories(streams, Cut(as_of))
-    if not histories[of_cluster]:
+    if not (state := ledger.state(Cluster, cluster, until=Cut(as_of))).version:
         raise Unknown(f"không có cụm, khối {cluster}")
-    year = Season.folded(of_season, histories[of_season])
-    state = Cluster.folded(of_cluster, histories[of_cluster])
+    year = ledger.state(Season, season, until=Cut(as_of))
     day = year.within(valid_on or date.max)
     names = names_in_season(ledger, season, as_of, valid_on, known=year)
     standing = standing_bodies(ledger, day, Cut(as_of)).get(year.council, "")

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from ledger.aggregates.issued_regulation import IssuedRegulation, regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
 from ledger.operations.hosting.listing import LISTING
@@ -24,7 +24,7 @@ def to_publish(ledger: Ledger, settings: Settings, id: str) -> Publication:  # n
     Unknown: the ledger has none of this id. Refused: it is not the ledger's own.
     """
     text = ledger.regulations.text(id)
-    stream = regulation_stream(id)
+    stream = IssuedRegulation.stream_id(id)
     past = ledger.journal.histories([stream])[stream]
     issued = IssuedRegulation.folded(stream, past[:1]).issued
     if issued is None or issued.taken_from:

@@ -32,7 +32,13 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing, voided
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
+from ledger.questions.answer import (
+    Answer,
+    Moment,
+    cut_view,
+    documents_of,
+    season_at,
+)
 from ledger.questions.awarding.entrants import Votes, votes_in
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.placing import Placings
@@ -266,10 +272,7 @@ def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
 
 def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
     journal = ledger.journal
-    history = journal.history(Season.stream_id(season), cut)
-    if not history:
-        raise unknown_season(ledger, season)
-    state = Season.folded(Season.stream_id(season), history)
+    state = season_at(ledger, season, cut)
     clusters = {
         code: cluster
         for code, cluster in ledger.states(Cluster, until=cut).items()

@@ -24,7 +24,7 @@ from ledger.projections.eligibility import (
     streams_about,
     verdicts,
 )
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.awarding import award_words
 from ledger.questions.awarding.party_basis import PartyBases
 from ledger.questions.awarding.place_views import (
@@ -208,8 +208,7 @@ def eligibility(
         cut, at = ledger.cut(as_of, valid_on)
         known = _known_at(ledger, season, unit, cut)
     if known is None:
-        if not ledger.journal.history(Season.stream_id(season), Cut(at.position, valid_on)):
-            raise unknown_season(ledger, season)
+        season_at(ledger, season, Cut(at.position, valid_on))
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
     return _judged(ledger, season, unit, known, _Around(ledger, season, at, valid_on))
 

@@ -28,7 +28,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import MeetingDays, dossier
@@ -113,11 +113,7 @@ def disputes(
 ) -> Disputes:
     """Return a season's disagreements, or one. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    journal, of_season = ledger.journal, Season.stream_id(season)
-    history = journal.histories([of_season], cut)[of_season]
-    if not history:
-        raise unknown_season(ledger, season)
-    year = Season.folded(of_season, history)
+    journal, year = ledger.journal, season_at(ledger, season, cut)
     on = valid_on or ledger.today()
     clusters = _Clusters(ledger, year, cut, on)
     found = []

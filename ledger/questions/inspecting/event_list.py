@@ -15,7 +15,6 @@ from psycopg import Connection
 from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes
@@ -29,7 +28,7 @@ from ledger.questions.answer import (
     EventView,
     Moment,
     cut_view,
-    unknown_season,
+    season_at,
     view_fields,
     voiders,
 )
@@ -184,8 +183,7 @@ def event_list(
 ) -> EventList:
     """Return a page of the events of a season. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, Cut(cut.position))
     among = _unexplained(ledger, season, cut) if wanted.unexplained else []
     with ledger.reading() as connection:
         found = partial(_found, connection, season, wanted, sorting, cut, among=among, size=size)

@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
@@ -17,7 +16,7 @@ from ledger.questions.answer import (
     cut_view,
     documents_of,
     event_view,
-    unknown_season,
+    season_at,
     view_fields,
     voiders,
 )
@@ -84,8 +83,7 @@ def history(
     It contains names of persons only if the caller may see them.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, Cut(cut.position))
     entries = history_entries(ledger, season, unit, cut, to)
     return History(as_of=cut_view(at), valid_on=valid_on, season=season, unit=unit, entries=entries)
 

@@ -9,11 +9,17 @@ from ledger.aggregates.inquiry import (
     InquiryPut,
     ReasonVolunteered,
 )
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    season_at,
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -59,8 +65,7 @@ def inquiries(
     """
     streams = ledger.journal.streams(Inquiries.stream_prefix(season))
     histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
-    if not ledger.journal.history(Season.stream_id(season), Cut(at.position)):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, Cut(at.position))
     states = [Inquiries.folded(stream, history) for stream, history in histories.items()]
     valid = dict(sorted((r.position, r) for state in states for r in state.past))
     asked = {position: one for state in states for position, one in state.asked.items()}

@@ -99,7 +99,6 @@ def body(ledger: Ledger, code: str) -> BodyView:
     ends = (r for r in standing(own) if isinstance(r.facts, Dissolved | ClusterDissolved))
     # What was registered in error bears no name, and is shown under the last one recorded.
     borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
-    histories = ledger.journal.histories(worked) if worked else {}
     rosters = ledger.journal.histories([Cluster.stream_id(m.cluster) for m in clusters])
     return BodyView(
         as_of=cut_view(at),
@@ -108,11 +107,11 @@ def body(ledger: Ledger, code: str) -> BodyView:
         names=tuple(NameGiven(name=name, position=position) for name, position in borne),
         people=tuple(
             WorkedThere(
-                person=stream.partition("/")[2],
+                person=roles.code(1),
                 role=RoleListed(body=code, role=b.what.role, from_day=b.from_day, to_day=b.to_day),
             )
-            for stream, history in histories.items()
-            for b in RoleBinding.folded(stream, history).bindings
+            for roles in ledger.states_of(RoleBinding, worked)
+            for b in roles.bindings
             if b.what.body == code
         ),
         member_of=tuple(

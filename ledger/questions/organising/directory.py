@@ -361,17 +361,15 @@ class PersonListed(Value):
 
 def people(ledger: Ledger) -> tuple[PersonListed, ...]:
     """Return all persons who ever had a role, by code."""
-    streams = ledger.journal.streams(RoleBinding.stream_prefix())
-    histories = ledger.journal.histories(streams)
     return tuple(
         PersonListed(
-            person=stream.partition("/")[2],
+            person=person,
             roles=tuple(
                 RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
-                for b in RoleBinding.folded(stream, histories[stream]).bindings
+                for b in roles.bindings
             ),
         )
-        for stream in streams
+        for person, roles in ledger.states(RoleBinding).items()
     )
 
 

@@ -272,8 +272,7 @@ def _last(found: Iterator[AnyRecorded]) -> AnyRecorded | None:
 
 def _seasons(ledger: Ledger, state: Cluster, cut: Cut) -> list[Season]:
     """Return the seasons of the cluster's council, earliest first."""
-    streams = ledger.journal.streams(Season.stream_prefix(), cut)
-    found = [Season.folded(s, history) for s, history in ledger.journal.each(streams, cut)]
+    found = ledger.states(Season, until=cut).values()
     of_council = [s for s in found if s.council == state.council and s.starts_on is not None]
     return sorted(of_council, key=lambda s: (s.starts_on or date.min, s.stream))
 

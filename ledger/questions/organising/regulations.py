@@ -3,7 +3,7 @@
 from datetime import date
 from typing import Annotated
 
-from ledger.aggregates.issued_regulation import regulation_stream
+from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.fields import Called
 from ledger.kernel.values import Value
@@ -143,7 +143,7 @@ def _cases(checked: CheckedRegulation) -> tuple[CaseInWords, ...]:
 
 
 def _listed(ledger: Ledger, rules: Regulation) -> RegulationListed:
-    stream = regulation_stream(rules.id)
+    stream = IssuedRegulation.stream_id(rules.id)
     history = ledger.journal.histories([stream])[stream]
     issued, council = None, None
     if history:

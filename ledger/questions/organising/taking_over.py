@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Council
-from ledger.aggregates.issued_regulation import REGULATIONS, OwnNames, regulation_stream
+from ledger.aggregates.issued_regulation import REGULATIONS, OwnNames
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import bodies_of_kinds
@@ -36,8 +36,9 @@ def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegula
     """Return the next correction of each regulation taken over, and the latest of the others."""
     if not (published := publications(directory)):
         return OfferedRegulations([], [])
-    used, taken = set(ledger.journal.streams(REGULATIONS)), ledger.regulations.taken_over()
-    lacking = {id_: one for id_, one in published.items() if regulation_stream(id_) not in used}
+    used = {stream.partition("/")[2] for stream in ledger.journal.streams(REGULATIONS)}
+    taken = ledger.regulations.taken_over()
+    lacking = {id_: one for id_, one in published.items() if id_ not in used}
     earlier = {id_: one.rules.replaces for id_, one in published.items() if one}
 
     def is_next(id_: str) -> bool:

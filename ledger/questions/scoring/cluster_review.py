@@ -21,13 +21,12 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
     head_alone,
 )
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, viet
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, cut_view, unknown_season
+from ledger.questions.answer import Answer, cut_view, season_at
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
@@ -130,14 +129,9 @@ def cluster_review(
 ) -> ClusterReview:
     """Return a cluster's review as it stands now. Unknown: there is no such thing."""
     cut, at = ledger.cut(None)
-    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
-    histories = ledger.journal.histories(own, cut)
-    if not histories[own[0]]:
-        raise unknown_season(ledger, season)
-    if not histories[own[1]]:
+    year, state = season_at(ledger, season, cut), ledger.state(Cluster, cluster, until=cut)
+    if not state.version:
         raise Unknown(f"không có cụm, khối {cluster}")
-    year = Season.folded(own[0], histories[own[0]])
-    state = Cluster.folded(own[1], histories[own[1]])
     members = [m.unit for m in places(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)

@@ -16,11 +16,17 @@ from ledger.aggregates.scorecard import (
     Scorecard,
 )
 from ledger.aggregates.scorecard.movements import lines_set
-from ledger.aggregates.season import Season
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet, viet_day
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, unknown_season
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    season_at,
+)
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.inspecting.history import history
 from ledger.questions.organising.clauses import rules_at_hand
@@ -120,10 +126,9 @@ def _became(row: DisputeRow) -> str:
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     """Return a unit's own card as it is now. Unknown: there is no such season."""
     cut, at = ledger.cut(None)
-    own, of_season = Scorecard.stream_id(season, unit), Season.stream_id(season)
-    histories = ledger.journal.histories([own, of_season], cut, whole=True)
-    if not histories[of_season]:
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, cut)
+    own = Scorecard.stream_id(season, unit)
+    histories = ledger.journal.histories([own], cut, whole=True)
     card = Scorecard.folded(own, histories[own])
     about = [one.row for one in own_disagreements(ledger, season, unit)]
     cluster = next(iter(clusters_of(ledger, season, unit)), None)

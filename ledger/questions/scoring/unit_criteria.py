@@ -3,10 +3,9 @@
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.season import Season
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.answer import CutView, cut_view, unknown_season
+from ledger.questions.answer import CutView, cut_view, season_at
 
 _LAST_CLUSTER = (
     "select m.cluster from reading.season s"
@@ -31,8 +30,7 @@ class UnitCriteria(NamedTuple):
 def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
     """Return a unit's criteria. Unknown: no such season or unit, or no criteria issued for it."""
     cut, at = ledger.cut(None)
-    if not ledger.journal.history(Season.stream_id(season), cut):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, cut)
     with ledger.reading() as connection:
         found = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
     if found is None:

@@ -11,11 +11,10 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.working_year.calendar import dossiers_for_duties
 from ledger.questions.working_year.duties import Duty, duties
 from ledger.rulebook.leadership import Leads
@@ -112,9 +111,8 @@ def boards(
 ) -> tuple[Board, ...]:
     """Return the board of each role, with the season read once. Unknown: like `board`."""
     on = valid_on or ledger.today()
-    known, upto, at = ledger.histories([Season.stream_id(season)], as_of)
-    if not known[Season.stream_id(season)]:
-        raise unknown_season(ledger, season)
+    upto, at = ledger.cut(as_of)
+    season_at(ledger, season, upto)
     cut = Cut(upto.position, valid_on)
 
     def read() -> list[_Year]:

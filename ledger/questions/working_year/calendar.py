@@ -15,7 +15,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.working_year.dossier import AtOnce, ByClass, Dossier, Upto, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.working_year import OF_SINGLE_LINES
@@ -144,8 +144,7 @@ def calendars(
 ) -> list[Calendar]:
     """Return the duties of every cluster of a season. Unknown: there is no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.histories([Season.stream_id(season)], cut)[Season.stream_id(season)]:
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, cut)
     years = dossiers_for_duties(ledger, season, cut, valid_on or ledger.today())
     return [_calendar(at, of, valid_on) for of in years]
 
@@ -223,12 +222,8 @@ def findings_of_season(
 ) -> FindingsView:
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
-    stream = Season.stream_id(season)
-    history = ledger.journal.histories([stream], cut)[stream]
-    if not history:
-        raise unknown_season(ledger, season)
+    of_season = season_at(ledger, season, cut)
     found = findings_in(_dossiers(ledger, season, cut))
-    of_season = Season.folded(stream, history)
     return _answer(ledger, at, valid_on, of_season, valid_on or ledger.today(), found)
 
 
@@ -265,8 +260,7 @@ def _seen(
 ) -> tuple[AsOf, Dossier]:
     """Return the recorded events of a cluster's year, with the position and time read up to."""
     cut, at = ledger.cut(as_of, valid_on)
-    if not ledger.journal.history(Season.stream_id(season), cut):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, cut)
     read, on = Upto(ledger.journal, cut), valid_on or ledger.today()
     return at, dossier(read, season, cluster, on, regulations=ledger.regulations)
 

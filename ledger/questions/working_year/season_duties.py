@@ -10,11 +10,10 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Literal
 
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.code_names import name_codes
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.working_year.calendar import DutyView, OwedBy, duties_by_cluster
 
@@ -81,8 +80,7 @@ def season_duties(
     today = ledger.today()
     on = valid_on or min(before or today, today)
     cut, at = ledger.cut(as_of, on if on < today or valid_on else None)
-    if not ledger.journal.history(Season.stream_id(season), Cut(cut.position)):
-        raise unknown_season(ledger, season)
+    season_at(ledger, season, Cut(cut.position))
     years = list(duties_by_cluster(ledger, season, cut, on))
     rows = not_in_time({cluster: duties for cluster, _, duties in years}, on, before)
     still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
