@@ -21,7 +21,7 @@ from psycopg.sql import SQL
 from bench import memory, office, season, stock
 from bench.clients import answered
 from bench.figures import Figure, Turns
-from bench.ground import Ground, another
+from bench.ground import Ground, another, collecting_rarely
 from bench.history import settle, store
 from bench.integrating import head
 from bench.office import Size
@@ -82,6 +82,7 @@ def _against_runner(on: Ground, projected: int) -> Figure:
     with (
         closing(open_ledger(on.service, None)) as ledger,
         psycopg.connect(on.owner, autocommit=True) as owner,
+        collecting_rarely(),  # as the service does, in which the tables are filled
     ):
         application = ledger.application(name=_LOG)
         for n in range(_FILLS):

@@ -221,3 +221,14 @@ def test_a_filter_by_an_unknown_code_is_no_empty_answer(office, asked, says):
         feed(office.stand.ledger, "scores", **asked)
     with pytest.raises(Unknown, match=says), whole_feed(office.stand.ledger, "units", **asked):
         pass
+
+
+def test_a_self_score_that_is_sent_again_changes_the_one_before_from_any_position(office):
+    sent = []
+    for points in ("70", "71", "73", "74"):
+        office.submitted(A, I_3=points)
+        sent.append(office.stand.journal.head()[0])
+    changes = [("70.00", "71.00"), ("71.00", "73.00"), ("73.00", "74.00")]
+    for n, after in enumerate(sent):
+        rows = feed(office.stand.ledger, "changes", after=after).rows
+        assert [(r["from_points"], r["to_points"]) for r in rows if r["to_points"]] == changes[n:]

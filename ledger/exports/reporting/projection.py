@@ -6,7 +6,6 @@ that snapshot's position. So the tables always show the ledger as it was at one 
 fill is one transaction however long the journal is.
 """
 
-import json
 from collections.abc import Callable, Iterable
 from contextlib import closing
 from functools import cache
@@ -17,6 +16,7 @@ from typing import Any
 from psycopg import Connection, Cursor
 from psycopg.rows import DictRow
 from psycopg.sql import SQL, Composed, Identifier
+from pydantic_core import to_json
 
 from ledger.aggregates import report_sharing
 from ledger.exports.reporting.layout import OF_FEEDS, SOURCES, ReportTable, lacking, standing
@@ -168,7 +168,7 @@ def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable
         gone = [{n: row[n] for n in names[: feed.key]} for row in some if feed.is_deleted(row)]
         for statement, given in zip(_statements(table), (present, gone), strict=True):
             if given:
-                cursor.execute(statement, {"log": log, "rows": json.dumps(given)})
+                cursor.execute(statement, {"log": log, "rows": to_json(given).decode()})
 
 
 @cache

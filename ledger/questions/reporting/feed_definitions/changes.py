@@ -47,8 +47,18 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
 )
 
 _SUBMITTED = SelfScoreSubmitted.topic
-_BY_HISTORY = {_SUBMITTED, ReprimandApplied.topic, ReprimandReversed.topic}
-"""The events whose changes depend on earlier ones."""
+_BY_HISTORY = {ReprimandApplied.topic, ReprimandReversed.topic}
+"""The events whose changes depend on all earlier ones."""
+_STORED = f"""
+  select topic, state, notification_id from ledger.events where notification_id = any(%s)
+  union all select e.* from unnest(%s::text[], %s::int8[]) w (stream, first), lateral (
+    select topic, state, notification_id from ledger.events
+    where originator_id = w.stream and notification_id <= %s and originator_version >= coalesce((
+      select max(originator_version) from ledger.events
+      where originator_id = w.stream and topic = '{_SUBMITTED}' and notification_id < w.first
+    ), 0) offset 0
+  ) e order by 3"""
+"""Single events, and cards from the last self-score before a position; it begins a card anew."""
 _TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
 _CARD = "'scorecard/' || p.season || '/' || p.unit"
 
@@ -75,19 +85,17 @@ def _changes(stream: str, history: Sequence[AnyRecorded]) -> Iterator[Change]:
 def _add_changes(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    """Add what the events say. A card's whole history is read only where it matters."""
+    """Add what the events say. Of a card's history, only what its rows depend on is read."""
     whole = {row["stream"] for row in rows if row["corrected"] or row["topic"] in _BY_HISTORY}
-    single = {row["event"] for row in rows if row["stream"] not in whole}
-    stored = connection.execute(
-        "select topic, state, notification_id from ledger.events where notification_id = any(%s)"
-        " union all select topic, state, notification_id from ledger.events"
-        " where originator_id = any(%s) and notification_id <= %s order by 3",
-        (list(single), list(whole), among.params["head"]),
-        binary=True,
-        prepare=False,
-    )
+    resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
+    first = dict.fromkeys(whole, 0)
+    for row in (row for row in rows if row["stream"] in resent):
+        first[row["stream"]] = min(row["event"], first.get(row["stream"], row["event"]))
+    single = {row["event"] for row in rows if row["stream"] not in first}
+    asked = [*single], [*first], [*first.values()], among.params["head"]
+    stored = connection.execute(_STORED, asked, binary=True, prepare=False)
     changes: list[Change] = []
-    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in whole}
+    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in first}
     for topic, state, position in stored:
         recorded = decode(topic, state)
         if position in single:
