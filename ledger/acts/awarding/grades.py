@@ -11,13 +11,14 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import histories_about, record_with_reviews, versions
+from ledger.acts.awarding.award_flags import histories_about, record_with_reviews
 from ledger.acts.awarding.awards import FOR_PROPOSER
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import council_meeting, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import GRADING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, DISTRICT
+from ledger.acts.scoring.recomputing import versions
 from ledger.aggregates.grade import GradeCode, GradeDecided, UnitGrade, grade_stream
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called

@@ -7,7 +7,7 @@ from typing import Annotated, NamedTuple
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
-from ledger.acts.awarding.award_flags import record_of_clusters, versions
+from ledger.acts.awarding.award_flags import record_of_clusters
 from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
 from ledger.acts.correcting.depending import depending
 from ledger.acts.correcting.falling import Along, Falling, falling, obstacles
@@ -16,7 +16,7 @@ from ledger.acts.needed import Reason
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
 from ledger.acts.scope import scope_of
-from ledger.acts.scoring.recomputing import imagined
+from ledger.acts.scoring.recomputing import imagined, versions
 from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import ComplaintDecided
