@@ -23,10 +23,12 @@ from openpyxl import load_workbook
 from api.desk.correcting.refilling import act_that_records, refilled
 from api.desk.forms.trying import tried
 from api.pages.hat import Hat
+from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -43,6 +45,7 @@ from ledger.questions.awarding.award_register import AWARD_STATUSES, award_regis
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.search import search
 from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feeds import FEEDS, whole_feed
 from ledger.questions.scoring.scorecard import scorecard
@@ -133,6 +136,20 @@ def a_mistake_leaves_nothing(
                 yield partial(as_if_never, partial(read, season))
             for name in few(walk, [*REPORTS], 1, whole=whole):
                 yield partial(as_if_never, partial(_report, season, name))
+
+
+@law
+def a_void_unit_shows_it(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    yield from (partial(is_seen_as_void, r) for r in near if isinstance(r.facts, UnitRegistered))
+
+
+def is_seen_as_void(made: AnyRecorded, walk: Any) -> None:
+    ledger, code = walk.ledger, made.stream.partition("/")[2]
+    if ledger.state(Unit, code).from_day is None:
+        found = (hit for kind in search(ledger, made.facts.name).hits for hit in kind.found)
+        assert all(hit.is_void for hit in found if (hit.kind, hit.at) == ("unit", made.position))
+        for season in directory(ledger).seasons:
+            assert not offers(ledger, made.by.person, {"season": season.season, "unit": code})
 
 
 def as_if_never(read: Callable[[Ledger], Sequence[Any]], walk: Any) -> None:
