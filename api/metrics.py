@@ -31,7 +31,8 @@ from prometheus_client.registry import Collector
 from ledger.kernel.patience import within
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.backup.last_backup import last_backup
-from ledger.operations.health import CONNECT_SECONDS, ServicePart
+from ledger.operations.health import ServicePart
+from ledger.operations.probes import CONNECT_SECONDS
 from ledger.proofs.merkle.reading import MerkleError
 
 disable_created_metrics()  # type: ignore[no-untyped-call] # series that say only when one began

@@ -21,7 +21,6 @@ from api.routes.open import NotReady, Readiness, Unwell
 from ledger.kernel.patience import within
 from ledger.operations.bootstrap import log_view, promise_file
 from ledger.operations.health import (
-    CONNECT_SECONDS,
     HANGING_SECONDS,
     Faults,
     Hanging,
@@ -32,6 +31,7 @@ from ledger.operations.health import (
 from ledger.operations.hosting.not_served import why_not_served
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.survey import Survey
+from ledger.operations.probes import CONNECT_SECONDS
 from ledger.operations.troubles import trouble_of
 from ledger.proofs.signing.promises import last_promised
 

@@ -38,8 +38,9 @@ from ledger.operations.bootstrap import (
 )
 from ledger.operations.bootstrap.reports import report_keeper
 from ledger.operations.failed_acts import failed_act
-from ledger.operations.health import ServicePart, in_the_way, note_reports_trouble
+from ledger.operations.health import ServicePart
 from ledger.operations.hosting.not_served import why_not_served
+from ledger.operations.probes import in_the_way, note_reports_trouble
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.promises import last_promised
 

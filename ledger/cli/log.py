@@ -38,14 +38,8 @@ from ledger.operations.bootstrap import (
     settle_log,
 )
 from ledger.operations.bootstrap import remote_signer as elsewhere
-from ledger.operations.health import (
-    LATE_SECONDS,
-    ROOM_BYTES,
-    LedgerHealth,
-    ServicePart,
-    full_disk,
-    in_time,
-)
+from ledger.operations.health import LedgerHealth, ServicePart, in_time
+from ledger.operations.probes import LATE_SECONDS, ROOM_BYTES, full_disk
 from ledger.operations.successor_log import adopt, succeed
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.promises import last_promised

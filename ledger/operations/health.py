@@ -1,14 +1,9 @@
 """Health (tình trạng): can people record, and is it being proven?
 
 `LedgerHealth.faults` is the one answer that pages, commands, metrics and incident lines show.
-A check returns None if its part works. Otherwise it returns the cause in one line for the
-administrator, with addresses and paths, but without passwords, persons or the contents of requests.
 """
 
 import errno
-import json
-import os
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Hashable, Iterator
@@ -20,44 +15,32 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 import psycopg
-from psycopg.conninfo import conninfo_to_dict
 
-from ledger.journal.server.connecting import cause, connect, only_reads, reason
 from ledger.journal.server.replication import is_not_replicated
 from ledger.journal.server.standbys import missing_standby
 from ledger.kernel.patience import within
-from ledger.kernel.system_errors import NO_ROOM, why
+from ledger.kernel.system_errors import NO_ROOM
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.alarm import CannotRun
 from ledger.log.comparing import expect_history
-from ledger.log.view import LogView
+from ledger.operations import probes
 from ledger.operations.bootstrap import keyring, log_view, promise_file
 from ledger.operations.failed_acts import failed_act, forget_failed_act, note_failed_act, size_of
 from ledger.operations.troubles import lost_database, trouble_of
-from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.keys import APP, Keyring, KeyUnusable
 from ledger.proofs.signing.promises import (
-    BROKEN,
     Promises,
     PromisesBroken,
     PromisesLost,
-    last_promised,
 )
 from ledger.settings import Settings
 
 T = TypeVar("T")
 Check = Callable[[], str | None]
 
-CONNECT_SECONDS = 3
-"""How long the check waits for the database to say why it is unavailable."""
-
 EMBEDDED_ROOM_BYTES = 17 * 2**20
 """PostgreSQL stops if there is no space for its next WAL file of 16 MiB."""
-ROOM_BYTES = 2**20
-
-LATE_SECONDS = 30
-"""How long an event may wait for the log before that counts as stopped."""
 HANGING_SECONDS = 10
 """How long one check may take."""
 _SILENT = f"không trả lời sau {HANGING_SECONDS} giây"
@@ -129,9 +112,9 @@ class LedgerHealth:
         self._found: Faults = {}
         self._began, self._is_away = -float("inf"), False
         self.checks: dict[ServicePart, Check] = {
-            ServicePart.PROMISES: lambda: _unopened(promise_file(settings)),
+            ServicePart.PROMISES: lambda: probes.why_promises_closed(promise_file(settings)),
             ServicePart.KEYS: self._keys,
-            ServicePart.LOG: lambda: _log(log_view(settings), 0),
+            ServicePart.LOG: lambda: probes.log_trouble(log_view(settings), 0),
         }
         """The checks that come after those of disk and database."""
         self.first: Callable[[psycopg.Connection[Any]], str | None] = lambda _: None
@@ -165,16 +148,16 @@ class LedgerHealth:
         return found
 
     def _connection(self) -> AbstractContextManager[psycopg.Connection[Any]]:
-        return _connected(self._service)
+        return probes.connect_briefly(self._service)
 
     def _in_database(self) -> Faults:
         view, promises = log_view(self._settings), promise_file(self._settings)
         with self._connection() as connection:
-            if cause := self.first(connection) or _only_reads(connection, self._service):
+            if cause := self.first(connection) or probes.why_read_only(connection, self._service):
                 return {ServicePart.DATABASE: cause}
             found = {
                 ServicePart.HISTORY: self._lost(connection),
-                ServicePart.CHECKPOINT: _stale(view, self._began, connection),
+                ServicePart.CHECKPOINT: probes.why_unproven(view, self._began, connection),
                 ServicePart.STANDBY: self._standby(connection),
             }
             if (says := failed_act(promises)) is not None and not found[ServicePart.STANDBY]:
@@ -245,9 +228,11 @@ class ServiceHealth(LedgerHealth):
         self._standby_found: str | None = None
         self._noting = threading.Lock()
         self.checks |= {
-            ServicePart.PROMISES: lambda: _promises(promises),
-            ServicePart.LOG: partial(_log, ledger.log, time.time() if since is None else since),
-            ServicePart.REPORTS: partial(_reports_trouble, settings.data),
+            ServicePart.PROMISES: lambda: probes.why_promises_broken(promises),
+            ServicePart.LOG: partial(
+                probes.log_trouble, ledger.log, time.time() if since is None else since
+            ),
+            ServicePart.REPORTS: partial(probes.reports_trouble, settings.data),
         }
 
     def log_starts_now(self) -> None:
@@ -259,7 +244,7 @@ class ServiceHealth(LedgerHealth):
         """Ask the keeper of the reports, which runs here; other processes learn it from a file."""
 
         def check() -> str | None:
-            note_reports_trouble(self._settings.data, says := trouble())
+            probes.note_reports_trouble(self._settings.data, says := trouble())
             return says
 
         self.checks[ServicePart.REPORTS] = check
@@ -287,7 +272,7 @@ class ServiceHealth(LedgerHealth):
                 size = size_of(promises := promise_file(self._settings))
                 note_failed_act(promises, size)
                 if not self.faults().keys() & _STOPPING:
-                    seconds = LATE_SECONDS if blamed else _UNEXPLAINED_SECONDS
+                    seconds = probes.LATE_SECONDS if blamed else _UNEXPLAINED_SECONDS
                     note_failed_act(promises, size, says, seconds)
 
         if not self._noting.locked():
@@ -300,7 +285,9 @@ class ServiceHealth(LedgerHealth):
         """
         chain = list(_chain(error))
         if any(getattr(one, "sqlstate", None) == _DISK_FULL for one in chain):
-            return ServicePart.DATABASE_DISK, lambda: _database_full(self._service, _primary(chain))
+            return ServicePart.DATABASE_DISK, lambda: probes.database_full(
+                self._service, _primary(chain)
+            )
         if any(getattr(one, "errno", None) in {*NO_ROOM, errno.EROFS} for one in chain):
             return self._looked_up(ServicePart.DISK, _words(chain))
         for one in chain:
@@ -347,7 +334,7 @@ class ServiceHealth(LedgerHealth):
 
     def _away(self) -> str | None:
         """Return why the database refuses connections, and the remedy if we store the password."""
-        cause, settings = why_away(self._service), self._settings
+        cause, settings = probes.why_away(self._service), self._settings
         if cause and settings.database_url and not settings.app_url and "mật khẩu" in cause:
             return f"{cause}; chạy «thidua migrate --new-password» để đặt mật khẩu mới"
         return cause
@@ -391,8 +378,8 @@ def shared_faults(service: Settings, server: str) -> Faults:
 
 
 def _of_server(server: str) -> Faults:
-    with _connected(server) as connection:
-        if cause := _only_reads(connection, server):
+    with probes.connect_briefly(server) as connection:
+        if cause := probes.why_read_only(connection, server):
             return {ServicePart.DATABASE: cause}
         return {ServicePart.STANDBY: cause} if (cause := missing_standby(connection)) else {}
 
@@ -402,9 +389,10 @@ def _asked(service: str, ask: Callable[[], Faults], key: Hashable | None = None)
     try:
         return within(HANGING_SECONDS, key or ask, ask)
     except TimeoutError:
-        says = f"máy chủ PostgreSQL {_SILENT} ({_place(service)}): treo, quá tải hoặc bảng bị khóa"
+        where = probes.location(service)
+        says = f"máy chủ PostgreSQL {_SILENT} ({where}): treo, quá tải hoặc bảng bị khóa"
     except psycopg.OperationalError as error:
-        says = lost_database(error) or _refused(service, error)
+        says = lost_database(error) or probes.why_refused(service, error)
     except Exception as error:  # noqa: BLE001 — damage of any kind is what is looked for
         says = f"không kiểm tra được: {trouble_of(error)}"
     return {ServicePart.DATABASE: says}
@@ -412,36 +400,14 @@ def _asked(service: str, ask: Callable[[], Faults], key: Hashable | None = None)
 
 def _on_disk(settings: Settings) -> Faults:
     """Write in the directories as an act and a checkpoint would. Hanging."""
-    room = EMBEDDED_ROOM_BYTES if settings.database_url is None else ROOM_BYTES
-    rooms = {settings.log_home: ROOM_BYTES} | {settings.data: room}
+    room = EMBEDDED_ROOM_BYTES if settings.database_url is None else probes.ROOM_BYTES
+    rooms = {settings.log_home: probes.ROOM_BYTES} | {settings.data: room}
     for directory, least in ({settings.ledgers: room} if settings.ledgers else rooms).items():
-        if cause := in_time(directory, partial(_unwritable, directory, least), key=directory):
+        if cause := in_time(
+            directory, partial(probes.why_unwritable, directory, least), key=directory
+        ):
             return {ServicePart.DISK: cause}
     return {}
-
-
-def _unwritable(directory: Path, room: int) -> str | None:
-    try:
-        if full := full_disk(directory, room):
-            return full
-        # Another account may ask without being allowed to write.
-        if os.geteuid() in {0, directory.stat().st_uid}:
-            with tempfile.TemporaryFile(dir=directory, prefix=".", buffering=0) as file:
-                file.write(b"?")
-    except FileNotFoundError:
-        return None  # nothing has been written yet
-    except OSError as error:
-        return f"không ghi được vào {directory}: {why(error)}"
-    return None
-
-
-def _unopened(promises: Path) -> str | None:
-    try:
-        if last_promised(promises):
-            os.close(os.open(promises, os.O_WRONLY | os.O_APPEND))
-    except OSError as error:
-        return BROKEN.format(promises, why(error))
-    return None
 
 
 def _rehearsed(connection: psycopg.Connection[Any], service: str) -> Faults:
@@ -449,7 +415,7 @@ def _rehearsed(connection: psycopg.Connection[Any], service: str) -> Faults:
     try:
         connection.execute(f"begin; {_SPILLS}; set local lock_timeout = '2s'; {_FIRST_STEP}")
     except psycopg.errors.DiskFull as error:
-        return {ServicePart.DATABASE_DISK: _database_full(service, _primary([error]))}
+        return {ServicePart.DATABASE_DISK: probes.database_full(service, _primary([error]))}
     except psycopg.errors.LockNotAvailable:
         return {ServicePart.ACTS: "một phiên khác của PostgreSQL đang giữ sổ; xem pg_stat_activity"}
     except psycopg.DatabaseError as error:
@@ -459,35 +425,11 @@ def _rehearsed(connection: psycopg.Connection[Any], service: str) -> Faults:
     return {}
 
 
-def _only_reads(connection: psycopg.Connection[Any], service: str) -> str | None:
-    says = f"máy chủ PostgreSQL chỉ cho đọc, chưa ghi được ({_place(service)})"
-    return says if only_reads(connection) else None
-
-
 _STRANGER = (
     "{} là khóa {}, mà khóa đang ký sổ là {}: khóa đó chỉ còn trong bộ nhớ của dịch vụ. Hãy chép "
     "đúng khóa vào chỗ đó trước khi khởi động lại dịch vụ; đã mất hẳn thì đừng dừng dịch vụ, xem "
     "docs/operator/incidents.md, mục «Khóa»"
 )
-
-
-def note_reports_trouble(data: Path, says: str | None) -> None:
-    """Tell other processes what is in the way of the reports, or that nothing is."""
-    if says != _reports_trouble(data):
-        with suppress(OSError):
-            if says:
-                (data / _REPORTS_TROUBLE).write_text(says, "utf-8")
-            else:
-                (data / _REPORTS_TROUBLE).unlink()
-
-
-def _reports_trouble(data: Path) -> str | None:
-    with suppress(OSError):
-        return (data / _REPORTS_TROUBLE).read_text("utf-8", "replace")
-    return None
-
-
-_REPORTS_TROUBLE = "reports-trouble"
 
 
 def _done(check: Check) -> str | None:
@@ -537,104 +479,3 @@ def _primary(chain: list[BaseException]) -> str:
         if isinstance(one, psycopg.Error) and one.diag.message_primary:
             return one.diag.message_primary
     return "không có kết nối nào trống kịp thời: cơ sở dữ liệu đang bận hoặc vừa khởi động lại"
-
-
-def why_away(service: str) -> str | None:
-    """Return why the database refuses connections; None if it accepts them."""
-    try:
-        _connected(service).close()
-    except psycopg.Error as error:
-        return _refused(service, error)
-    return None
-
-
-def _connected(service: str) -> psycopg.Connection[Any]:
-    return connect(service, autocommit=True, patience=CONNECT_SECONDS)
-
-
-def _refused(service: str, error: psycopg.Error) -> str:
-    return f"{cause(error) or 'không kết nối được'} ({_place(service)}): {reason(error)}"
-
-
-def _database_full(service: str, says: str) -> str:
-    return f"đĩa của máy chủ PostgreSQL đã đầy ({_place(service)}): {says}"
-
-
-def _place(service: str) -> str:
-    """Return the database's location in a form that an administrator knows."""
-    with suppress(psycopg.ProgrammingError):
-        parts = conninfo_to_dict(service)
-        host, port = parts.get("host", "máy này"), parts.get("port", 5432)
-        return f"{parts.get('user')} tại {host}:{port}/{parts.get('dbname')}"
-    return "địa chỉ không đọc được"
-
-
-def full_disk(data: Path, room: int) -> str | None:
-    """Return which disk is full: the data directory's, or the one for temporary files."""
-    for directory, least in ((data, room), (Path(tempfile.gettempdir()), ROOM_BYTES)):
-        disk = os.statvfs(directory)
-        free, size = (blocks * disk.f_frsize // 2**20 for blocks in (disk.f_bavail, disk.f_blocks))
-        if disk.f_bavail * disk.f_frsize < least:
-            return f"đĩa chứa {directory} đã đầy: còn {free} MB trong {size} MB"
-        if disk.f_files and not disk.f_favail:
-            return f"đĩa chứa {directory} không còn chỗ cho tệp mới (hết inode)"
-    return None
-
-
-def _promises(promises: Promises) -> str | None:
-    try:
-        promises.ready()
-    except PromisesBroken as broken:
-        return str(broken)
-    return None
-
-
-def _stale(view: LogView | None, since: float, connection: psycopg.Connection[Any]) -> str | None:
-    """Return that events have waited too long for a checkpoint, if the log's files are here.
-
-    Time before `since`, the start, does not count: the log may not have run then.
-    """
-    if view is None or time.monotonic() - since < LATE_SECONDS or view.policy_text() is None:
-        return None
-    try:
-        size = view.size()
-    except MerkleError as error:
-        return f"điểm kiểm đã công bố không dùng được: {error}"
-    if not connection.execute(_LATE, (size + 1, LATE_SECONDS)).rowcount:
-        return None
-    return (
-        f"mới công bố đến sự kiện số {size}; các sự kiện sau đó đã chờ quá {LATE_SECONDS} giây và "
-        "chưa có bằng chứng. Hãy xem dịch vụ, hoặc «thidua log run», có đang chạy không"
-    )
-
-
-_LATE = (
-    "select from ledger.events where notification_id = %s"
-    " and recorded_at < clock_timestamp() - make_interval(secs => %s)"
-)
-
-
-def _log(view: LogView | None, since: float) -> str | None:
-    """Return why the transparency log has stopped, or its current problem.
-
-    Status written before `since` is from an earlier run, and the log has not checked again yet.
-    """
-    if view is None:
-        return None
-    alarm = view.alarm() if _written(view.directory / "alarm.json") >= since else None
-    return alarm or "; ".join(in_the_way(view.directory / "status.json", since)) or None
-
-
-def in_the_way(status: Path, since: float) -> Iterator[str]:
-    """Return the log's own status, without harmless items and those reported as another part."""
-    with suppress(OSError, ValueError, KeyError, TypeError):
-        for trouble in json.loads(status.read_bytes()) if _written(status) >= since else ():
-            if trouble["code"] not in {"ELSEWHERE", "DATABASE_AWAY"}:
-                yield f"{trouble['code']}: {trouble['words']}"
-
-
-def _written(file: Path) -> float:
-    """Return when a file was written; 0 if there is none."""
-    with suppress(OSError):
-        return file.stat().st_mtime
-    return 0.0

@@ -7,7 +7,6 @@ from types import SimpleNamespace
 import pytest
 
 from ledger import cli
-from ledger.operations import health
 from ledger.proofs.signing.promises import Promises
 
 FULL = SimpleNamespace(f_bavail=0, f_blocks=1000, f_frsize=4096, f_files=10, f_favail=10)
@@ -30,7 +29,7 @@ def status(monkeypatch, capsys, tmp_path):
 
 def test_a_full_disk_is_told_though_it_could_not_be_written_down(status, monkeypatch):
     assert status()[0] == 0
-    monkeypatch.setattr(health.os, "statvfs", lambda _: FULL)
+    monkeypatch.setattr(os, "statvfs", lambda _: FULL)
     code, said = status()
     assert code == 2
     assert "DISK_FULL: đĩa chứa" in said

@@ -14,7 +14,8 @@ from ledger.log.entry_checks import opened
 from ledger.log.home import SecondLog, move_home
 from ledger.log.tree_state import growing_file
 from ledger.operations import bootstrap
-from ledger.operations.health import LATE_SECONDS, ServiceHealth, ServicePart, _stale
+from ledger.operations.health import ServiceHealth, ServicePart
+from ledger.operations.probes import LATE_SECONDS, why_unproven
 from ledger.proofs.signing.promises import PromisesLost
 from ledger.settings import Settings
 from tests.journal.putting import UNDER, rename
@@ -186,10 +187,10 @@ def test_a_checkpoint_is_stale_when_an_event_has_waited_too_long(spoiled):
     spoiled.record(1)
     long_ago = time.monotonic() - LATE_SECONDS
     with psycopg.connect(spoiled.stand.service, autocommit=True) as connection:
-        assert _stale(spoiled.view, long_ago, connection) is None
+        assert why_unproven(spoiled.view, long_ago, connection) is None
         older = "update ledger.events set recorded_at = recorded_at - interval '61 s'"
         as_superuser(spoiled.stand, f"{older} where notification_id = 1")
-        assert _stale(spoiled.view, long_ago, connection) is None
+        assert why_unproven(spoiled.view, long_ago, connection) is None
         as_superuser(spoiled.stand, f"{older} where notification_id = 2")
-        assert "đến sự kiện số 1;" in _stale(spoiled.view, long_ago, connection)
-        assert _stale(spoiled.view, time.monotonic(), connection) is None  # just started
+        assert "đến sự kiện số 1;" in why_unproven(spoiled.view, long_ago, connection)
+        assert why_unproven(spoiled.view, time.monotonic(), connection) is None  # just started

@@ -42,7 +42,7 @@ def test_an_act_that_failed_for_no_known_cause_is_told_until_one_succeeds(regist
 def test_a_slow_start_is_no_late_checkpoint_unless_the_log_ran_meanwhile(
     register, monkeypatch, since, is_late
 ):
-    monkeypatch.setattr("ledger.operations.health._LATE", "select %s::int, %s::int")  # all are old
+    monkeypatch.setattr("ledger.operations.probes._LATE", "select %s::int, %s::int")  # all are old
     settings = register.settings_of("an")
     with (
         addresses(settings) as where,

@@ -1,0 +1,193 @@
+"""Probes of disk, database, log and reports, from which `health` makes its one answer.
+
+A probe returns None if its part works. Otherwise it returns the cause in one line for the
+administrator, with addresses and paths, but without passwords, persons or the contents of requests.
+"""
+
+import json
+import os
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import psycopg
+from psycopg.conninfo import conninfo_to_dict
+
+from ledger.journal.server.connecting import cause, connect, only_reads, reason
+from ledger.kernel.system_errors import why
+from ledger.log.view import LogView
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.promises import (
+    BROKEN,
+    Promises,
+    PromisesBroken,
+    last_promised,
+)
+
+CONNECT_SECONDS = 3
+"""How long the check waits for the database to say why it is unavailable."""
+LATE_SECONDS = 30
+"""How long an event may wait for the log before that counts as stopped."""
+ROOM_BYTES = 2**20
+
+
+def why_unwritable(directory: Path, room: int) -> str | None:
+    """Return why a directory takes no file, or has fewer than `room` bytes free."""
+    try:
+        if full := full_disk(directory, room):
+            return full
+        # Another account may ask without being allowed to write.
+        if os.geteuid() in {0, directory.stat().st_uid}:
+            with tempfile.TemporaryFile(dir=directory, prefix=".", buffering=0) as file:
+                file.write(b"?")
+    except FileNotFoundError:
+        return None  # nothing has been written yet
+    except OSError as error:
+        return f"không ghi được vào {directory}: {why(error)}"
+    return None
+
+
+def full_disk(data: Path, room: int) -> str | None:
+    """Return which disk is full: the data directory's, or the one for temporary files."""
+    for directory, least in ((data, room), (Path(tempfile.gettempdir()), ROOM_BYTES)):
+        disk = os.statvfs(directory)
+        free, size = (blocks * disk.f_frsize // 2**20 for blocks in (disk.f_bavail, disk.f_blocks))
+        if disk.f_bavail * disk.f_frsize < least:
+            return f"đĩa chứa {directory} đã đầy: còn {free} MB trong {size} MB"
+        if disk.f_files and not disk.f_favail:
+            return f"đĩa chứa {directory} không còn chỗ cho tệp mới (hết inode)"
+    return None
+
+
+def why_promises_closed(promises: Path) -> str | None:
+    """Return why nothing can be appended to the file of promises."""
+    try:
+        if last_promised(promises):
+            os.close(os.open(promises, os.O_WRONLY | os.O_APPEND))
+    except OSError as error:
+        return BROKEN.format(promises, why(error))
+    return None
+
+
+def why_promises_broken(promises: Promises) -> str | None:
+    """Return why this process cannot write its promises."""
+    try:
+        promises.ready()
+    except PromisesBroken as broken:
+        return str(broken)
+    return None
+
+
+def why_away(service: str) -> str | None:
+    """Return why the database refuses connections; None if it accepts them."""
+    try:
+        connect_briefly(service).close()
+    except psycopg.Error as error:
+        return why_refused(service, error)
+    return None
+
+
+def connect_briefly(service: str) -> psycopg.Connection[Any]:
+    """Return a connection in autocommit that gives up soon on a silent server."""
+    return connect(service, autocommit=True, patience=CONNECT_SECONDS)
+
+
+def why_refused(service: str, error: psycopg.Error) -> str:
+    """Return the cause of a failed login, with the driver's words."""
+    return f"{cause(error) or 'không kết nối được'} ({location(service)}): {reason(error)}"
+
+
+def database_full(service: str, says: str) -> str:
+    """Return that the server's disk is full, with its own words."""
+    return f"đĩa của máy chủ PostgreSQL đã đầy ({location(service)}): {says}"
+
+
+def location(service: str) -> str:
+    """Return the database's location in a form that an administrator knows."""
+    with suppress(psycopg.ProgrammingError):
+        parts = conninfo_to_dict(service)
+        host, port = parts.get("host", "máy này"), parts.get("port", 5432)
+        return f"{parts.get('user')} tại {host}:{port}/{parts.get('dbname')}"
+    return "địa chỉ không đọc được"
+
+
+def why_read_only(connection: psycopg.Connection[Any], service: str) -> str | None:
+    """Return that the server is a standby, if it is one."""
+    says = f"máy chủ PostgreSQL chỉ cho đọc, chưa ghi được ({location(service)})"
+    return says if only_reads(connection) else None
+
+
+def why_unproven(
+    view: LogView | None, since: float, connection: psycopg.Connection[Any]
+) -> str | None:
+    """Return that events have waited too long for a checkpoint, if the log's files are here.
+
+    Time before `since`, the start, does not count: the log may not have run then.
+    """
+    if view is None or time.monotonic() - since < LATE_SECONDS or view.policy_text() is None:
+        return None
+    try:
+        size = view.size()
+    except MerkleError as error:
+        return f"điểm kiểm đã công bố không dùng được: {error}"
+    if not connection.execute(_LATE, (size + 1, LATE_SECONDS)).rowcount:
+        return None
+    return (
+        f"mới công bố đến sự kiện số {size}; các sự kiện sau đó đã chờ quá {LATE_SECONDS} giây và "
+        "chưa có bằng chứng. Hãy xem dịch vụ, hoặc «thidua log run», có đang chạy không"
+    )
+
+
+_LATE = (
+    "select from ledger.events where notification_id = %s"
+    " and recorded_at < clock_timestamp() - make_interval(secs => %s)"
+)
+
+
+def log_trouble(view: LogView | None, since: float) -> str | None:
+    """Return why the transparency log has stopped, or its current problem.
+
+    Status written before `since` is from an earlier run, and the log has not checked again yet.
+    """
+    if view is None:
+        return None
+    alarm = view.alarm() if _written(view.directory / "alarm.json") >= since else None
+    return alarm or "; ".join(in_the_way(view.directory / "status.json", since)) or None
+
+
+def in_the_way(status: Path, since: float) -> Iterator[str]:
+    """Return the log's own status, without harmless items and those reported as another part."""
+    with suppress(OSError, ValueError, KeyError, TypeError):
+        for trouble in json.loads(status.read_bytes()) if _written(status) >= since else ():
+            if trouble["code"] not in {"ELSEWHERE", "DATABASE_AWAY"}:
+                yield f"{trouble['code']}: {trouble['words']}"
+
+
+def _written(file: Path) -> float:
+    """Return when a file was written; 0 if there is none."""
+    with suppress(OSError):
+        return file.stat().st_mtime
+    return 0.0
+
+
+def note_reports_trouble(data: Path, says: str | None) -> None:
+    """Tell other processes what is in the way of the reports, or that nothing is."""
+    if says != reports_trouble(data):
+        with suppress(OSError):
+            if says:
+                (data / _REPORTS_TROUBLE).write_text(says, "utf-8")
+            else:
+                (data / _REPORTS_TROUBLE).unlink()
+
+
+def reports_trouble(data: Path) -> str | None:
+    """Return what `note_reports_trouble` noted last."""
+    with suppress(OSError):
+        return (data / _REPORTS_TROUBLE).read_text("utf-8", "replace")
+    return None
+
+
+_REPORTS_TROUBLE = "reports-trouble"
