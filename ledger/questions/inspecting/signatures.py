@@ -35,12 +35,14 @@ _OF_SEASON = (
     "select notification_id from ledger.events where notification_id <= %s"
     " and (split_part(originator_id, '/', 2) = %s or originator_id = any(%s))"
 )
+# `offset 0` keeps the other conditions out of the lookup. With them, the plan of the prepared
+# statement scans a second index once for each file.
 _CITING = (
     "select distinct at_position from ledger.files, lateral ("
-    " select at_position from reading.event"
-    " where words @@ ('''#' || sha256 || '''')::tsquery and at_position <= %s"
-    " and (season = %s or season = '' and stream = any(%s)) offset 0) citing"
-    " where media_type = 'application/pdf'"
+    " select at_position, season, stream from reading.event"
+    " where words @@ ('''#' || sha256 || '''')::tsquery offset 0) citing"
+    " where media_type = 'application/pdf' and at_position <= %s"
+    " and (season = %s or season = '' and stream = any(%s))"
 )
 
 
