@@ -189,7 +189,11 @@ def test_a_service_gives_up_on_a_lock_and_leaves_no_session_waiting(servers):
     owner, lock = servers[0].owner, "select pg_advisory_lock(7)"
     with connect(owner, autocommit=True) as holding, closing(connect(owner)) as waiting:
         holding.execute(lock)
-        with replication.waits_limited(1), pytest.raises(psycopg.OperationalError):
+        with (
+            replication.waits_limited(1),
+            pytest.raises(psycopg.OperationalError, match="took more"),
+        ):
             waiting.execute(lock)
+        assert not holding.pulse.given_up
         queued = "select from pg_locks where not granted"
         until("nobody waits", lambda: not holding.execute(queued).rowcount)

@@ -111,7 +111,9 @@ class WatchedConnection(Connection[TupleRow]):
     standbys: Standbys
     patience = LONG_WAIT_SECONDS
     """How long it waits at most, however patient `standbys` is."""
-    _watching = _frozen = _cancelled = False
+    _watching = _cancelled = False
+    _hung_up = ""
+    """Why this side has cut the socket."""
     _warnings: list[None] | None = None
 
     def watch(self, pid: int, beside: Callable[[], Connection[Any]], *, synchronous: bool) -> None:
@@ -132,10 +134,9 @@ class WatchedConnection(Connection[TupleRow]):
         try:
             answer = super().wait(self._limited(gen), *args, **kwargs)
         except psycopg.OperationalError as error:
-            if self._frozen:
+            if self._hung_up:
                 self.pgconn.finish()
-                says = f"timeout: the server gave no sign of life for {self.silent_most:g} seconds"
-                raise ConnectionTimeout(says) from None
+                raise ConnectionTimeout(f"timeout: {self._hung_up}") from None
             if self._warnings or (self._cancelled and isinstance(error, QueryCanceled)):
                 raise self._unconfirmed() from error
             raise
@@ -163,12 +164,12 @@ class WatchedConnection(Connection[TupleRow]):
                     silent = 0.0 if self.pulse.heard >= woke else silent + min(now - woke, 1.0)
                     since, woke = since or now, now
                     if silent >= self.silent_most:
-                        self._hang_up()
-                    elif now - since >= self.longest and not self._frozen:
+                        self.pulse.given_up = now
+                        self._hang_up(f"the server gave no sign of life for {silent:.0f} seconds")
+                    elif now - since >= self.longest and not self._hung_up:
                         with suppress(psycopg.Error):  # or the session would go on waiting
                             self.cancel_safe(timeout=BRIEF_WAIT_SECONDS)
-                        self.silent_most = self.longest
-                        self._hang_up()
+                        self._hang_up(f"the statement took more than {self.longest:g} seconds")
                     elif silent >= ASK_SECONDS and self.answers:
                         self.pulse.ask(self.answers)
                     elif self._watching and now >= max(since + self._patience(), not_before):
@@ -184,9 +185,9 @@ class WatchedConnection(Connection[TupleRow]):
         standbys = self.standbys
         return min(BRIEF_WAIT_SECONDS if standbys.absent else standbys.patience, self.patience)
 
-    def _hang_up(self) -> None:
+    def _hang_up(self, why: str) -> None:
         """Cut the socket, so that the driver leaves a pipeline or a COPY as after a crash."""
-        self._frozen, self.pulse.given_up = True, monotonic()
+        self._hung_up = why
         with suppress(OSError), socket.socket(fileno=os.dup(self.fileno())) as end:
             end.shutdown(socket.SHUT_RDWR)
 
