@@ -15,7 +15,7 @@ BACKUP_DAYS, VERIFICATION_DAYS = 2, 8
 
 NeedKind = Literal[
     "DISCREPANT", "FAULTY", "BACKUP_FAILED", "BACKUP_DUE", "VERIFICATION_DUE", "NOT_ASKED",
-    "KEYS_UNSAVED",
+    "KEYS_UNSAVED", "REPORTS_STALE",
 ]  # fmt: skip
 
 
@@ -62,6 +62,11 @@ REMEDIES: dict[NeedKind, Remedy] = {
         f"chưa kiểm chứng trong {VERIFICATION_DAYS} ngày qua",
         "Kiểm chứng mỗi tuần một lần:",
         "thidua ledgers verify {all}",
+    ),
+    "REPORTS_STALE": Remedy(
+        "chưa chép được số liệu báo cáo",
+        "Việc ghi vẫn chạy. Nếu kho báo cáo chung không nhận sổ:",
+        "thidua ledgers reports {all}",
     ),
     "NOT_ASKED": Remedy("chưa kịp kiểm tra", "Tải lại trang sau ít giây."),
 }  # fmt: skip
@@ -184,7 +189,7 @@ def _row(name: str, state: LedgerState | None, now: datetime) -> LedgerRow:
     witness = state.last_witness
     return LedgerRow(
         name=name,
-        needs=tuple(_needs(state, now)),
+        needs=tuple(needs_of(state, now)),
         address=state.address,
         stage=state.stage,
         last_backup=state.last_backup,
@@ -193,12 +198,14 @@ def _row(name: str, state: LedgerState | None, now: datetime) -> LedgerRow:
     )
 
 
-def _needs(state: LedgerState, now: datetime) -> Iterator[Need]:
+def needs_of(state: LedgerState, now: datetime) -> Iterator[Need]:
     """Yield a ledger's needs; no work falls due for one that is empty or has moved away."""
     yield from (Need(kind="FAULTY", says=fault) for fault in state.faults)
     has_keys = ServicePart.KEYS not in state.unwell  # lost keys differ from their copy too
     if has_keys and state.keys_unsaved and state.stage in {"EMPTY", "OPEN"}:
         yield Need(kind="KEYS_UNSAVED", says="khóa hoặc thiết lập hiện nay chưa có bản cất riêng")
+    if state.reports_trouble:
+        yield Need(kind="REPORTS_STALE", says=state.reports_trouble)
     works: tuple[tuple[LastRun | None, NeedKind, NeedKind, int], ...] = (
         (state.last_verification, "DISCREPANT", "VERIFICATION_DUE", VERIFICATION_DAYS),
         (state.last_backup, "BACKUP_FAILED", "BACKUP_DUE", BACKUP_DAYS),

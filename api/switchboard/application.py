@@ -5,7 +5,7 @@ from asyncio import wait_for, wrap_future
 from base64 import b64encode
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from hashlib import sha256
 from html import escape
 from importlib import import_module
@@ -33,7 +33,7 @@ from ledger.operations.health import HANGING_SECONDS, ServicePart
 from ledger.operations.hosting.inheriting import host_of
 from ledger.operations.hosting.listing import HOST
 from ledger.operations.hosting.register import Register
-from ledger.operations.hosting.state import NOT_SERVED
+from ledger.operations.hosting.state import HIDDEN_PARTS, NOT_SERVED, states_of
 
 CONNECTIONS = 80
 """Of all processes of one service together."""
@@ -93,6 +93,8 @@ class Switchboard:
         acts.routes()  # built once, and before the first request waits for them
         for pages in ("api.pages", "api.sign_in.pages", "api.desk"):
             import_module(pages)
+        with suppress(OSError):
+            register.names()  # from now on it can tell a vanished directory from an empty one
         service = register.service
         self._register, self._parts = register, SharedParts(register)
         self._own_names = {host_of(service), service.host, *LOOPBACK, ""}
@@ -195,7 +197,19 @@ class Switchboard:
         self._was_unwell = False
         told = self.ledgers.faults() | (self._rounds.faults() if self._rounds else {})
         lasting, checked = self.incidents.unwell(), self.ledgers.checked()
-        for name, faults in self._parts.of_ledgers().items():
+        of_ledgers = self._parts.of_ledgers()
+        # A request may know more than the last survey, so an incident ends only after a new look.
+        ending = [
+            name
+            for name, faults in of_ledgers.items()
+            if any(about(name, p.value) in lasting for p in HIDDEN_PARTS if p not in faults)
+        ]
+        if ending:
+            with suppress(CannotRun, OSError):  # the next look at the shared parts tells
+                of_ledgers |= {s.name: s.unwell for s in states_of(self._register, ending)}
+        for name, faults in of_ledgers.items():
+            if faults.keys() == {ServicePart.CHECKPOINT} and self._rounds:
+                self._rounds.catch_up(name)  # its events wait for no known reason
             for part, cause in faults.items():
                 # One line for a cause: what keeps a ledger from opening is told when that is tried.
                 at_opening = cause == NOT_SERVED or not_opened(name) in told

@@ -16,13 +16,14 @@ from api.incidents import Cause, Incidents
 from api.metrics import Metrics
 from api.opening import ServedLedger, believed, why_not_opened
 from ledger.journal.server.connection_budget import BUDGET
-from ledger.operations.bootstrap import Addresses, CannotRun, log_directory, speaking_of
+from ledger.operations.bootstrap import Addresses, CannotRun, keyring, log_directory, speaking_of
 from ledger.operations.first_start.address import forget_used
 from ledger.operations.hosting.listing import Listing
 from ledger.operations.hosting.not_served import note_not_served
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.upgraded import upgraded_addresses
 from ledger.operations.troubles import lost_database
+from ledger.proofs.signing.keys import APP, KeyUnusable
 from ledger.settings import Settings
 
 
@@ -231,13 +232,14 @@ class OpenLedgers:
                 with self._lock:
                     if self._slots.get(name) is slot:
                         self._former.append(self._slots.pop(name))
+        idle_before = time.monotonic() - self.limits.idle
+        keyless = [slot for slot in list(self._slots.values()) if _lacks_key_file(slot)]
         with self._lock:
             opened = sorted((s for s in self._slots.values() if s.app), key=lambda s: -s.used_at)
-            idle_before = time.monotonic() - self.limits.idle
             unwanted = [
                 slot
                 for rank, slot in enumerate(opened)
-                if rank >= self.limits.open or slot.used_at < idle_before
+                if (rank >= self.limits.open or slot.used_at < idle_before) and slot not in keyless
             ]
             closed = []
             for slot in (*unwanted, *self._former):
@@ -249,6 +251,14 @@ class OpenLedgers:
             with suppress(OSError):
                 served.close()
         return bool(closed)
+
+
+def _lacks_key_file(slot: Slot) -> bool:
+    """Say whether closing a ledger may lose the last copy of its signing key."""
+    with suppress(KeyUnusable, OSError):
+        served = slot.served
+        return served is not None and APP in keyring(served.settings).missing()
+    return False
 
 
 def about(name: str, subject: str) -> str:

@@ -48,7 +48,7 @@ class SharedParts:
         self._survey = Survey(register, patience=HANGING_SECONDS, sparing=True)
         self._found: Faults = {}
         self._of_ledgers: dict[str, Faults] = {}
-        self._fresh_until = 0.0
+        self._fresh_until, self._reports_fail = 0.0, False
         self.is_unreadable = False
         """Whether the register could not be read at the last look."""
 
@@ -80,12 +80,16 @@ class SharedParts:
     def unwell(self) -> list[ServicePart]:
         """Return the parts that are not well for one ledger or more."""
         found = {*self.shared()}.union(*self.of_ledgers().values())
+        if self._reports_fail:
+            found.add(ServicePart.REPORTS)
         return [part for part in ServicePart if part in found]
 
     def _ask_ledgers(self) -> None:
+        states = self._survey.states(self.shared())
+        self._reports_fail = any(state and state.reports_trouble for state in states.values())
         self._of_ledgers = {
             name: state.unwell if state else self._of_ledgers.get(name, {})
-            for name, state in self._survey.states(self.shared()).items()
+            for name, state in states.items()
         }
 
 

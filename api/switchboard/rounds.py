@@ -245,10 +245,13 @@ class Rounds:
             if job.trouble
         }
 
-    def catch_up(self) -> None:
-        """Look for unproven events in all ledgers, as after a fault that they shared."""
-        for tended in self._tended.values():
-            tended.jobs[_LOG].due = time.monotonic()
+    def catch_up(self, only: str | None = None) -> None:
+        """Look for unproven events in one ledger, or in all as after a fault that they shared."""
+        for name, tended in self._tended.items():
+            if only in {None, name}:
+                tended.jobs[_LOG].due = time.monotonic()
+            if only == name:  # the log waits for the check, if there has been none
+                tended.jobs[_CHECK].due = time.monotonic()
 
     def __enter__(self) -> Self:
         """Start."""

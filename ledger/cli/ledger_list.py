@@ -1,9 +1,11 @@
 """`thidua ledgers list`: the state of each ledger."""
 
 from collections.abc import Iterator
+from datetime import UTC, datetime
 
 import typer
 
+from api.overview.needs import REMEDIES, needs_of
 from ledger.cli.each_ledger import (
     Names,
     chosen_names,
@@ -25,8 +27,11 @@ def list_command(names: Names = None) -> None:
         chosen, failed = chosen_names(opened, names), []
         for state in states_of(opened, chosen):
             say("\n    ".join(_lines(state)))
-            outcomes = filter(None, (state.last_backup, state.last_verification))
-            if state.faults or not all(outcome.good for outcome in outcomes):
+            needs = [(REMEDIES[n.kind], n.says) for n in needs_of(state, datetime.now(UTC))]
+            for remedy, says in needs:
+                if not remedy.grave:
+                    say(f"    CHÚ Ý: {remedy.says} ({says})")
+            if any(remedy.grave for remedy, _ in needs):
                 failed.append(state.name)
     sum_up(chosen, failed)
 

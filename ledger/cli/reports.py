@@ -154,5 +154,8 @@ def reader_command(
 
 def _about(password: str | None) -> str:
     if password is None:
-        return "vai trò này đã có: mật khẩu và các quyền khác của nó giữ nguyên, không in ở đây"
+        return (
+            "vai trò này đã có: mật khẩu và các quyền khác của nó giữ nguyên, không in ở đây. Ai "
+            "từng có mật khẩu đó đều vào được"
+        )
     return "mật khẩu chỉ in lần này; pg_hba.conf của máy chủ phải cho vai trò này vào"

@@ -160,6 +160,8 @@ class LedgerHealth:
                 ServicePart.CHECKPOINT: probes.why_unproven(view, self._began, connection),
                 ServicePart.STANDBY: self._standby(connection),
             }
+            if not found[ServicePart.HISTORY]:
+                found |= self._credentials(connection)
             if (says := failed_act(promises)) is not None and not found[ServicePart.STANDBY]:
                 found |= (refused := _rehearsed(connection, self._service)) or {
                     ServicePart.ACTS: says
@@ -167,6 +169,16 @@ class LedgerHealth:
                 if not (refused or says):
                     forget_failed_act(promises)
         return {part: cause for part, cause in found.items() if cause}
+
+    def _credentials(self, connection: psycopg.Connection[Any]) -> dict[ServicePart, str | None]:
+        """Try the key and the login that the service would use; `connection` may be the owner's."""
+        settings = self._settings
+        found = {ServicePart.KEYS: probes.why_key_refused(connection, keyring(settings))}
+        if settings.app_url and settings.app_url != self._service:
+            found[ServicePart.DATABASE] = probes.why_away(settings.app_url)
+        elif settings.database_url and not settings.app_url:
+            found[ServicePart.DATABASE] = probes.why_locked_out(self._service, settings.data)
+        return found
 
     def _lost(self, connection: psycopg.Connection[Any]) -> str | None:
         try:
@@ -325,6 +337,9 @@ class ServiceHealth(LedgerHealth):
     def _compare(self, connection: psycopg.Connection[Any]) -> None:
         self._promises.compare(connection, again=True)
 
+    def _credentials(self, _: psycopg.Connection[Any]) -> dict[ServicePart, str | None]:
+        return {}  # the pool has logged in as the service, and `_keys` compares the key
+
     def _standby(self, connection: psycopg.Connection[Any]) -> str | None:
         """Return why commits wait for a standby. Asking costs a commit, so callers share it."""
         if (now := time.monotonic()) >= self._standby_due:
@@ -387,7 +402,7 @@ def _of_server(server: str) -> Faults:
 def _asked(service: str, ask: Callable[[], Faults], key: Hashable | None = None) -> Faults:
     """Return what is found in a database, or why it gives no answer."""
     try:
-        return within(HANGING_SECONDS, key or ask, ask)
+        return within(max(HANGING_SECONDS, probes.login_seconds(service)), key or ask, ask)
     except TimeoutError:
         where = probes.location(service)
         says = f"máy chủ PostgreSQL {_SILENT} ({where}): treo, quá tải hoặc bảng bị khóa"

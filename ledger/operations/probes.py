@@ -1,4 +1,4 @@
-"""Probes of disk, database, log and reports, from which `health` makes its one answer.
+"""Probes of disk, database, keys, log and reports, from which `health` makes its one answer.
 
 A probe returns None if its part works. Otherwise it returns the cause in one line for the
 administrator, with addresses and paths, but without passwords, persons or the contents of requests.
@@ -14,12 +14,17 @@ from pathlib import Path
 from typing import Any
 
 import psycopg
-from psycopg.conninfo import conninfo_to_dict
+from psycopg.conninfo import conninfo_to_dict, timeout_from_conninfo
 
-from ledger.journal.server.connecting import cause, connect, only_reads, reason
+from ledger.journal.entries import SignedEntries
+from ledger.journal.known_keys import KeyUnknown
+from ledger.journal.server.addresses import for_role, servers_of
+from ledger.journal.server.connecting import cause, connect, only_reads, reason, refusal
+from ledger.journal.server.passwords import kept
 from ledger.kernel.system_errors import why
 from ledger.log.view import LogView
 from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.keys import Keyring, KeyUnusable
 from ledger.proofs.signing.promises import (
     BROKEN,
     Promises,
@@ -90,6 +95,41 @@ def why_away(service: str) -> str | None:
     return None
 
 
+def why_locked_out(owner: str, data: Path) -> str | None:
+    """Return why the server refuses the service's login that is stored in a data directory."""
+    login = None
+    with suppress(OSError):  # another account may ask
+        login = kept(data)
+    if login:
+        service = for_role(owner, login.role, login.password)
+        try:
+            connect_briefly(service).close()
+        except psycopg.OperationalError as error:
+            return why_refused(service, error) if refusal(error) else None
+    return None
+
+
+def why_key_refused(connection: psycopg.Connection[Any], keys: Keyring) -> str | None:
+    """Return why the ledger does not accept the application's key, if that can be read."""
+    try:
+        SignedEntries(keys.app, keyring=keys).hold(connection)
+    except (KeyUnknown, MerkleError) as error:
+        return str(error)
+    except (KeyUnusable, OSError, psycopg.ProgrammingError):
+        pass  # there is no key to compare, or the database is not migrated yet
+    return None
+
+
+def login_seconds(service: str) -> int:
+    """Return how long `connect_briefly` may take: the timeout holds for each host.
+
+    >>> login_seconds("host=a,b connect_timeout=10")
+    20
+    """
+    parts = {"connect_timeout": CONNECT_SECONDS, **conninfo_to_dict(service)}
+    return len(servers_of(service)) * timeout_from_conninfo(parts)
+
+
 def connect_briefly(service: str) -> psycopg.Connection[Any]:
     """Return a connection in autocommit that gives up soon on a silent server."""
     return connect(service, autocommit=True, patience=CONNECT_SECONDS)
@@ -109,8 +149,8 @@ def location(service: str) -> str:
     """Return the database's location in a form that an administrator knows."""
     with suppress(psycopg.ProgrammingError):
         parts = conninfo_to_dict(service)
-        host, port = parts.get("host", "máy này"), parts.get("port", 5432)
-        return f"{parts.get('user')} tại {host}:{port}/{parts.get('dbname')}"
+        servers = ",".join(f"{host or 'máy này'}:{port}" for host, port in servers_of(service))
+        return f"{parts.get('user')} tại {servers}/{parts.get('dbname')}"
     return "địa chỉ không đọc được"
 
 
@@ -137,7 +177,8 @@ def why_unproven(
         return None
     return (
         f"mới công bố đến sự kiện số {size}; các sự kiện sau đó đã chờ quá {LATE_SECONDS} giây và "
-        "chưa có bằng chứng. Hãy xem dịch vụ, hoặc «thidua log run», có đang chạy không"
+        "chưa có bằng chứng. Nếu không có lỗi nào khác, hãy xem dịch vụ, hoặc «thidua log run», "
+        "có đang chạy không"
     )
 
 

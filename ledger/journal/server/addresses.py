@@ -56,6 +56,15 @@ def same_database(one: str, other: str) -> bool:
     return bool(common) and first.get("dbname") == second.get("dbname")
 
 
+def servers_of(address: str) -> list[tuple[str, str]]:
+    """Return the host and the port of each server of an address.
+
+    >>> servers_of("host=a,b port=5433")
+    [('a', '5433'), ('b', '5433')]
+    """
+    return _servers(_parts(address))
+
+
 def _parts(address: str) -> dict[str, str]:
     """Return an address's parameters, with those that libpq takes from the environment."""
     variables = {o.keyword.decode(): o.envvar.decode() for o in Conninfo.get_defaults() if o.envvar}

@@ -31,7 +31,7 @@ from ledger.operations.hosting.listing import (
     read_listing,
     write_listing,
 )
-from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.register import LOCK, Register
 from ledger.settings import FIRST_START, Settings
 
 _DRAFTS = ".drafts"
@@ -88,7 +88,7 @@ def add_ledger(
 def changing(register: Register) -> Iterator[None]:
     """Wait until no other command changes the register, on any host."""
     durable.make_directory(register.directory)
-    with (register.directory / ".lock").open("ab") as lock:
+    with (register.directory / LOCK).open("ab") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 

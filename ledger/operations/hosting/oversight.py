@@ -82,7 +82,8 @@ def dismiss(register: Register, name: str) -> list[str]:
         raise CannotRun("THIDUA_REPORTS_OWNER_URL không phải kho ghi trong ledger.toml của sổ")
     logs = access.dismiss(owner, role=str(conninfo_to_dict(present).get("user", "")))
     return [
-        "Đã xóa số liệu và quyền ghi của sổ ở kho báo cáo chung."
+        "Đã xóa số liệu và quyền ghi của sổ ở kho báo cáo chung. Nếu đưa sổ trở lại, hãy chạy "
+        f"«thidua ledgers reports {name}»."
         if gone
         else "Số liệu của sổ còn ở kho báo cáo chung, vì kho còn nhận sổ này dưới một vai trò "
         f"khác; muốn xóa hẳn: «thidua reports dismiss {log}»."

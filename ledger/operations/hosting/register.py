@@ -16,6 +16,8 @@ from ledger.settings import Settings
 
 EMBEDDED = ".server"
 """The directory in the register for the embedded PostgreSQL, if there is no DATABASE_URL."""
+LOCK = ".lock"
+"""The file that commands lock to change the register. It stays when the last ledger is removed."""
 
 
 class Register:
@@ -31,10 +33,18 @@ class Register:
         self.server = server
         self._read: dict[str, tuple[tuple[int, int], Listing]] = {}
         self._hosts: dict[str, str] = {}
+        self._had_ledgers = False
 
     def names(self) -> list[str]:
-        """Return the names of all ledgers in order, including those whose listing is damaged."""
-        return names_in(self.directory)
+        """Return the names of all ledgers in order, including those whose listing is damaged.
+
+        OSError: the directory cannot be read, or has vanished since an earlier call.
+        """
+        if names := names_in(self.directory):
+            self._had_ledgers = True
+        elif self._had_ledgers and not (self.directory / LOCK).exists():
+            raise OSError(f"thư mục các sổ, {self.directory}, không còn: hãy gắn lại đĩa chứa nó")
+        return names
 
     def directory_of(self, name: str) -> Path:
         """Return a ledger's data directory. CannotRun: there is no such ledger."""

@@ -3,9 +3,12 @@
 No ledger is opened: a state takes some files and one connection for a few short statements.
 """
 
+import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
+from pathlib import Path
 from typing import Any, Literal
 
 from psycopg import Connection
@@ -31,6 +34,7 @@ from ledger.operations.hosting.outcomes import LastRun, last_outcome
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.saved_keys import keys_unsaved
 from ledger.operations.hosting.upgraded import NOT_MIGRATED
+from ledger.operations.probes import reports_trouble
 from ledger.operations.troubles import trouble_of
 from ledger.proofs.signing.promises import last_promised
 from ledger.settings import Settings
@@ -41,6 +45,12 @@ _RESTORED = (
     "vừa phục hồi, chưa ghi tiếp được: cần «thidua --ledger {} log succeed», kèm --as, --reason "
     "và --document"
 )
+HIDDEN_PARTS = frozenset({ServicePart.DATABASE, ServicePart.HISTORY, ServicePart.KEYS})
+"""The parts whose faults may show only in the database."""
+_WATCHED = "watched"
+"""An empty file in the ledger's directory, there while one of those parts has a fault."""
+_COMMAND = re.compile(r"(?<=«thidua )(?=(?:keys|log|migrate|rebuild|verify)\b)")
+"""Where a quoted command for one ledger needs its name."""
 
 Stage = Literal["EMPTY", "OPEN", "MOVED"]
 STAGES: dict[Stage, str] = {
@@ -67,6 +77,8 @@ class LedgerState:
     unwell: Faults = field(default_factory=dict)
     """The same by part."""
     keys_unsaved: bool = False
+    reports_trouble: str | None = None
+    """Why the reports of a ledger without faults are not being copied."""
 
 
 def states_of(register: Register, names: Iterable[str] | None = None) -> Iterator[LedgerState]:
@@ -95,7 +107,8 @@ def state_of(
 ) -> LedgerState:
     """Return a ledger's state, however damaged it is. `away`: why the server is not asked.
 
-    `sparing`: its database is asked only if an act has failed or waits for a checkpoint.
+    `sparing`: its database is asked only if an act has failed or waits for a checkpoint, or if
+    any process has found a fault there.
     """
     state, data = LedgerState(name), register.directory / name
     state.last_backup = last_outcome(data, "backup")
@@ -111,7 +124,7 @@ def state_of(
     if register.name_at(state.host) != name:
         found[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
     try:
-        sparing &= _is_at_rest(settings, state)
+        sparing &= _is_at_rest(settings, state) and not (data / _WATCHED).exists()
         state.keys_unsaved = not sparing and keys_unsaved(settings)
         if restored(first_log(settings)):
             found[ServicePart.HISTORY] = _RESTORED.format(name)
@@ -122,12 +135,27 @@ def state_of(
     found = health.faults() | found
     if not found and why_not_served(data):  # its reason may quote what the ledger holds
         found[ServicePart.ACTS] = NOT_SERVED
-    state.unwell = {part: settings.without_secrets(cause) for part, cause in found.items()}
+    if not (sparing or shared):
+        _note_watched(data, found)
+    if settings.reports and not found:
+        state.reports_trouble = reports_trouble(data)
+    state.unwell = {
+        part: _COMMAND.sub(f"--ledger {name} ", settings.without_secrets(cause))
+        for part, cause in found.items()
+    }
     state.faults = [
         cause if part is ServicePart.ACTS else f"{part.value}: {cause}"
         for part, cause in state.unwell.items()
     ]
     return state
+
+
+def _note_watched(data: Path, found: Faults) -> None:
+    with suppress(OSError):
+        if found.keys() & HIDDEN_PARTS:
+            (data / _WATCHED).touch()
+        else:
+            (data / _WATCHED).unlink()
 
 
 def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:

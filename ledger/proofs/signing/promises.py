@@ -247,7 +247,7 @@ LOST = (
     "cơ sở dữ liệu đang dùng chỉ có {} sự kiện, mà sự kiện số {} đã được báo là đã ghi: máy chủ dự "
     "phòng vừa thay thế còn thiếu, hoặc sổ đã bị đưa lùi. Chưa ghi gì thêm vào đó. Hãy đưa dịch vụ "
     "về cơ sở dữ liệu có đủ sự kiện; không thể thì dừng dịch vụ ở mọi máy, chạy «thidua log "
-    "succeed» ở một máy, rồi chạy lại dịch vụ"
+    "succeed» ở một máy, rồi chạy lại dịch vụ (dịch vụ có nhiều sổ thì không phải dừng)"
 )
 
 
