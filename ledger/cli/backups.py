@@ -19,7 +19,13 @@ from ledger.kernel.values import viet_moment
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.restored import restored
-from ledger.operations.backup.archive import PublicKey, Summary, Written
+from ledger.operations.backup.archive import (
+    BackupUnusable,
+    PublicKey,
+    Summary,
+    Written,
+    read_summary,
+)
 from ledger.operations.backup.last_backup import note_backup
 from ledger.operations.backup.restoring import RestoreResult, checked, migrations_of, restore
 from ledger.operations.backup.taking import LedgerPlace, new_file, take
@@ -33,6 +39,8 @@ from ledger.operations.bootstrap import (
     signing_app,
     warn,
 )
+from ledger.operations.bootstrap.log import missing_events
+from ledger.operations.database_checks import recorded
 from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.outcomes import note_outcome
 from ledger.proofs.signing.keys import (
@@ -125,6 +133,13 @@ def back_up(
     """Write a ledger's backup, and note that for its administrator and its operator."""
     keys = keyring(settings)
     with owned(settings, there=True) as owner:
+        if missing := missing_events(settings, owner):
+            warn(f"CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}")
+            if replace and (held := _events_in(file)) > (recorded(owner) or 0):
+                raise CannotRun(
+                    f"không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
+                    f"{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác"
+                )
         if folder := settings.certificates:
             with closing(open_ledger(owner, None, pool=1, certificates=folder)) as ledger:
                 ledger.certificates.copy_folder()
@@ -142,6 +157,14 @@ def back_up(
             warn("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này")
     note_outcome(settings.data, "backup", f"{done.size} byte", good=True)
     return summary, done
+
+
+def _events_in(file: Path) -> int:
+    """Return the last position in a backup; 0 if the file is none."""
+    if file.is_file():
+        with suppress(BackupUnusable), file.open("rb") as opened:
+            return read_summary(opened).position
+    return 0
 
 
 def restore_command(

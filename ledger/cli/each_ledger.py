@@ -8,10 +8,16 @@ import typer
 
 from ledger.cli.opening import complain, say
 from ledger.log.alarm import CannotRun
-from ledger.operations.health import in_time
+from ledger.operations.health import Hanging, in_time
 from ledger.operations.hosting.adding import name_faults
 from ledger.operations.hosting.outcomes import Work, note_outcome
-from ledger.operations.hosting.register import EMBEDDED, Register, directory_of, open_register
+from ledger.operations.hosting.register import (
+    EMBEDDED,
+    Register,
+    directory_of,
+    names_in,
+    open_register,
+)
 from ledger.operations.troubles import trouble_of
 from ledger.settings import Settings
 
@@ -39,6 +45,23 @@ def register_for(name: str, host: str | None) -> Iterator[Register]:
     service = Settings()
     with existing_register() if Register(service, "").names() else open_register(service) as opened:
         yield opened
+
+
+@contextmanager
+def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
+    """Note as each ledger's outcome what keeps work from beginning; cron's output is not read."""
+    service = Settings()
+    directory = directory_of(service)
+    try:
+        yield
+    except (typer.Exit, BrokenPipeError, Hanging):
+        raise
+    except Exception as error:
+        known, says = names_in(directory), service.without_secrets(trouble_of(error))
+        if {*(names or ())} <= {*known}:  # a mistyped name is no failure of the others
+            for name in names or known:
+                note_outcome(directory / name, work, says, good=False)
+        raise
 
 
 def chosen_names(opened: Register, names: list[str] | None) -> list[str]:

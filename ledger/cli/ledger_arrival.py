@@ -1,5 +1,7 @@
 """What the command line does for a ledger that is new here, has moved here, or is restored."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 from ledger.cli.backups import restore_from
@@ -18,7 +20,9 @@ from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.moving import bring_keys, database_again
 from ledger.operations.hosting.oversight import admit
 from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import state_of
 from ledger.operations.troubles import trouble_of
+from ledger.proofs.signing.keys import KeyUnusable
 from ledger.settings import Settings
 
 
@@ -39,9 +43,8 @@ def restore_ledger(
     """
 
     def restore(settings: Settings) -> None:
-        if keys is not None:
-            bring_keys(opened, keys, settings)
-        restore_from(settings, file, complete=complete, without_keys=without_keys)
+        with _with_keys(opened, keys, settings) if keys else nullcontext():
+            restore_from(settings, file, complete=complete, without_keys=without_keys)
 
     if name not in opened.names():
         if keys is None:
@@ -69,11 +72,24 @@ def restore_ledger(
     )
     if missing := missing_events(settings, str(settings.database_url)):
         admit_new(opened, name)
+        state_of(opened, name)  # so that a running service watches it
         raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {way_on}")
     if restored(first_log(settings)):
         say(way_on)
     elif not without_keys:  # a witness elsewhere may know more than the files here
         refuse_behind(settings, str(settings.database_url), keyring(settings))
+
+
+@contextmanager
+def _with_keys(opened: Register, keys: Path, settings: Settings) -> Iterator[None]:
+    """Copy a ledger's keys in. An error about them names the source, since the copy is deleted."""
+    bring_keys(opened, keys, settings)
+    try:
+        yield
+    except KeyUnusable as error:
+        says = str(error).replace(str(keyring(settings).folder), str(keys))
+        says = says.replace("--without-keys", "--without-keys vào «thidua ledgers restore»")
+        raise KeyUnusable(f"{says}. Sổ đã thay khóa thì --keys phải là bản cất sau đó") from None
 
 
 def expect_as_listed(opened: Register, name: str, host: str | None, own: dict[str, str]) -> None:

@@ -13,6 +13,7 @@ from ledger.cli.each_ledger import (
     chosen_names,
     existing_register,
     for_each,
+    noting_failure,
     register_for,
     sum_up,
 )
@@ -21,12 +22,14 @@ from ledger.cli.opening import expect_writable, say
 from ledger.cli.verifying import note_verdict
 from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
-from ledger.operations.bootstrap import addresses
+from ledger.operations.bootstrap import addresses, log_view
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.database_checks import recorded
+from ledger.operations.health import ServicePart
 from ledger.operations.hosting.adding import has_database
 from ledger.operations.hosting.inheriting import APPOINTMENT
-from ledger.operations.hosting.listing import NAME, REMOVED, read_listing
+from ledger.operations.hosting.listing import LISTING, NAME, REMOVED, read_listing
+from ledger.operations.hosting.outcomes import forget_failure
 from ledger.operations.hosting.register import Register, directory_of, names_in
 from ledger.operations.hosting.saved_keys import note_saved, retire_copy, save_keys
 from ledger.operations.hosting.state import state_of
@@ -47,6 +50,7 @@ def backup_command(
     def backup(settings: Settings) -> tuple[bool, str]:
         name = settings.data.name
         if state_of(opened, name).stage == "EMPTY":
+            forget_failure(settings.data, "backup")
             return True, "còn trống, không có gì để sao lưu"
         file = folder / f"{name}.backup"
         if file.is_file() and not replace:  # not tried, so the last outcome stands
@@ -54,7 +58,7 @@ def backup_command(
         summary, done = back_up(settings, file, replace=replace)
         return True, f"đến sự kiện số {summary.position}, {done.size} byte, SHA-256 {done.sha256}"
 
-    with existing_register() as opened:
+    with noting_failure("backup", names), existing_register() as opened:
         chosen = chosen_names(opened, names)
         expect_writable(folder / "file")
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -70,9 +74,12 @@ def verify_command(names: Names = None) -> None:
         with addresses(settings, there=True) as where:
             result = verify_ledger(verification_request(settings, where.owner))
         note_verdict(settings, result)
-        return result.code in {SOUND, ERASED}, f"{result.events} sự kiện; {VERDICTS[result.code]}"
+        good, says = result.code in {SOUND, ERASED}, VERDICTS[result.code]
+        if good and (waiting := result.events - log_view(settings).size()) > 0:
+            says += f"; riêng {waiting} sự kiện cuối chưa có điểm kiểm"
+        return good, f"{result.events} sự kiện; {says}"
 
-    with existing_register() as opened:
+    with noting_failure("verification", names), existing_register() as opened:
         for_each(opened, chosen_names(opened, names), verify, "verification")
 
 
@@ -83,6 +90,8 @@ def save_keys_command(
     """Cất khóa ký và thiết lập riêng của mọi sổ; không xóa khóa nào đã cất."""
 
     def save(settings: Settings) -> tuple[bool, str]:
+        if cause := state_of(opened, settings.data.name).unwell.get(ServicePart.KEYS):
+            return False, f"{cause}. Bản đã cất được giữ nguyên"
         save_keys(settings, folder / settings.data.name)
         return True, "đã cất khóa ký và thiết lập"
 
@@ -123,6 +132,8 @@ def restore_all_command(
     backed_up = {file.stem for file in folder.glob("*.backup") if NAME.fullmatch(file.stem)}
     if not backed_up:
         raise CannotRun(f"không có tệp TÊN.backup nào trong {folder}")
+    if keys and (keys / LISTING).exists():
+        raise CannotRun(f"{keys} chỉ có khóa của một sổ: hãy ghi --keys {keys.resolve().parent}")
     names, failed = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)}), []
     with register_for(names[0], None) as opened:
         if keys and (keys / APPOINTMENT).exists() and not opened.names():

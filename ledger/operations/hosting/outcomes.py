@@ -47,3 +47,9 @@ def note_outcome(data: Path, work: Work, says: str, *, good: bool) -> None:
         durable.place(file, noted.model_dump_json().encode(), over=lambda _: True)
     except OSError as error:  # the work itself is done
         warn(f"không ghi được {file}: {why(error)}")
+
+
+def forget_failure(data: Path, work: Work) -> None:
+    """Remove the note of work that has only ever failed, and turns out not to be needed."""
+    if (last := last_outcome(data, work)) and last.last_good is None:
+        (data / f"last-{work}.json").unlink()

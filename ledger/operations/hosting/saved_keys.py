@@ -12,7 +12,7 @@ from pathlib import Path
 from ledger.kernel import durable
 from ledger.kernel.values import VIETNAM
 from ledger.log.alarm import CannotRun
-from ledger.operations.bootstrap import keyring
+from ledger.operations.bootstrap import keyring, log_view
 from ledger.operations.hosting.listing import LISTING, read_listing
 from ledger.settings import Settings
 
@@ -34,6 +34,8 @@ def save_keys(settings: Settings, copy: Path) -> None:
     keys.app()
     if settings.signer is None:
         keys.log()
+    if (policy := log_view(settings).policy()) and policy.witnesses.keys() - policy.urls.keys():
+        keys.witness()
     files = _files(settings.data, keys.folder)
     if not (copy / LISTING).exists() or files != _files(copy, copy / "keys"):
         draft = copy.with_name(f".{copy.name}.new")

@@ -36,7 +36,7 @@ def needing(register, kind):
 def test_keys_are_asked_for_until_they_are_saved_and_no_saved_key_is_lost(register, thidua, safe):
     an, binh = add_ledger(register, "an"), add_ledger(register, "binh")
     assert needing(register, "KEYS_UNSAVED") == ["an", "binh"]
-    thidua("ledgers", "list")
+    assert thidua("ledgers", "list").count("CHÚ Ý: chưa cất khóa ký") == 2
     assert "phải tách khỏi" in thidua("ledgers", "save-keys", register.directory, status=2)
     assert "không có thư mục" in thidua("ledgers", "save-keys", safe / "unmounted", status=2)
     assert "cùng đĩa" in thidua("ledgers", "save-keys", safe)
@@ -70,6 +70,67 @@ def test_a_second_backup_of_a_day_is_declined_and_the_first_stays_good(register,
     thidua("ledgers", "backup", safe, "--replace")
     assert state_of(register, "an").last_backup.at > first.at
     assert "có bản sao lưu" in thidua("ledgers", "save-keys", safe, status=2)
+
+
+def test_outdated_keys_are_told_and_never_replace_the_saved_ones(register, thidua, safe, tmp_path):
+    keys = add_ledger(register, "an").data / "keys"
+    thidua("--ledger", "an", "init", "an:VP")
+    publish(register.settings_of("an"))
+    old = shutil.copytree(keys, tmp_path / "old")
+    thidua("--ledger", "an", "keys", "replace", *ADMIN, *GROUNDS)
+    thidua("ledgers", "save-keys", safe)
+    thidua("ledgers", "backup", night := tmp_path / "night")
+
+    (keys / "witness.key").unlink()
+    assert "witness.key" in thidua("ledgers", "save-keys", safe, status=1)
+    shutil.copytree(old, keys, dirs_exist_ok=True)
+    assert "đã được thay" in thidua("--ledger", "an", "log", "status", status=2)
+    assert "đã được thay" in thidua("ledgers", "list", status=1)
+    assert "đã được thay" in thidua("ledgers", "save-keys", safe, status=1)
+    assert [copy.name for copy in safe.iterdir()] == ["an"]
+
+    new = {"THIDUA_LEDGERS": tmp_path / "new", "status": 2}
+    said = thidua("ledgers", "restore", "an", night / "an.backup", "--keys", old, **new)
+    assert (f"{old}/app.key" in said, ".drafts" in said) == (True, False)
+    assert "chỉ có khóa của một sổ" in thidua(
+        "ledgers", "restore-all", night, "--keys", safe / "an", **new
+    )
+
+
+def test_nightly_work_that_cannot_begin_is_told_until_it_is_done(register, thidua, safe):
+    add_ledger(register, "an")
+    add_ledger(register, "binh")  # stays empty
+    thidua("--ledger", "an", "init", "an:VP")
+    thidua("ledgers", "backup", safe, "an", "mistyped", status=2)
+    assert needing(register, "BACKUP_FAILED") == []
+    (safe / "drive").symlink_to(safe / "unmounted")
+    thidua("ledgers", "backup", safe / "drive/today", status=2)
+    thidua("ledgers", "verify", "an", status=2, DATABASE_URL="")
+    assert needing(register, "BACKUP_FAILED") == ["an", "binh"]
+    assert needing(register, "DISCREPANT") == ["an"]
+    thidua("ledgers", "backup", safe)
+    assert "sự kiện cuối chưa có điểm kiểm" in thidua("ledgers", "verify")
+    publish(register.settings_of("an"))
+    assert "chưa có điểm kiểm" not in thidua("ledgers", "verify")
+    thidua("ledgers", "list")
+
+
+def test_a_ledger_that_lacks_events_does_not_replace_the_backup_that_has_them(
+    register, thidua, safe
+):
+    add_ledger(register, "an")
+    thidua("--ledger", "an", "init", "an:VP")
+    thidua("ledgers", "backup", safe / "old")
+    thidua("--ledger", "an", *grant("moi"))
+    publish(register.settings_of("an"))
+    thidua("ledgers", "backup", safe / "new")
+    whole = (safe / "new/an.backup").read_bytes()
+    drop_database(register.server, register.listing("an").database)
+    thidua("ledgers", "restore", "an", safe / "old/an.backup", status=2)
+    assert "«thidua --ledger an log succeed»" in state_of(register, "an", sparing=True).faults[0]
+    assert "không thay" in thidua("ledgers", "backup", safe / "new", "--replace", status=1)
+    assert (safe / "new/an.backup").read_bytes() == whole
+    assert "đang thiếu sự kiện" in thidua("ledgers", "backup", safe / "old", "--replace")
 
 
 def test_a_witness_is_tried_beside_the_service_in_a_directory_of_its_own(register, thidua, safe):
