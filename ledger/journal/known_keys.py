@@ -115,8 +115,8 @@ def _unknown(found: Iterable[AppKey], now: NextKey) -> KeyUnknown:
     if any(k in now.retired for k in here):
         return KeyUnknown(
             f"khóa ứng dụng {keys} đã được thay bằng khóa {now.k}, mà khóa đó không có ở đây. Chưa "
-            "ghi gì. Hãy đặt khóa mới vào đúng chỗ (app.key trong thư mục khóa, hoặc "
-            "THIDUA_APP_KEY) rồi khởi động lại"
+            "ghi gì. Hãy đặt khóa mới vào đúng chỗ (app.key trong thư mục khóa); chỉ khi dùng "
+            "THIDUA_APP_KEY mới phải sửa biến đó rồi khởi động lại"
         )
     return KeyUnknown(
         f"sổ không biết khóa ứng dụng {keys}: khóa đang ký là {now.k}. Chưa ghi gì. Nếu đây là "
