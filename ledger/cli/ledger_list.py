@@ -27,11 +27,12 @@ def list_command(names: Names = None) -> None:
         chosen, failed = chosen_names(opened, names), []
         for state in states_of(opened, chosen):
             say("\n    ".join(_lines(state)))
-            needs = [(REMEDIES[n.kind], n.says) for n in needs_of(state, datetime.now(UTC))]
-            for remedy, says in needs:
-                if not remedy.grave:
-                    say(f"    CHÚ Ý: {remedy.says} ({says})")
-            if any(remedy.grave for remedy, _ in needs):
+            needs = [*needs_of(state, datetime.now(UTC))]
+            for need in needs:
+                if not (remedy := REMEDIES[need.kind]).grave:
+                    cause = f": {need.says}" if need.kind == "REPORTS_STALE" else ""
+                    say(f"    CHÚ Ý: {remedy.says}{cause}")
+            if any(REMEDIES[need.kind].grave for need in needs):
                 failed.append(state.name)
     sum_up(chosen, failed)
 
