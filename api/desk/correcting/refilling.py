@@ -87,6 +87,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
     whole["source"], whole["represented"] = first.source, None
     whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
+    # An act that named no meeting must not get the one that a new form proposes.
+    whole = dict.fromkeys({"meeting"} & known[0].keys() & action.body.model_fields.keys()) | whole
     whole["continuing"] = tuple(_known(r)["code"] for r in own if isinstance(r.facts, Divided))
     whole["end_memberships"] = any(isinstance(r.facts, MemberLeft) for r in own)
     if "season" in action.parameters and "for_season" in action.body.model_fields:
