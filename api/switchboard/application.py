@@ -196,7 +196,7 @@ class Switchboard:
             self._rounds.catch_up()
         self._was_unwell = False
         told = self.ledgers.faults() | (self._rounds.faults() if self._rounds else {})
-        lasting, checked = self.incidents.unwell(), self.ledgers.checked()
+        lasting = self.incidents.unwell()
         of_ledgers = self._parts.of_ledgers()
         # A request may know more than the last survey, so an incident ends only after a new look.
         ending = [
@@ -213,7 +213,8 @@ class Switchboard:
             for part, cause in faults.items():
                 # One line for a cause: what keeps a ledger from opening is told when that is tried.
                 at_opening = cause == NOT_SERVED or not_opened(name) in told
-                at_opening |= part is ServicePart.KEYS and name not in checked
+                if part is ServicePart.KEYS:  # a process that has the key may still be recording
+                    at_opening = name not in self.ledgers.ever_checked
                 if (incident := about(name, part.value)) in lasting or not at_opening:
                     told[incident] = cause
         return told

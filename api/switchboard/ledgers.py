@@ -83,6 +83,8 @@ class OpenLedgers:
         """Take where failures are reported and requests are counted."""
         self.register, self.limits = register, limits
         self._incidents, self._metrics = incidents, metrics
+        self.ever_checked: set[str] = set()
+        """The names of the ledgers that have passed their checks since the start."""
         self._slots: dict[str, Slot] = {}
         self._former: list[Slot] = []
         """Slots that are no longer current; each is closed after its last request."""
@@ -134,11 +136,6 @@ class OpenLedgers:
         """Return the names of the ledgers that are open."""
         with self._lock:
             return sorted(name for name, slot in self._slots.items() if slot.app)
-
-    def checked(self) -> list[str]:
-        """Return the names of the ledgers that have passed their checks."""
-        with self._lock:
-            return [name for name, slot in self._slots.items() if slot.checked]
 
     def faults(self) -> dict[str, str]:
         """Return why ledgers could not be opened, by the names of their incidents."""
@@ -206,6 +203,7 @@ class OpenLedgers:
             else:
                 log = served.check(where, lambda _, ledger: forget_used(ledger, settings.data))
                 slot.checked = CheckedLedger(settings, where, log is not None, time.monotonic())
+                self.ever_checked.add(slot.listing.name)
             failing.pop_all()
         return served
 

@@ -6,6 +6,7 @@ from ledger.operations.bootstrap import log_view
 from ledger.operations.health import LedgerHealth, ServicePart
 from ledger.operations.hosting.adding import drop_database
 from ledger.operations.hosting.moving import remove_ledger
+from ledger.operations.hosting.not_served import note_not_served
 from ledger.operations.hosting.state import state_of
 from ledger.operations.probes import location, note_reports_trouble
 from tests.log.test_running import until
@@ -68,6 +69,19 @@ def test_an_idle_ledger_stays_open_while_its_key_is_only_in_memory(wards, tmp_pa
         assert app.ledgers.opened() == ["an"]
         away.rename(key)
         until(lambda: not app.ledgers.opened())
+
+
+def test_keys_lost_in_use_are_told_though_another_worker_failed_to_open_first(wards, monkeypatch):
+    found(wards, "an")
+    lost = {}
+    monkeypatch.setattr(SharedParts, "of_ledgers", lambda _: {"an": {**lost}})
+    with serving(wards) as (app, client):
+        assert status(client, "an") == 200
+        (wards.directory / "an/keys/app.key").unlink()
+        note_not_served(wards.directory / "an", "thiếu khóa ký")
+        until(app.ledgers.faults, seconds=60)
+        lost |= state_of(wards, "an").unwell
+        assert "app.key" in app._faults()["sổ an: khóa ký"]
 
 
 def test_late_events_that_the_rounds_missed_are_signed_before_the_next_visit(wards, monkeypatch):
