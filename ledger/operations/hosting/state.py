@@ -1,6 +1,6 @@
 """The state of ledgers for their operator, without anything that they hold.
 
-No ledger is opened: a state takes some files and one connection for a few short statements.
+No ledger is opened: a state takes some files, a few short statements, and a login as the service.
 """
 
 import re
@@ -108,7 +108,7 @@ def state_of(
     """Return a ledger's state, however damaged it is. `away`: why the server is not asked.
 
     `sparing`: its database is asked only if an act has failed or waits for a checkpoint, or if
-    any process has found a fault there.
+    an earlier call, in any process, has noted a fault there in the file `watched`.
     """
     state, data = LedgerState(name), register.directory / name
     state.last_backup = last_outcome(data, "backup")
