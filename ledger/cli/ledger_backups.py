@@ -1,6 +1,7 @@
 """The commands of `thidua ledgers` that back up, verify and restore many ledgers."""
 
 from pathlib import Path
+from shlex import quote
 from typing import Annotated
 
 import typer
@@ -133,7 +134,8 @@ def restore_all_command(
     if not backed_up:
         raise CannotRun(f"không có tệp TÊN.backup nào trong {folder}")
     if keys and (keys / LISTING).exists():
-        raise CannotRun(f"{keys} chỉ có khóa của một sổ: hãy ghi --keys {keys.resolve().parent}")
+        parent = quote(str(keys.resolve().parent))
+        raise CannotRun(f"{keys} chỉ có khóa của một sổ: hãy ghi --keys {parent}")
     names, failed = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)}), []
     with register_for(names[0], None) as opened:
         if keys and (keys / APPOINTMENT).exists() and not opened.names():

@@ -5,6 +5,7 @@ import os
 import pwd
 from os import PathLike
 from pathlib import Path
+from shlex import quote
 
 NO_ROOM = frozenset({errno.ENOSPC, errno.EDQUOT})
 """Error numbers of a full disk, which disappear once there is space again."""
@@ -59,7 +60,8 @@ def given_back(error: OSError, data: Path) -> str:
         return ""
     if not Path(error.filename).is_relative_to(data):
         return ""
-    return f"; hãy chạy bằng tài khoản root: chown -R {account_name(os.geteuid())}: {data}"
+    account = account_name(os.geteuid())
+    return f"; hãy chạy bằng tài khoản root: chown -R {account}: {quote(str(data))}"
 
 
 def account_name(uid: int) -> str:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from functools import partial
 from pathlib import Path
+from shlex import quote
 
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
@@ -70,7 +71,7 @@ def _name_other_ledgers(settings: Settings) -> None:
     begins = settings.database_url is None and not (settings.data / "postgres").exists()
     if begins and settings.ledgers is None and "data" not in settings.model_fields_set:
         for other in other_ledgers(settings.data):
-            warn(f"bắt đầu sổ mới trong {settings.data}; sổ đã có: THIDUA_DATA={other}")
+            warn(f"bắt đầu sổ mới trong {settings.data}; sổ đã có: THIDUA_DATA={quote(str(other))}")
 
 
 def open_ledger(  # noqa: PLR0913 — each is optional and named

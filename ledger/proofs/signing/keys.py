@@ -14,6 +14,7 @@ import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+from shlex import quote
 from typing import Self, TypeVar
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -355,8 +356,9 @@ def _denied(file: Path) -> str:
     way = [*reversed(file.parents), file]
     place = next((one for one in way if not _opens(one)), file)
     owner, own = account_name(place.stat().st_uid), account_name(os.geteuid())
+    path = quote(str(place))
     mends = (
-        f"hãy chạy bằng tài khoản root: chown -R {own}: {place} && chmod -R u+rwX {place}"
+        f"hãy chạy bằng tài khoản root: chown -R {own}: {path} && chmod -R u+rwX {path}"
         if place in {file, file.parent}
         else f"hãy để thư mục khóa ở nơi tài khoản {own} vào được (THIDUA_KEYS)"
     )
