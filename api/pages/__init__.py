@@ -4,62 +4,17 @@ Each page has the address of its data without the prefix /v1 and calls the same 
 links to the event that it comes from.
 """
 
-from importlib.resources import files
-from typing import Any
+from typing import TYPE_CHECKING
 
-from fastapi import FastAPI
-from starlette.requests import Request
-from starlette.responses import Response
-from starlette.staticfiles import StaticFiles
-
-from api.pages import disputes, regulations
-from api.pages.asked_cut import asked_cut
-from api.pages.awarding import awards, changed_awards, unit_years
-from api.pages.inspecting import event_list, events, log, proving, search, suppositions
-from api.pages.rendering import Page, render
-from api.pages.reporting import routes as reports
-from api.pages.scoring import comparing, results, seasons, units
-from api.pages.scrutiny import routes as scrutiny
-from api.pages.starting import guide, start
-from api.pages.working_year import calendars, duties
-from api.problems import Problem
+if TYPE_CHECKING:
+    from fastapi import FastAPI
 
 __all__ = ["join"]
 
 
-def join(app: FastAPI) -> None:
+def join(app: "FastAPI") -> None:
     """Add the pages, the stylesheet, and problems as pages to an application."""
-    for router in (
-        start.router, seasons.router, calendars.router, awards.router, results.router,
-        changed_awards.router, duties.router, event_list.router, comparing.router, events.router,
-        disputes.router, log.router, search.router, suppositions.router, proving.router,
-        regulations.router, guide.router, units.router, scrutiny.router, reports.router,
-        unit_years.router,
-    ):  # fmt: skip
-        app.router.routes += router.routes
-    app.mount("/static", _Static(directory=str(files(__name__) / "static")), name="static")
-    app.state.problem_page = _problem_page
+    # The command line shares the pages' rankings and words, and must not wait for their routes.
+    from api.pages.mounting import mount  # noqa: PLC0415
 
-
-class _Static(StaticFiles):
-    """Static files that a browser may cache, and revalidates by their entity tag."""
-
-    def file_response(self, *args: Any, **kwargs: Any) -> Response:  # noqa: ANN401 — passed on
-        """Return a file, to be kept and revalidated."""
-        response = super().file_response(*args, **kwargs)
-        response.headers["Cache-Control"] = "public, no-cache"
-        return response
-
-
-def _problem_page(request: Request, problem: Problem) -> Response:
-    # Drawn where nothing may wait for the database; the start page knows more.
-    demo = not request.app.state.identity.no_choice(request, None)
-    return render(
-        request,
-        "problem.html",
-        Page(problem.title),
-        status=problem.status,
-        problem=problem,
-        demo=demo,
-        asked=asked_cut(request, problem),
-    )
+    mount(app)

@@ -13,7 +13,14 @@ from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, called, render
 from api.pages.scrutiny.same_matters import told_as_signals
 from api.pages.working_year.duty_grid import by_month
-from api.pages.working_year.harm import first_to_see, kind_of, serious, spread, topic_name
+from api.pages.working_year.harm import (
+    findings_said,
+    first_to_see,
+    kind_of,
+    serious,
+    spread,
+    topic_name,
+)
 from api.pages.working_year.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
@@ -82,6 +89,7 @@ def _findings(
     names: Mapping[str, str],
     asked: Narrowed,
 ) -> Response:
+    heading = findings_said(answer.findings)
     signalled = told_as_signals(ledger, answer, PageCut(page.as_of, page.valid_on))
     answer = answer.model_copy(
         update={"findings": tuple(f for f in answer.findings if f not in signalled)}
@@ -96,6 +104,7 @@ def _findings(
         names=names,
         shown=findings_shown(answer.findings, asked, answer.on, partial(called, names=names)),
         kinds=[(kind, counts[kind.code]) for kind in KINDS if counts[kind.code]],
+        heading=heading,
         serious=len(serious(answer.findings)),
         topics=first_to_see(answer.findings),
         spread=spread(answer.findings, by_unit=bool(answer.cluster)),

@@ -1,9 +1,10 @@
 """Findings by the harm they do: the order in which to look at them."""
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import islice
 
+from ledger.kernel.values import counted
 from ledger.questions.working_year.calendar import FindingView
 from ledger.questions.working_year.findings.kinds import KINDS, TITLES, FindingKind, kind_by_code
 
@@ -27,6 +28,15 @@ def by_harm(findings: Iterable[FindingView]) -> list[FindingView]:
 def serious(findings: Iterable[FindingView]) -> list[FindingView]:
     """Return what bears on an award, a grade or a score and is not mended, the worst first."""
     return by_harm(f for f in findings if f.cured_on is None and kind_of(f).serious)
+
+
+def findings_said(findings: Sequence[FindingView]) -> str:
+    """Return how many findings are left to mend, as a heading."""
+    if harmful := len(serious(findings)):
+        return f"{counted(harmful)} phát hiện về khen thưởng, điểm số chưa được khắc phục"
+    if left := sum(finding.cured_on is None for finding in findings):
+        return f"{counted(left)} phát hiện chưa khắc phục, đều không về khen thưởng, điểm số"
+    return "Mọi phát hiện đã được khắc phục" if findings else "Không có phát hiện nào"
 
 
 def topic_of(finding: FindingView) -> str:

@@ -1,0 +1,52 @@
+"""Awards against the rules, the worst first, and the heading that counts them."""
+
+from collections.abc import Sequence
+
+from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
+from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
+from ledger.questions.working_year.findings.kinds import TITLES
+
+FAULT_TITLES = {
+    "MOVED_AFTER_AWARD": TITLES["MOVED_AFTER_AWARD"],
+    LAPSED: "Nay không còn đủ điều kiện",
+    "AGAINST_RULES": TITLES["AGAINST_RULES"],
+    MENDED: "Khi xét chưa đủ điều kiện, nay đã đủ",
+    **TITLES,
+    UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
+}
+"""The titles of faults, the worst first."""
+_OpenEnds = dict[tuple[str, str], list[LooseEnd]]
+
+
+def open_ends(awards: Sequence[AwardProgress], ends: Sequence[LooseEnd]) -> _OpenEnds:
+    """Return what is still open about each award, by unit and level."""
+    return {
+        (a.unit, a.level): [end for end in ends if end.unit == a.unit and a.status != "CANCELLED"]
+        for a in awards
+    }
+
+
+def awards_at_fault(
+    awards: Sequence[AwardProgress], ends: _OpenEnds
+) -> list[tuple[AwardProgress, list[str]]]:
+    """Return the awards that have faults, each with their codes; both the worst first."""
+    faults = [(a, codes) for a in awards if (codes := _faults(a, ends[a.unit, a.level]))]
+    return sorted(faults, key=lambda pair: [*FAULT_TITLES].index(pair[1][0]))
+
+
+def awards_said(awards: Sequence[AwardProgress], at_fault: int) -> str:
+    """Return how many awards are granted and how many have faults, as a heading."""
+    if not awards:
+        return "Chưa có đơn vị nào được suy tôn, đề nghị"
+    wrong = f"; {at_fault} đề nghị chưa đúng quy định" if at_fault else ""
+    if granted := sum(award.status == "GRANTED" for award in awards):
+        return f"Đã tặng {granted} trên {len(awards)} đề nghị{wrong}"
+    return f"{len(awards)} đề nghị khen thưởng, chưa tặng{wrong}"
+
+
+def _faults(award: AwardProgress, ends: list[LooseEnd]) -> list[str]:
+    """Return the codes of what is wrong with an award, the worst first."""
+    codes = {one.code for one in award.faults} | {end.code for end in ends}
+    if award.review_flagged:
+        codes.add("MOVED_AFTER_AWARD")
+    return [code for code in FAULT_TITLES if code in codes] if codes else []
