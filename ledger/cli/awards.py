@@ -15,6 +15,7 @@ from ledger.cli.opening import (
     say,
 )
 from ledger.cli.reading import say_regulation
+from ledger.cli.screen import All, is_brief
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
@@ -31,12 +32,22 @@ def register(app: typer.Typer) -> None:
 
 
 def awards_command(
-    season: Season, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
+    season: Season,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
     with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         rules = ledger.regulations.by_id(answer.regulation)
+        if is_brief(whole=whole or json):
+            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+
+            briefs.show_awards(ledger, answer, moment(as_of))
+            return
     end_with_json(answer, wanted=json)
     say(f"Sổ khen thưởng năm {season}, đến sự kiện số {answer.as_of.position}")
     say_regulation(rules, answer.regulation_status)

@@ -24,6 +24,7 @@ from ledger.cli.opening import (
     opened,
     say,
 )
+from ledger.cli.screen import All, is_brief
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.questions.answer import EventView
@@ -54,6 +55,8 @@ def explain_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Vì sao điểm này là như vậy: từng bước, ai, vai trò gì, văn bản nào, theo điều khoản nào."""
     with opened() as ledger:
@@ -62,6 +65,13 @@ def explain_command(
         )
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
         rules = rules_at_hand(ledger, season, answer.valid_on)
+        if is_brief(whole=whole or json):
+            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+
+            briefs.show_explanation(
+                ledger, answer, moment(as_of), clauses, rules, of_criterion=bool(criterion)
+            )
+            return
     end_with_json(answer, wanted=json)
     _say_explanation(answer, clauses, rules)
 
@@ -120,12 +130,13 @@ def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> No
         + (f", {clauses[event.position]}" if event.position in clauses else "")
     )
     if event.reason or event.erased:
-        say(f"             lý do: {event.reason or _why_erased(event)}")
+        say(f"             lý do: {event.reason or why_erased(event)}")
     if papers:
         say(f"             văn bản: {papers}")
 
 
-def _why_erased(event: EventView) -> str:
+def why_erased(event: EventView) -> str:
+    """Return what stands in place of a reason that is gone."""
     if event.erased_by is None:
         return "không còn, mà không có lệnh xóa theo luật: sổ cái đã bị can thiệp"
     return f"đã xóa theo luật, theo lệnh ở sự kiện số {event.erased_by}"

@@ -3,9 +3,11 @@
 A province publishes one, and its wards take it over.
 """
 
+import sys
 from collections.abc import Sequence
 from datetime import datetime
 from pathlib import Path
+from shlex import quote
 from typing import Annotated
 
 import typer
@@ -25,12 +27,14 @@ from ledger.cli.opening import (
     say,
     say_json,
 )
+from ledger.cli.screen import All, is_brief, show
 from ledger.cli.writing import record_act
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef, code, viet_day
 from ledger.operations.hosting.publishing import published_for, to_publish
 from ledger.questions.organising.regulations import (
     CaseInWords,
+    FileChecked,
     RegulationListed,
     SubjectInWords,
     file_checked,
@@ -77,15 +81,21 @@ def copy_command(
     own = code(new_id or f"{source[:55]}-ban-chep")
     rules = from_text(text) if text else regulation(source)
     file.write_bytes(copy_of(rules, text, own).encode())
-    say(f"đã ghi {file}, mã {own}. Sửa xong thì kiểm tra: thidua regulation check {file}")
+    command = f"thidua regulation check {quote(str(file))}"
+    if is_brief():
+        say(f"Đã ghi {file}, mã {own}.\nSửa xong thì kiểm tra:\n  {command}")
+    else:
+        say(f"đã ghi {file}, mã {own}. Sửa xong thì kiểm tra: {command}")
 
 
 @commands.command("check")
-def check_command(file: _File, json: Json = False) -> None:
+def check_command(file: _File, json: Json = False, *, whole: All = False) -> None:
     """Kiểm tra tệp quy định: mọi lỗi, bản tóm tắt, các trường hợp tính thử; không cần sổ cái."""
     checked = file_checked(content_of(file))
     if json:
         say_json(checked)
+    elif is_brief(whole=whole) and (checked.sound or sys.stderr.isatty()):
+        _show_checked(checked)  # a redirected standard error still gets every fault, below
     else:
         _say_rules(checked.summary, checked.cases)
         for note in checked.notes:
@@ -220,6 +230,23 @@ def show_command(regulation_id: _Id, json: Json = False) -> None:
     end_with_json(answer, wanted=json)
     _say_listed(answer.regulation)
     _say_rules(answer.summary, answer.cases)
+
+
+def _show_checked(checked: FileChecked) -> None:
+    """Print the verdict on a file, then its faults, or else the beginning of its summary."""
+    if not checked.sound:
+        rows = [f"· {RegulationFault(**dict(fault))}" for fault in checked.faults]
+        head = [f"Tệp có {len(rows)} chỗ chưa đúng"]
+        show(head, rows, noun="chỗ chưa đúng", abridged=bool(checked.summary))
+        return
+    cases = f"; cả {len(checked.cases)} trường hợp tính thử ra đúng" if checked.cases else ""
+    head = [f"Tệp không có lỗi{cases}.", "Hãy đối chiếu bản đầy đủ với văn bản trước khi ban hành."]
+    rows = [
+        f"· {subject.title}. {' '.join(line.says.rstrip('.;') + '.' for line in subject.lines)}"
+        for subject in checked.summary
+        if subject.lines
+    ]
+    show(head, rows, [f"Lưu ý: {note}" for note in checked.notes], noun="mục")
 
 
 def _say_listed(listed: RegulationListed) -> None:

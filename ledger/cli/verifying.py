@@ -8,13 +8,15 @@ from typing import Annotated
 import psycopg
 import typer
 
-from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS
+from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
 from ledger.cli.evidence import Bundle, Consistency, MaxAge, Pin, Policy, Tsa, verify_bundle
 from ledger.cli.opening import Json, complain, expect_writable, say
+from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.durable import replace
 from ledger.kernel.system_errors import in_words
+from ledger.kernel.values import counted
 from ledger.operations.bootstrap import addresses, keyring
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.hosting.outcomes import note_outcome
@@ -33,6 +35,7 @@ NoSignatures = Annotated[
 ]
 Quick = Annotated[bool, typer.Option("--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối.")]
 EVERY_SECONDS = 0.5
+_EXAMPLES = 2
 
 
 def register(app: typer.Typer) -> None:
@@ -52,11 +55,13 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     no_signatures: NoSignatures = False,
     quick: Quick = False,
     json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Kiểm chứng sổ cái, hoặc một gói, một bộ chứng cứ (GÓI; không cần sổ).
 
-    Mỗi điều in một dòng. Mã thoát: 0 đúng; 1 bị sửa; 2 không kết luận được; 3 không đáng tin; 4 rẽ
-    nhánh hoặc lùi lại; 5 đúng, có phần đã xóa theo luật.
+    Mã thoát: 0 đúng; 1 bị sửa; 2 không kết luận được; 3 không đáng tin; 4 rẽ nhánh hoặc lùi lại;
+    5 đúng, có phần đã xóa theo luật.
     """
     if bundle is not None:
         verify_bundle(bundle, policy, pin, consistency, tsa, max_age, json=json)
@@ -80,7 +85,10 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
         note_verdict(settings, found)
-    _say(found, json=json)
+    if is_brief(whole=whole or json) and (found.events or found.code != SOUND):
+        _show(found)
+    else:
+        _say(found, json=json)
     if save and found.newest and found.code in {SOUND, ERASED}:
         replace(save, found.newest.bytes())
     raise typer.Exit(found.code)
@@ -90,6 +98,25 @@ def note_verdict(settings: Settings, result: VerificationResult) -> None:
     """Note the end of a whole verification for the operator, if the ledger is one of many."""
     good = result.code in {SOUND, ERASED}
     note_outcome(settings.data, "verification", VERDICTS[result.code], good=good)
+
+
+def _show(result: VerificationResult) -> None:
+    """Print the verdict, then of every check its first findings and a count of the others."""
+    findings = [*result.findings, *result.erased, *result.noted]
+    by_check: dict[str, list[str]] = {}
+    for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
+        by_check.setdefault(finding.check, []).append(f"· {finding.where}: {finding.says}")
+    rows, abridged = [], False
+    for alike in by_check.values():
+        rows += alike[:_EXAMPLES]
+        if others := alike[_EXAMPLES:]:
+            rows.append(f"  … và {counted(len(others))} điều cùng loại.")
+            abridged = True
+    verdict = (
+        "Sổ cái đúng: không có sai lệch nào" if result.code == SOUND else VERDICTS[result.code]
+    )
+    faults = f"Có {counted(len(result.findings))} sai lệch." if result.findings else ""
+    show([verdict, faults], rows, [f"· {remark}" for remark in result.remarks], abridged=abridged)
 
 
 def _say(found: VerificationResult, *, json: bool) -> None:

@@ -25,6 +25,7 @@ from ledger.cli.opening import (
     say,
 )
 from ledger.cli.reading import say_regulation
+from ledger.cli.screen import All, is_brief
 from ledger.kernel.values import viet_day
 from ledger.questions.awarding.outcome_changes import BASELINES, outcome_changes
 from ledger.questions.working_year import calendar as calendars
@@ -97,6 +98,8 @@ def findings_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
     if cluster is not None and unit is not None:
@@ -110,6 +113,11 @@ def findings_command(
         else:
             answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
         rules = ledger.regulations.by_id(answer.regulation)
+        if is_brief(whole=whole or json):
+            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+
+            briefs.show_findings(ledger, answer, at, cluster or unit)
+            return
     end_with_json(answer, wanted=json)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.findings)} phát hiện")
     say_regulation(rules, answer.regulation_status)
@@ -139,12 +147,19 @@ def signals_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
         answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
         rules = ledger.regulations.by_id(answer.regulation)
+        if is_brief(whole=whole or json):
+            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+
+            briefs.show_signals(ledger, answer, at, cluster)
+            return
     end_with_json(answer, wanted=json)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.signals)} dấu hiệu")
     say_regulation(rules, answer.regulation_status)

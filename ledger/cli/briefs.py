@@ -1,0 +1,159 @@
+"""What a terminal shows of a score, signals, findings and awards, ranked and worded as on pages.
+
+Names are looked up on the way, so the ledger must still be open.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+
+from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
+from api.pages.scoring.moves import moves_of
+from api.pages.scoring.waterfall import signed
+from api.pages.scrutiny.overview import signals_said
+from api.pages.words import proof_line
+from api.pages.working_year.harm import findings_said, first_to_see, kind_of, topic_name
+from ledger.aggregates.award.terms import Authority
+from ledger.audit.signals.query import SignalsView
+from ledger.audit.signals.view import STRENGTHS
+from ledger.cli.explaining import layer_said, void_mark, why_erased
+from ledger.cli.screen import show
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import counted, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.questions.answer import EventView, Moment
+from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
+from ledger.questions.awarding.loose_ends import loose_ends
+from ledger.questions.organising.directory import names_in_season, season_in_words
+from ledger.questions.plain_words import for_officials, role_at, with_titles
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.working_year.calendar import FindingsView
+from ledger.questions.working_year.findings.kinds import KINDS
+from ledger.rulebook.regulation import Regulation
+
+_FEW_FINDINGS = 5
+"""Up to so many findings are told one by one."""
+
+
+def show_explanation(
+    ledger: Ledger,
+    answer: Explanation,
+    as_of: Moment,
+    clauses: Mapping[int, str],
+    rules: Regulation,
+    *,
+    of_criterion: bool,
+) -> None:
+    """Print a criterion's points with every step, or the total with what changed it."""
+    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+
+    def source(event: EventView) -> str:
+        by, behalf = event.author, event.on_behalf_of
+        role = with_titles(ledger, by.role_name, [by.body], event.on)
+        who = role_at(role, names.on(by.body, event.on))
+        if event.represented:
+            who += " (Thường trực ghi thay)"
+        elif behalf:
+            who += f" (ghi thay {names_of(Authority).get(behalf) or names.on(behalf, event.on)})"
+        return f"{who}, {viet_day(event.on)} (sự kiện {event.position}){void_mark(event)}"
+
+    whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
+    layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
+    total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
+    head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
+    if not of_criterion:
+        head += [
+            answer.parts.says if answer.parts else "",
+            answer.scale.says if answer.scale else "",
+        ]
+        rows = [
+            f"{viet(first.total):>8}  {for_officials(first.says, names)}"
+            for first in answer.way[:1]
+        ]
+        for move in moves_of(answer):
+            what = for_officials(move.total.says, names, move.event.on)
+            what = f"{move.line.criterion} {move.name}" if move.line else what
+            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
+        show(head, rows, foot, noun="lần đổi điểm")
+        return
+    line, rows = answer.lines[0], []
+    reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
+    points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
+    points = "nhóm tiêu chí" if line.heading else points
+    for step in line.steps:
+        was = "" if step.before is None else f"{viet(step.before)} → "
+        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
+        if step.computed:
+            rows.append(f"  {for_officials(step.says, names, step.on)}")
+        if step.reason or step.erased:
+            rows.append(f"  Lý do: {step.reason or why_erased(step)}")
+        grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
+        if any(grounds):
+            rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
+    show([f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot)
+
+
+def show_signals(ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: str | None) -> None:
+    """Print how many signals to check, and the first of them."""
+    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    rows = [
+        f"{rank}. {signal.title} ({STRENGTHS[signal.strength]}): "
+        + for_officials(signal.says, names, about=[signal.cluster])
+        for rank, signal in enumerate(answer.signals, start=1)
+    ]
+    caveat = (
+        "Dấu hiệu chưa phải là kết luận vi phạm." if rows else "Sổ chỉ xét được những gì đã ghi."
+    )
+    head = [signals_said(answer.signals, {}), _scope(ledger, answer, _places([cluster], names))]
+    show(head, rows, [caveat], noun="dấu hiệu", abridged=bool(rows))
+
+
+def show_findings(ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None) -> None:
+    """Print the most harmful findings by topic, and how many there are of each kind."""
+    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    topics, rows = first_to_see(answer.findings), []
+    are_few = sum(map(len, topics.values())) <= _FEW_FINDINGS
+    for code, alike in topics.items():
+        where = _places((finding.unit or finding.cluster for finding in alike), names)
+        row = [f"{counted(len(alike)):>4}  {topic_name(code)}{where and f': {where}'}"]
+        row += [f"      · {for_officials(finding.says, names)}" for finding in alike if are_few]
+        rows.append("\n".join(row))
+    counts = Counter(kind_of(finding).code for finding in answer.findings)
+    kinds = "; ".join(
+        f"{k.name.lower()} {counted(counts[k.code])}" for k in KINDS if counts[k.code]
+    )
+    mended = sum(finding.cured_on is not None for finding in answer.findings)
+    whole = f"Tất cả {counted(counts.total())} phát hiện, đã khắc phục {counted(mended)}."
+    head = [findings_said(answer.findings), _scope(ledger, answer, _places([place], names))]
+    foot = [f"{whole} Theo loại: {kinds}."] if rows else []
+    show(head, rows, foot, noun="nhóm phát hiện", abridged=bool(rows))
+
+
+def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
+    """Print how far the awards of each level are, and those against the rules, the worst first."""
+    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    ends = loose_ends(ledger, answer.season, as_of=as_of, valid_on=answer.valid_on)
+    faults = awards_at_fault(answer.awards, open_ends(answer.awards, ends))
+    alike: dict[str, list[str]] = {}
+    for award, codes in faults:
+        alike.setdefault(FAULT_TITLES[codes[0]], []).append(award.unit)
+    rows = [f"{len(units):>4}  {title}: {_places(units, names)}" for title, units in alike.items()]
+    foot = []
+    for level in dict.fromkeys(award.level_name for award in answer.awards):
+        counts = Counter(AWARD_STATUSES[a.status] for a in answer.awards if a.level_name == level)
+        foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
+    head = [awards_said(answer.awards, len(faults)), _scope(ledger, answer)]
+    show(head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure))
+
+
+def _scope(
+    ledger: Ledger, answer: SignalsView | FindingsView | AwardRegister, place: str = ""
+) -> str:
+    season = season_in_words(ledger, answer.season, "năm" if place else "Năm")
+    rules = ledger.regulations.by_id(answer.regulation)
+    return f"{place and f'{place}, '}{season}, theo {rules.known_as} ({answer.regulation_status})"
+
+
+def _places(codes: Iterable[str | None], names: Mapping[str, str]) -> str:
+    """Return the names of one or two places; of more, the first and a count."""
+    places = [names.get(code, code) for code in dict.fromkeys(codes) if code]
+    return f"{places[0]} và {len(places) - 1} nơi khác" if places[2:] else ", ".join(places)

@@ -1,0 +1,118 @@
+"""On a terminal the conclusion comes first and the rest is counted; printed commands can be copied."""
+
+import errno
+import shlex
+import subprocess
+import sys
+
+import pytest
+
+from ledger.audit.verification import Discrepancy, VerificationResult
+from ledger.cli import screen, verifying
+from ledger.kernel.system_errors import given_back
+
+
+@pytest.fixture
+def terminal(monkeypatch):
+    """Call it to make both outputs a terminal of 80 by 24."""
+
+    def attach():
+        monkeypatch.setenv("COLUMNS", "80")
+        monkeypatch.setenv("LINES", "24")
+        for stream in (sys.stdout, sys.stderr):
+            monkeypatch.setattr(stream, "isatty", lambda: True)
+
+    return attach
+
+
+@pytest.mark.parametrize(
+    ("command", "conclusion"),
+    [
+        ("explain 2024 PX03 I.1", "điểm (tối đa"),
+        ("explain 2024 PX03", "năm 2024: tổng"),
+        ("signals 2024", "dấu hiệu"),
+        ("findings 2024", "phát hiện"),
+        ("findings 2024 --unit PX03", "phát hiện"),
+        ("awards 2024", "Chưa có đơn vị nào được suy tôn"),
+    ],
+)
+def test_a_terminal_gets_one_screen_unless_all_or_json_is_asked_for(
+    thidua, reviewed, terminal, command, conclusion
+):
+    words = [*command.split(), "--valid-on", "2024-12-31"]
+    piped = thidua(reviewed, *words)
+    terminal()
+    status, printed, _ = thidua(reviewed, *words)
+    lines = printed.splitlines()
+    assert status == 0
+    assert printed != piped[1]
+    assert conclusion in lines[0]
+    assert len(lines) < 24
+    assert max(map(len, lines)) <= 80
+    assert thidua(reviewed, *words, "--all") == piped
+    assert thidua(reviewed, *words, "--json")[1].startswith("{")
+
+
+def test_rows_beyond_the_screen_are_counted(terminal, capsys):
+    terminal()
+    screen.show(["Kết luận"], ["dòng"] * 100, noun="việc", abridged=False)
+    lines = capsys.readouterr().out.splitlines()
+    assert len(lines) == 23
+    assert lines[-3:] == [
+        f"… và {100 - lines.count('dòng')} việc nữa.",
+        "",
+        "Xem đầy đủ: thêm --all",
+    ]
+
+
+@pytest.mark.parametrize("kept", ["/srv/so thi dua/app.key", "thidua log status", "0f" * 64])
+def test_wrapping_breaks_no_path_command_or_hash(terminal, kept):
+    terminal()
+    assert any(kept in line for line in screen.wrapped("chữ " * 18 + kept))
+
+
+def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
+    terminal()
+    faults = [Discrepancy("leaf", f"sự kiện {n}", "đã đổi") for n in range(50)]
+    signed = f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n"
+    verifying._show(VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)]))
+    printed = capsys.readouterr().out
+    assert printed.startswith("NHẬT KÝ RẼ NHÁNH")
+    assert f"Có 51 sai lệch.\n\n· điểm kiểm: {signed}" in printed
+    assert "và 48 điều cùng loại" in printed
+
+
+def test_the_faults_of_a_regulation_are_counted_first_and_reach_a_redirection(
+    thidua, reviewed, terminal, monkeypatch
+):
+    piped = thidua(reviewed, "regulation", "check", "-", given='id = "a b"')
+    terminal()
+    status, printed, _ = thidua(reviewed, "regulation", "check", "-", given='id = "a b"')
+    assert status == 1
+    assert printed.startswith(f"Tệp có {printed.count('· ')} chỗ chưa đúng")
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: False)
+    assert thidua(reviewed, "regulation", "check", "-", given='id = "a b"') == piped
+
+
+def test_the_command_after_a_copy_runs_though_its_path_has_spaces(
+    thidua, reviewed, terminal, tmp_path
+):
+    terminal()
+    _, printed, _ = thidua(
+        reviewed, "regulation", "copy", "vi-du-phuong-2026", tmp_path / "quy che.toml"
+    )
+    status, printed, _ = thidua(reviewed, *shlex.split(printed.splitlines()[-1])[1:])
+    assert status == 0
+    assert printed.startswith("Tệp không có lỗi")
+
+
+def test_the_advice_to_give_a_directory_back_quotes_it(tmp_path):
+    data = tmp_path / "so thi dua"
+    advice = given_back(PermissionError(errno.EACCES, "", data / "keys"), data)
+    assert shlex.split(advice)[-1] == str(data)
+
+
+@pytest.mark.slow
+def test_a_short_answer_does_not_wait_for_the_web_framework():
+    program = "import sys, ledger.cli.briefs; sys.exit('fastapi' in sys.modules)"
+    subprocess.run([sys.executable, "-c", program], check=True)
