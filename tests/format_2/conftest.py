@@ -1,4 +1,4 @@
-"""A ledger as commit f846f1f left it: format 2, which every later release opens whole.
+"""A ledger as release 0.2.0 left it: format 2, which every later release opens whole.
 
 That release recorded 84 events of the invented office of `tests/acts/conftest.py`, and left work at
 its desks: drafts, a spreadsheet, a signed paper, letterheads, accounts and letters. `ledger.sql.xz`
@@ -34,8 +34,12 @@ from tests.pages.conftest import application
 HERE = Path(__file__).parent
 HEAD = 84
 _COPY = re.compile(r"^(COPY [^\n]* FROM stdin);\n(.*?)^\\\.\n", re.MULTILINE | re.DOTALL)
-# Drafts and spreadsheets are kept for some days after they were last touched.
-_TODAY = "update desk.forms set changed = now(); update desk.office_files set sent = now()"
+# Drafts and spreadsheets are kept for some days after they were last touched; invitations end too.
+_TODAY = """
+    update desk.forms set changed = now();
+    update desk.office_files set sent = now();
+    update ledger.local_accounts set invited_until = now() + '1 day' where invited_until is not null
+"""
 _RESTORED = [pytest.param(file, marks=pytest.mark.slow) for file in ("ledger.backup", "ledger.sql")]
 
 
