@@ -1,6 +1,6 @@
-"""Programs written against the release of format 2 (f846f1f) find everything that it offered.
+"""Programs written against release 0.2.0 or 0.4.0 find everything that it offered.
 
-`promised_f846f1f.txt.xz` is what `promised.py` printed for that release; it is never made anew. A
+`promised_COMMIT.txt.xz` is what `promised.py` printed for a release; it is never made anew. A
 name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
 """
 
@@ -16,11 +16,12 @@ import pytest
 from ledger.compat.old_names import NAMES, new_place
 from tests.architecture import promised
 
-KEPT = Path(__file__).with_name("promised_f846f1f.txt.xz")
+KEPT = {"0.2.0": "promised_f846f1f.txt.xz", "0.4.0": "promised_061b1c71.txt.xz"}
 
 
-def offered(kind: str) -> dict[str, set[str]]:
-    lines = [line.split() for line in lzma.decompress(KEPT.read_bytes()).decode().splitlines()]
+def offered(release: str, kind: str) -> dict[str, set[str]]:
+    kept = Path(__file__).with_name(KEPT[release])
+    lines = [line.split() for line in lzma.decompress(kept.read_bytes()).decode().splitlines()]
     return {place: {*words} for of, place, *words in lines if of == kind}
 
 
@@ -59,13 +60,14 @@ def imported(place: str, then: set[str]) -> set[str] | None:
 
 
 def expect_kept(kind: str, today) -> None:
-    places = offered(kind)
+    releases = {release: offered(release, kind) for release in KEPT}
     faults = [
-        f"{place}: {', '.join(lacks)}"
+        f"{place} of {release}: {', '.join(lacks)}"
+        for release, places in releases.items()
         for place, then in places.items()
         if (lacks := broken(then, today(place, then)))
     ]
-    assert places
+    assert all(releases.values())
     assert not faults, "\n".join(faults)
 
 
