@@ -1,4 +1,4 @@
-"""A ledger as commit bd6d479 left it: format 1, which every later release opens whole.
+"""A ledger as release 0.1.0 left it: format 1, which every later release opens whole.
 
 Its invented season was told by that release, which then also recorded a name, a file, an erasure,
 an evidence bundle, a paper whose file was never kept (event 1516), and, after its application's key

@@ -1,4 +1,4 @@
-"""A ledger as commit e148952b left it: format 3, which every later release opens whole.
+"""A ledger as release 0.3.0 left it: format 3, which every later release opens whole.
 
 That release recorded 118 events of the invented office of `tests/acts/conftest.py`: season 2024
 under the shipped regulation, with an award, and season 2026 under an issued one, with grades. It

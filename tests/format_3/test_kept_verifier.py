@@ -1,4 +1,4 @@
-"""`verify.py.xz` is the verifier of commit e148952b, as an outsider kept it."""
+"""`verify.py.xz` is the verifier of release 0.3.0, as an outsider kept it."""
 
 import lzma
 import subprocess

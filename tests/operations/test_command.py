@@ -46,9 +46,13 @@ def test_a_command_without_a_reader_is_named_when_the_page_is_written(monkeypatc
         help_page.help_page()
 
 
-def test_it_says_its_version():
+def test_it_says_the_version_of_the_project_which_is_the_newest_of_the_changelog():
     project = tomllib.loads((CLONE / "pyproject.toml").read_text("utf-8"))["project"]
     assert said("--version").stdout == f"thidua {project['version']}\n"
+    releases = re.findall(r"^## (\S+)", (CLONE / "CHANGELOG.md").read_text("utf-8"), re.MULTILINE)
+    assert releases[0] == project["version"]
+    numbers = [tuple(map(int, release.split("."))) for release in releases]
+    assert numbers == sorted(set(numbers), reverse=True)
 
 
 def test_what_is_installed_says_what_it_is_and_that_it_is_typed():
