@@ -70,3 +70,15 @@ def account_name(uid: int) -> str:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
         return str(uid)
+
+
+def is_there(path: Path) -> bool:
+    """Say whether a path exists. OSError: that cannot be told, as in a closed directory.
+
+    From Python 3.14 on `Path.exists` says no in that case, so a key or a log would seem absent.
+    """
+    try:
+        path.stat()
+    except (FileNotFoundError, NotADirectoryError):
+        return False
+    return True

@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ledger.kernel import durable
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
@@ -48,18 +49,18 @@ def begin(
 
     PolicyUnusable: the log has signed something and has no policy.
     """
-    if policy_file(directory).exists():
+    if is_there(policy_file(directory)):
         return
     durable.make_directory(directory)
     with (directory / "lock").open("ab") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # two hosts may start at once
-        if policy_file(directory).exists():
+        if is_there(policy_file(directory)):
             return
         if signer.begun() and signer.last().size:
             raise PolicyUnusable(missing(directory))
         if not signer.begun():
             signer.begin()
-        if not witness_file(directory).exists():
+        if not is_there(witness_file(directory)):
             Witness.begin(witness_file(directory))
         text = first_policy(apps, log, witness)
         durable.replace(policy_file(directory), text.encode())

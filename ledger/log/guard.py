@@ -17,6 +17,7 @@ from psycopg.rows import TupleRow
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.journal.server.connecting import expect_primary
+from ledger.kernel.system_errors import is_there
 from ledger.log.advice import ALARMS
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.beginning import PolicyUnusable, missing, policy_file
@@ -103,7 +104,7 @@ def refuse_behind(conninfo: str, keepers: Keepers) -> None:
         raise LedgerBehind(copy.says())
     file, view = growing_file(keepers.view.directory), keepers.view
     try:
-        if file.exists():
+        if is_there(file):
             with closing(Growing(file)) as tree:
                 read = tree.over(view.tile)
                 _compare(conninfo, keepers.origin, _kept(keepers), tree.size, read)

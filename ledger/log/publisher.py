@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ledger.kernel import durable
 from ledger.kernel.durable import Differs
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import Alarm
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
@@ -56,7 +57,7 @@ class Publisher:
             paths = [tile_path(level, n) for n in (0, full - 1)]
             paths += [entries_path(n) for n in (0, full - 1)] if level == 0 else []
             for path in paths:
-                if not (self.directory / path).exists():
+                if not is_there(self.directory / path):
                     raise ProofError(f"nhật ký không còn mảnh {path}")
             level += 1
 

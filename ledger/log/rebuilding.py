@@ -12,6 +12,7 @@ from pathlib import Path
 
 from psycopg.rows import scalar_row
 
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import Alarm
 from ledger.log.entry_checks import opened
 from ledger.log.integrator import RUN, held
@@ -81,7 +82,7 @@ def _take_place(new: Path, old: Path) -> None:
     gone = old.with_name(f".{old.name}.old")
     shutil.rmtree(gone, ignore_errors=True)
     old.parent.mkdir(parents=True, exist_ok=True)
-    if old.exists():
+    if is_there(old):
         old.rename(gone)
     new.rename(old)
     shutil.rmtree(gone, ignore_errors=True)

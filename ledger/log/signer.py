@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple, Protocol, Self
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import in_words
+from ledger.kernel.system_errors import in_words, is_there
 from ledger.log.web import (
     CONFLICT,
     FORBIDDEN,
@@ -149,7 +149,7 @@ class Signer:
 
         Refused: a state exists already, or the checkpoint is not from this log.
         """
-        if self._file.exists():
+        if is_there(self._file):
             raise SignerRefuses(f"người ký đã có trạng thái: {self._file}")
         signed = Signed(0, EMPTY_ROOT)
         if last is not None:
@@ -163,7 +163,7 @@ class Signer:
 
     def begun(self) -> bool:
         """Say whether there is a state."""
-        return self._file.exists()
+        return is_there(self._file)
 
     def last(self) -> Signed:
         """Return what was signed last, from disk."""

@@ -24,6 +24,7 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.log import Behind, Seen, SuccessorBegun
 from ledger.journal.event_rows import last_position
 from ledger.kernel import durable
+from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file, witness_file
@@ -143,7 +144,7 @@ def prepare(
 def prepared_name(first: Path) -> str | None:
     """Return the name of a log that is prepared but not in use yet; None if there is none."""
     draft = prepared_directory(first)
-    return name_of(draft) if policy_file(draft).exists() else None
+    return name_of(draft) if is_there(policy_file(draft)) else None
 
 
 def take_place(first: Path, origin: str) -> Path | None:

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ledger.kernel.durable import make_directory
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.web import (
     AWAY,
@@ -82,7 +83,7 @@ class Witness:
 
         `say` tells the witness's operator of each introduced log, and of each changed key.
         """
-        if not file.exists():
+        if not is_there(file):
             raise WitnessStateLost(
                 f"không có {file}: nhân chứng {key.name} không biết đã đồng ký đến đâu nên không "
                 "chạy. Hãy khôi phục tệp đó từ bản sao lưu; nếu mất hẳn, hãy bỏ khóa này, tạo nhân "

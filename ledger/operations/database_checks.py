@@ -11,6 +11,7 @@ import psycopg
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.passwords import file_of, kept
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.proofs.merkle.reading import MerkleError
@@ -40,7 +41,7 @@ def refuse_second(settings: Settings, *, there: bool, logged: bool) -> None:
     `there`: the ledger must exist already. `logged`: a log without its database counts as a sign of
     another one; only a restore may create a database next to a log.
     """
-    if settings.database_url is not None or (settings.data / "postgres").exists():
+    if settings.database_url is not None or is_there(settings.data / "postgres"):
         return
     if says := _given(settings) or (logged and _log_here(settings)) or _office(settings):
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}")
@@ -85,7 +86,7 @@ def refuse_another(settings: Settings, owner: str) -> None:
     In that case all promised events have other entries there, beginning with the first.
     """
     promises = settings.log_home / "promises"
-    if settings.database_url is None or not promises.exists() or not recorded(owner):
+    if settings.database_url is None or not is_there(promises) or not recorded(owner):
         return
     first = _first(promises)
     with connect(owner) as connection:
@@ -117,7 +118,7 @@ def is_office(settings: Settings, origins: set[str]) -> bool:
 
 def _awaits_office(settings: Settings) -> bool:
     """Say whether `thidua start` made this ledger, which is empty until its first page is used."""
-    return (settings.data / FIRST_START).exists()
+    return is_there(settings.data / FIRST_START)
 
 
 def _given(settings: Settings) -> str | None:
@@ -128,7 +129,7 @@ def _given(settings: Settings) -> str | None:
 
 def _log_here(settings: Settings) -> str | None:
     log = settings.log_home / "log"
-    if not policy_file(log).exists():
+    if not is_there(policy_file(log)):
         return None
     return (
         f"{log} là nhật ký của một sổ, mà cơ sở dữ liệu của sổ đó không ở đây. Nếu sổ dùng "

@@ -23,6 +23,7 @@ from ledger.journal.log_history import log_state
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import Refused
+from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.log.alarm import Alarm, CannotRun
@@ -87,11 +88,11 @@ def behind(
     known, copy = keepers(settings, keys), restored(first_log(settings))
     copied_at = copy.made_at if copy else None
     with opened(where.service) as connection:
-        if not policy_file(known.view.directory).exists():
+        if not is_there(policy_file(known.view.directory)):
             known = known._replace(origin=log_state(connection).origin or known.origin)
         kept = [*_kept(known), *_seen(known, keys, seen), *_promised(settings, connection)]
         file = growing_file(known.view.directory)
-        if not file.exists():
+        if not is_there(file):
             return behind_of(connection, known.origin, kept, 0, known.view.tile, copied_at)
         try:
             with closing(Growing(file)) as tree:
@@ -257,7 +258,7 @@ def _prepare(settings: Settings, keys: Keyring, key: SigningKey | str) -> None:
 def _kept(known: Keepers) -> Iterator[Keeps]:
     """Yield the checkpoints stored by signer, witnesses and published files, if they answer."""
     view = known.view
-    if not policy_file(view.directory).exists():
+    if not is_there(policy_file(view.directory)):
         with suppress(SignerAway, SignerStateLost, SignerRefuses, OSError):
             yield Keeps("người ký", *known.signed())
         return

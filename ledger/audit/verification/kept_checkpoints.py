@@ -17,6 +17,7 @@ from ledger.audit.evidence.times import WRONG, windows
 from ledger.audit.verification.finding import FORK, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
+from ledger.kernel.system_errors import is_there
 from ledger.log.beginning import witness_file
 from ledger.log.feeder import Feeder
 from ledger.log.view import LogView
@@ -95,7 +96,7 @@ def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> Ke
     known = KeptCheckpoints()
     if policy is not None:
         _earlier(known, view, policy, verify)
-        for log in policy.logs if witness_file(view.directory).exists() else ():
+        for log in policy.logs if is_there(witness_file(view.directory)) else ():
             _witness_here(known, witness_file(view.directory), log.name)
     _signer(known, view.directory / "signer" / "signed.json")
     return known
@@ -151,7 +152,7 @@ def _witnesses(
             kept = KeptTree(f"nhân chứng {name}", checkpoint.size, checkpoint.root, log=log.name)
             known.kept.append(kept)
         file = witness_file(directory)
-        if file.exists():
+        if is_there(file):
             _witness_here(known, file, log.name)
     for name, trouble in feeder.troubles.items():
         if name in policy.urls:

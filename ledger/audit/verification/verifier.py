@@ -85,6 +85,7 @@ from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import connect, only_reads
 from ledger.journal.server.postgres import HOLD_TABLES
+from ledger.kernel.system_errors import is_there
 from ledger.log.announced import out_of_turn
 from ledger.log.view import LogView
 from ledger.proofs.merkle.keys import VerifierKey
@@ -185,7 +186,7 @@ def verify_ledger(request: Request, report: Report = lambda *_: None) -> Verific
     kept, promised = KeptCheckpoints(), 0
     if request.view:
         kept = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
-    if request.promises and request.promises.exists():
+    if request.promises and is_there(request.promises):
         promised = request.promises.stat().st_size
     begin, untrusted = _verified_before(request)
     if begin is None:

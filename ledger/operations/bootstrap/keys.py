@@ -9,6 +9,7 @@ from ledger.journal.entries import SignedEntries
 from ledger.journal.known_keys import due, refuses_new
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.postgres import ServerUnavailable
+from ledger.kernel.system_errors import is_there
 from ledger.operations.bootstrap.database import owned
 from ledger.operations.database_checks import refuse_many
 from ledger.proofs.merkle.keys import VerifierKey
@@ -51,7 +52,7 @@ def refuse_stranger(settings: Settings, keys: Keyring) -> None:
 
     Without a database there is no ledger yet, and any key is fine. KeyUnusable says what to do.
     """
-    if settings.database_url is None and not (settings.data / "postgres").exists():
+    if settings.database_url is None and not is_there(settings.data / "postgres"):
         return
     aside = {key.key_id.hex() for key in keys.published_apps(f"{APP}-*.vkey")}
     try:

@@ -11,6 +11,7 @@ from pathlib import Path
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.kernel import durable
+from ledger.kernel.system_errors import is_there
 from ledger.log import guard
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
@@ -74,9 +75,8 @@ def settle_log(settings: Settings, conninfo: str) -> None:
 
     CannotRun: the log was left behind in the data directory.
     """
-    if (
-        policy_file(settings.data / "log").exists()
-        and not policy_file(first_log(settings)).exists()
+    if is_there(policy_file(settings.data / "log")) and not is_there(
+        policy_file(first_log(settings))
     ):
         raise CannotRun(
             f"nhật ký của sổ còn ở {settings.data}: hãy dừng dịch vụ, chuyển log, promises và "
@@ -95,7 +95,7 @@ def _follow_successor(settings: Settings, conninfo: str) -> None:
 
     The old ones name events that the ledger has openly lost, and would refuse every act.
     """
-    if _has_log(settings) or not promise_file(settings).exists():
+    if _has_log(settings) or not is_there(promise_file(settings)):
         return
     with opened(conninfo) as connection:
         begun = successors(connection)
@@ -107,7 +107,7 @@ def _follow_successor(settings: Settings, conninfo: str) -> None:
 
 def _has_log(settings: Settings) -> bool:
     """Say whether the log's files are here, or a key or a signer with which it would begin."""
-    if settings.signer is not None or policy_file(log_directory(settings)).exists():
+    if settings.signer is not None or is_there(policy_file(log_directory(settings))):
         return True
     in_files = Keyring(settings.keys or settings.data / "keys", {}, None)
     return settings.log_key is not None or LOG not in in_files.missing()
@@ -124,7 +124,7 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
     KeyUnusable: the log ran here and its key is lost. SecondLog, or another CannotRun.
     """
     directory = log_directory(settings)
-    if settings.signer is None and LOG in keys.missing() and not policy_file(directory).exists():
+    if settings.signer is None and LOG in keys.missing() and not is_there(policy_file(directory)):
         if copy := restored(first_log(settings)):
             raise LedgerBehind(copy.says())
         return None
@@ -176,7 +176,7 @@ def refuse_behind(settings: Settings, service: str, keys: Keyring) -> None:
         raise LedgerBehind(copy.says())
     refuse_second_log(settings, service)
     known = keepers(settings, keys)
-    if settings.signer is None and not policy_file(known.view.directory).exists():
+    if settings.signer is None and not is_there(policy_file(known.view.directory)):
         with suppress(SignerStateLost):
             if known.signed().size:
                 raise PolicyUnusable(missing(known.view.directory))

@@ -10,6 +10,7 @@ from shlex import quote
 
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
+from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
@@ -68,7 +69,7 @@ def addresses(settings: Settings, *, there: bool = False) -> Iterator[Addresses]
 
 def _name_other_ledgers(settings: Settings) -> None:
     """List root's other ledgers if a new one is created in the default directory."""
-    begins = settings.database_url is None and not (settings.data / "postgres").exists()
+    begins = settings.database_url is None and not is_there(settings.data / "postgres")
     if begins and settings.ledgers is None and "data" not in settings.model_fields_set:
         for other in other_ledgers(settings.data):
             warn(f"bắt đầu sổ mới trong {settings.data}; sổ đã có: THIDUA_DATA={quote(str(other))}")

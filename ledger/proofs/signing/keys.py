@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypair
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import account_name, why
+from ledger.kernel.system_errors import account_name, is_there, why
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey, VerifierKey, check_name
 from ledger.proofs.merkle.reading import MalformedText, NoteError
@@ -227,7 +227,7 @@ class Keyring:
         if APP in self.given:
             durable.write_first(self.folder / f"{APP}-{new.k}.vkey", f"{new.vkey}\n".encode())
             return
-        if self.file(APP).exists():
+        if is_there(self.file(APP)):
             old = AppKey.parse(self.file(APP).read_text("utf-8").strip())
             if old.k != new.k:
                 durable.write_first(
@@ -252,7 +252,7 @@ class Keyring:
 
     def _publish_app(self, key: SigningKey) -> None:
         file = self.folder / f"{APP}.vkey"
-        if file.exists():
+        if is_there(file):
             old = VerifierKey.parse(file.read_text("utf-8").strip(), str(file))
             if old.text() == key.vkey:
                 return
@@ -343,7 +343,7 @@ def _text(file: Path) -> str:
 def _there(file: Path) -> bool:
     """Say whether a file exists. KeyUnusable: this account may not look."""
     try:
-        return file.exists()
+        return is_there(file)
     except PermissionError:
         raise KeyUnusable(_denied(file)) from None
 

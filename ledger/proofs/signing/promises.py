@@ -21,7 +21,7 @@ from threading import Condition, Thread
 from typing import Any
 from weakref import WeakSet
 
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import is_there, why
 from ledger.proofs.merkle.reading import MalformedText
 
 GROUP_SECONDS = 0.05
@@ -274,7 +274,7 @@ class PromiseReader:
 
     def fresh(self) -> Iterator[tuple[int, bytes]]:
         """Yield the promises that were not read yet."""
-        if not self._file.exists():
+        if not is_there(self._file):
             return
         with self._file.open("rb") as opened, _locked(opened.fileno(), fcntl.LOCK_SH):
             size = os.fstat(opened.fileno()).st_size
