@@ -1,15 +1,18 @@
 """A ledger as a read-only application of the library, for its subscriptions and runners."""
 
+from collections.abc import Iterable
 from typing import Any, NoReturn
 
-from eventsourcing.application import Application
+from eventsourcing.application import Application, ProjectorFunction, Repository, project_aggregate
 from eventsourcing.persistence import JSONTranscoder, Mapper, StoredEvent
 from eventsourcing.utils import Environment, EnvType
 
+from ledger.aggregates import KINDS
 from ledger.journal.journal import Journal
 from ledger.journal.mapper import decode
 from ledger.journal.notifications import PAGE
-from ledger.journal.recorder import LedgerRecorder
+from ledger.journal.recorder import ONLY_ACTS, LedgerRecorder
+from ledger.kernel.events import State
 
 
 class RecordedMapper(Mapper[str]):
@@ -29,7 +32,25 @@ class RecordedMapper(Mapper[str]):
 
     def to_stored_event(self, domain_event: object) -> NoReturn:
         """Refuse: events are checked and signed when an act records them."""
-        raise NotImplementedError(f"{type(domain_event).__name__}: only an act records events")
+        raise NotImplementedError(f"{type(domain_event).__name__}: {ONLY_ACTS}")
+
+
+class StateRepository(Repository[str]):
+    """Gives the state of a stream, such as `scorecard/2024/PA`, now or at a version."""
+
+    def _reconstruct_aggregate(
+        self, aggregate_id: str, version: int | None, projector_func: ProjectorFunction[Any, Any]
+    ) -> Any:  # noqa: ANN401 — a caller's projector may return anything
+        # The library applies one event at a time, but a declaration of error voids an earlier one.
+        def fold(_: object, events: Iterable[Any]) -> State | None:
+            history = tuple(events)
+            kind = aggregate_id.partition("/")[0]
+            return KINDS[kind].folded(aggregate_id, history) if history else None
+
+        if not isinstance(aggregate_id, str):
+            raise TypeError(f"{aggregate_id!r}: an id is text, such as 'scorecard/2024/PA'")
+        projector: Any = fold if projector_func is project_aggregate else projector_func
+        return super()._reconstruct_aggregate(aggregate_id, version, projector)
 
 
 class LedgerApplication(Application[str]):
@@ -51,6 +72,18 @@ class LedgerApplication(Application[str]):
     def construct_recorder(self) -> LedgerRecorder:
         """Return the ledger's recorder."""
         return self.recorder
+
+    def construct_repository(self) -> StateRepository:
+        """Return the repository, which has no cache and no snapshots."""
+        return StateRepository(self.events)
+
+    def save(self, *_objects: object, **_named: object) -> NoReturn:
+        """Refuse: events are checked and signed when an act records them."""
+        raise NotImplementedError(ONLY_ACTS)
+
+    def take_snapshot(self, *_given: object, **_named: object) -> NoReturn:
+        """Refuse: streams are short, and a later event can void an earlier one."""
+        raise NotImplementedError("a ledger has no snapshots; use repository.get(id, version=…)")
 
 
 def bound(recorder: LedgerRecorder, name: str, *, whole: bool) -> type[LedgerApplication]:

@@ -65,6 +65,9 @@ HANGING_SECONDS = 60
 AHEAD = 16
 """From this many events on, the server writes them while their entries are being signed."""
 
+ONLY_ACTS = "only an act records events; use ledger.public.put"
+"""What the library's ways of writing answer."""
+
 _ADVANCE_TO = (
     "update ledger.head set position = position + %s,"
     " recorded_at = greatest(least(%s, clock_timestamp()), recorded_at)"
@@ -179,11 +182,11 @@ class LedgerRecorder(PostgresApplicationRecorder):
 
     def create_table(self) -> NoReturn:
         """Refuse: the numbered migrations create the tables."""
-        raise NotImplementedError("ledger/journal/schema holds the tables")
+        raise NotImplementedError("`thidua migrate` creates the tables")
 
     def insert_events(self, stored_events: Sequence[StoredEvent], **_: object) -> NoReturn:
         """Refuse: only `append` writes events, because they are signed under the append lock."""
-        raise NotImplementedError(f"{len(stored_events)} events: append them through the journal")
+        raise NotImplementedError(f"{len(stored_events)} events: {ONLY_ACTS}")
 
     @contextmanager
     def connection(self) -> Iterator[Connection[Any]]:

@@ -5,6 +5,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from itertools import islice
+from uuid import uuid4
 
 import psycopg
 import pytest
@@ -17,7 +18,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.journal import mapper, notifications
 from ledger.journal.notifications import HistoryChanged
-from ledger.kernel.events import TOPICS
+from ledger.kernel.events import TOPICS, Chronicle
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
 from tests.journal.test_traps import hostile, owner  # noqa: F401 — a fixture
 from tests.journal.wire import wire
@@ -159,3 +160,29 @@ def test_the_library_has_the_private_names_that_we_use():
     assert (subscription._recorder, subscription._topics) == ("recorder", (RENAMED,))
     tracking = inspect.signature(PostgresTrackingRecorder._insert_tracking)
     assert list(tracking.parameters) == ["self", "curs", "tracking"]
+
+
+def test_the_repository_gives_a_state_at_each_version_and_drops_what_is_void(stand):
+    states = []
+    for decision in (submit, open_review, adjust("I.1", "1.00")):
+        last = stand.journal.decide(Scorecard, CARD, decision, under=UNDER).position
+        states.append(Scorecard.folded(CARD, stand.journal.histories([CARD])[CARD]))
+    stand.journal.decide(
+        Chronicle, CARD, lambda c: c.declare_error(last, reason="nhầm"), under=UNDER
+    )
+    repository = stand.ledger.application()().repository
+    assert [repository.get(CARD, version=state.version) for state in states] == states
+    assert repository.get(CARD) == states[1].but(version=states[2].version + 1)
+    assert repository.get(CARD, projector_func=lambda _, events: len([*events])) == last + 1
+    assert [stream in repository for stream in (CARD, f"{CARD}9", "card")] == [True, False, False]
+
+
+def test_what_the_application_does_not_do_names_the_way(stand):
+    write(stand.ledger, "A")
+    application = stand.ledger.application()()
+    with pytest.raises(NotImplementedError, match=r"ledger\.public\.put"):
+        application.save(application.repository.get("unit/A"))
+    with pytest.raises(NotImplementedError, match=r"repository\.get"):
+        application.take_snapshot("unit/A")
+    with pytest.raises(TypeError, match="scorecard/2024/PA"):
+        application.repository.get(uuid4())
