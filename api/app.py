@@ -7,7 +7,7 @@ from pathlib import Path
 from fastapi import FastAPI
 from pydantic.warnings import UnsupportedFieldAttributeWarning
 
-from api import monitoring
+from api import explorer, monitoring
 from api.characters import TextOnly
 from api.contract import describer
 from api.exchange import AbsoluteForm, Exchange
@@ -68,8 +68,8 @@ def create_app(  # noqa: PLR0913 — all but two are optional
 ) -> FastAPI:
     """Return the application on an open ledger, which the caller closes.
 
-    `pages`: serve the web pages beside /v1. Nothing from other sites is ever loaded, so FastAPI's
-    own documentation pages are off. `health` and `incidents` are those of a running service;
+    `pages`: serve the web pages beside /v1. Nothing from other sites is ever loaded, so /docs is
+    ours and not FastAPI's own. `health` and `incidents` are those of a running service;
     `monitor_secret` opens /metrics to a program. `sends_mail`: queued letters are delivered.
     `published`: the directory of the regulations that other ledgers offer to this one.
     `shares_at_first`: as in `Settings`; with it the administrator's page offers to share reports.
@@ -107,6 +107,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     ):  # fmt: skip
         app.router.routes += router.routes  # `include_router` would search them one by one
     if pages and (joining := getattr(import_module("api.pages"), "join", None)):
+        explorer.join(app)  # first, as its files lie below those of the pages
         joining(app)
         import_module("api.sign_in.pages").join(app)
         import_module("api.desk").join(app)

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable
+from itertools import starmap
 from typing import Any
 
 from fastapi import FastAPI
@@ -134,7 +135,16 @@ def _described(app: FastAPI) -> dict[str, Any]:
                 operation["security"] += [{"readingPass": []}, {"readingPassBasic": []}]
             for body in operation.get("requestBody", {}).get("content", {}).values():
                 list(lists_in(body["schema"], schemas))  # which states the limit of each
+    description["paths"] = dict(starmap(_without_two_bodies, description["paths"].items()))
     return description
+
+
+def _without_two_bodies(path: str, operations: dict[str, Any]) -> tuple[str, dict[str, Any]]:
+    """Call `{body}` of an act's path `{body_code}`: generated clients call the request `body`."""
+    for parameter in operations.get("post", {}).get("parameters", ()):
+        if (parameter["in"], parameter["name"]) == ("path", "body"):
+            parameter["name"], path = "body_code", path.replace("{body}", "{body_code}")
+    return path, operations
 
 
 def _named(description: dict[str, Any]) -> dict[str, Any]:

@@ -177,6 +177,8 @@ def _ignored(query: QueryParams, asked: FeedRequest) -> list[str]:
     NotServed: another feed does not know one, or a filter is given twice (422).
     """
     accepted = (*asked.accepted, "format", "decimal")
+    if asked.after is None:  # generated clients send the default, 0, to every feed
+        query = QueryParams([pair for pair in query.multi_items() if pair[0] != "after"])
     return expect_known(query, accepted, f"luồng {asked.name}", lenient=asked.name in LENIENT)
 
 

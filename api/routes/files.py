@@ -31,6 +31,9 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
     "text/plain": ("txt", b""),
 }
 """What may be kept: the ending of its name when it is given out, and how its content begins."""
+_MAIN_PARTS = {"docx": b"word/document", "xlsx": b"xl/workbook"}
+"""What tells the two kinds of zip files apart; a zip file has its names uncompressed."""
+_ANY_KIND = "application/octet-stream"
 
 router = api_router("/v1/files", "files")
 
@@ -45,13 +48,23 @@ class FileKept(Value):
 
 
 async def _paper(request: Request) -> tuple[str, bytes]:
-    kind = expect_type(request, frozenset(KINDS))
+    kind = expect_type(request, {*KINDS, _ANY_KIND})
     body = await content(request, FILE_BYTES)
     if not body:
         raise NotServed(422, "tệp rỗng")
-    if not is_of_kind(body, kind):
+    if kind == _ANY_KIND:
+        kind = _kind_of(body)
+    elif not is_of_kind(body, kind):
         raise NotServed(422, f"nội dung tệp không phải là {kind}")
     return kind, body
+
+
+def _kind_of(body: bytes) -> str:
+    """Return which of `KINDS` a file is, by its content. NotServed: none (415)."""
+    for kind, (ending, _) in KINDS.items():
+        if is_of_kind(body, kind) and _MAIN_PARTS.get(ending, b"") in body:
+            return kind
+    raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
 
 
 def is_of_kind(body: bytes, kind: str) -> bool:
@@ -74,7 +87,7 @@ def is_of_kind(body: bytes, kind: str) -> bool:
             "required": True,
             "content": {
                 kind: {"schema": {"type": "string", "format": "binary", "minLength": 1}}
-                for kind in KINDS
+                for kind in (*KINDS, _ANY_KIND)
             },
         }
     },
@@ -88,7 +101,8 @@ def keep(
 ) -> FileKept:
     """Store a file. Its address is the hash of its content, so the same file is stored once.
 
-    The same key with other content is refused, as it is with acts.
+    The same key with other content is refused, as it is with acts. If the file is sent as
+    `application/octet-stream`, its content decides its type, and `media_type` says which.
     """
     if not acts_as(ledger, by, ledger.today()):
         raise NotAllowed(f"người này không giữ vai trò {by.role.viet} của {by.body}")

@@ -29,7 +29,9 @@ from ledger.acts.policy import may_read
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.office.reading_passes.secret import PREFIX, admit
 
-OPEN = frozenset({"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/v1/assessments"})
+OPEN = frozenset(
+    {"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/docs", "/v1/assessments"}
+)
 OPEN_BELOW = ("/v1/clauses/", "/static/", "/tlog/", "/sign-in/", "/calendars/")
 """Calendars, and invitations to sign in, ask for the secret in the address itself."""
 _TELLING_WHO = frozenset({"/", "/sign-in"})

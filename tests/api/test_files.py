@@ -2,8 +2,11 @@
 
 from concurrent.futures import ThreadPoolExecutor
 from hashlib import sha256
+from io import BytesIO
 
 import pytest
+from docx import Document
+from openpyxl import Workbook
 
 from api.routes.files import FILE_BYTES, KINDS
 from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
@@ -142,3 +145,19 @@ def test_of_papers_sent_at_once_under_one_key_one_is_kept(web):
     assert sorted(kept) == [200, *[404] * 5]
     again = [send(web, body, idempotency_key="k-once").status_code for body in bodies]
     assert [status == 200 for status in again] == [status == 200 for status in kept]
+
+
+def test_the_kind_of_a_file_that_is_sent_as_bytes_is_read_from_its_content(fresh):
+    Document().save(word := BytesIO())
+    Workbook().save(book := BytesIO())
+    files = (
+        PDF,
+        word.getvalue(),
+        book.getvalue(),
+        b"\x89PNG\r\n\x1a\n",
+        b"\xff\xd8\xff",
+        "Biên bản".encode(),
+    )
+    answers = [send(fresh, file, "application/octet-stream").json() for file in files]
+    assert [answer["media_type"] for answer in answers] == [*KINDS]
+    problem(send(fresh, b"PK\x03\x04\0", "application/octet-stream"), 415, "unsupported-media-type")

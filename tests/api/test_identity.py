@@ -630,7 +630,7 @@ def test_an_issuer_without_keys_is_an_error(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "path", [CARD, "/v1/events", "/v1/feeds/scores", "/v1/khong-co", "/docs", "/redoc", "/x"]
+    "path", [CARD, "/v1/events", "/v1/feeds/scores", "/v1/khong-co", "/docs/x", "/redoc", "/x"]
 )
 def test_without_credentials_every_other_path_answers_401(fresh, path):
     response = fresh.get(path, None)

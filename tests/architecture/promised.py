@@ -118,7 +118,9 @@ def routes() -> Lines:
                 for media, content in answer.get("content", {}).items() if status < "3" else ():
                     schema = content.get("schema", {})
                     words |= {media.replace(" ", ""), *_fields(schema, schemas, "answer")}
-            yield f"{method.upper()}:{path}", words
+            # The name of a part of the path is never sent; `body_code` was described as `body`.
+            words = {word.replace("path:body_code", "path:body") for word in words}
+            yield f"{method.upper()}:{path.replace('{body_code}', '{body}')}", words
 
 
 def _fields(schema, schemas, path, *, sent=False, within=()) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 `promised_COMMIT.txt.xz` is what `promised.py` printed for a release; it is never made anew. A
 name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
+Of the names of 0.4.0, only those of `ledger.public` are promised and kept.
 """
 
 # ruff: noqa: ARG005 — only the signatures of the sample functions count

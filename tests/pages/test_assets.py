@@ -12,8 +12,8 @@ VENDORED = [
     line.split("  ") for line in (CLONE / "scripts" / "vendored.sha256").read_text().splitlines()
 ]
 
-OWN = "api/pages/static/desk.js"
-"""The only script that is our own."""
+OWN = {"api/pages/static/desk.js", "api/pages/static/explorer.js"}
+"""The only scripts that are our own."""
 
 
 @pytest.mark.parametrize(("digest", "path"), VENDORED, ids=[path for _, path in VENDORED])
@@ -27,7 +27,7 @@ def test_every_font_and_script_is_vendored_with_its_digest():
         *PAGES.rglob("*.js"),
         *Path(__file__).resolve().parent.rglob("*.js"),
     ]
-    assert {str(p.relative_to(CLONE)) for p in found} <= {OWN, *(path for _, path in VENDORED)}
+    assert {str(p.relative_to(CLONE)) for p in found} <= {*OWN, *(path for _, path in VENDORED)}
 
 
 def test_templates_and_styles_name_no_other_site():

@@ -36,7 +36,14 @@ from tests.exports.reporting.reading import LOG
 from tests.pages.conftest import HTML, application
 from tests.season.clerk import roles_today
 
-_NOT_OF_THE_LEDGER = ("/healthz", "/readyz", "/tlog/", "/sign-in/provider", "/openapi.json")
+_NOT_OF_THE_LEDGER = (
+    "/healthz",
+    "/readyz",
+    "/tlog/",
+    "/sign-in/provider",
+    "/openapi.json",
+    "/docs",
+)
 """Routes of the service, the log and the provider, none of which a walk has."""
 _OFFERING = re.compile(
     r"/|/desk/{hat}(/work)?|/events/{position}|/seasons/{season}/\w+/{\w+}[\w/]*"
