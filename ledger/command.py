@@ -5,6 +5,7 @@ generates from the commands.
 """
 
 import gc
+import platform
 import sys
 from importlib.metadata import version
 from importlib.resources import files
@@ -12,6 +13,11 @@ from importlib.resources import files
 DISTRIBUTION = "thidua-ledger"
 HELP = "help.txt"
 """The file name of the help page in this package."""
+
+ONLY_LINUX = (
+    "Sổ cái chỉ chạy trên Linux; trên máy này hãy dùng WSL (Windows), Docker Compose, "
+    "hoặc mở sổ trên dịch vụ của tỉnh bằng trình duyệt."
+)
 
 _WRONG_USAGE = 2
 
@@ -26,6 +32,8 @@ def main() -> None:
     elif not words:
         sys.stderr.write(_help_page())
         sys.exit(_WRONG_USAGE)
+    elif platform.system() != "Linux":
+        sys.exit(ONLY_LINUX)
     else:
         gc.disable()  # all that is loaded stays: nothing is searched for unused objects
         from ledger.cli import main as run  # noqa: PLC0415 — loading this takes seconds

@@ -34,7 +34,7 @@ def test_the_unit_is_valid_and_starts_again_only_where_that_can_help(tmp_path):
     program = Path(sys.executable).parent / "thidua"
     made = tmp_path / "thidua.service"
     made.write_text(
-        unit.replace("/opt/thidua/venv/bin/thidua", str(program)).replace("=thidua\n", "=root\n")
+        unit.replace("/opt/thidua/venv/bin/thidua", f'"{program}"').replace("=thidua\n", "=root\n")
     )
     said = subprocess.run(
         ["systemd-analyze", "verify", str(made)], capture_output=True, text=True, check=False

@@ -9,11 +9,13 @@ import shutil
 import signal
 import subprocess
 import sys
+import sysconfig
 import time
 import zipfile
 
 import pytest
 
+from ledger.command import ONLY_LINUX
 from tests.server import CLONE
 
 LOCKED = sorted((CLONE / "requirements").glob("*.txt"))
@@ -151,3 +153,49 @@ def test_a_module_that_an_earlier_build_left_behind_is_not_installed(tmp_path):
     with zipfile.ZipFile(wheel) as archive:
         assert "ledger/__init__.py" in archive.namelist()
         assert "ledger/da_xoa.py" not in archive.namelist()
+
+
+def test_another_system_is_told_in_one_sentence_what_to_use(tmp_path, monkeypatch):
+    (tmp_path / "uname").write_text("#!/bin/sh\necho Darwin\n")
+    (tmp_path / "uname").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    ended = subprocess.run([CLONE / "scripts/setup"], capture_output=True, text=True, check=False)
+    assert (ended.returncode, ended.stderr) == (1, f"{ONLY_LINUX}\n")
+    windows = (
+        "import platform, sys; platform.system = lambda: 'Windows'; sys.modules['fcntl'] = None;"
+        "from ledger.command import main; main()"
+    )
+    ended = subprocess.run(
+        [sys.executable, "-c", windows, "start"], capture_output=True, text=True, check=False
+    )
+    assert (ended.returncode, ended.stderr) == (1, f"{ONLY_LINUX}\n")
+
+
+@pytest.mark.slow
+def test_setup_begins_anew_when_python_no_longer_finds_its_packages(tmp_path):
+    """The project here is an empty one, so that nothing is downloaded."""
+    clone = tmp_path / "sổ cái"
+    shutil.copytree(CLONE / "scripts", clone / "scripts")
+    (clone / "requirements").mkdir()
+    (clone / "requirements/dev.txt").touch()
+    (clone / "requirements/__init__.py").touch()
+    (clone / "pyproject.toml").write_text(
+        '[project]\nname = "empty"\nversion = "1"\n[tool.setuptools]\npackages = []\n'
+    )
+    with_setuptools = os.environ | {"PYTHONPATH": sysconfig.get_path("purelib")}
+
+    def installs():
+        said = subprocess.run(
+            [clone / "scripts/setup"],
+            env=with_setuptools,
+            capture_output=True,
+            text=True,
+            check=True,
+        )
+        return "Đã cài đặt xong" in said.stderr
+
+    assert [installs(), installs()] == [True, False]
+    (packages,) = (clone / ".venv/lib").iterdir()
+    packages.rename(packages.with_name("python3.10"))
+    assert [installs(), installs()] == [True, False]
+    assert [*packages.parent.iterdir()] == [packages]
