@@ -130,7 +130,7 @@ def prepare(clerk: Clerk) -> None:
     clerk.was("05/01")
 
     clerk.click("Nạp bảng tiêu chí")
-    clerk.attach("Bảng điểm chuẩn.docx", criteria_table())
+    clerk.attach("Bảng điểm chuẩn.docx", criteria_table(YEAR))
     clerk.click("Đọc tệp")
     clerk.type(LINE, paper("Quyết định số 20/QĐ-UBND", "20/01"))
     clerk.tick("Dùng cho cả 2 cụm, khối khác")

@@ -190,10 +190,10 @@ def unit_list() -> bytes:
     return workbook([*rows, [], [None, None, None, "NGƯỜI LẬP BIỂU"]])
 
 
-def criteria_table() -> bytes:
+def criteria_table(year: int) -> bytes:
     """In Word: a merged header of two rows, the total first, a note between the criteria."""
     word = Document()
-    word.add_paragraph(f"BẢNG TIÊU CHÍ CHẤM ĐIỂM THI ĐUA NĂM {YEAR}")
+    word.add_paragraph(f"BẢNG TIÊU CHÍ CHẤM ĐIỂM THI ĐUA NĂM {year}")
     header = (("STT", "Nội dung", "ĐIỂM"), (None, None, "Chuẩn", "Thưởng", "Trừ"))
     table = word.add_table(len(header) + len(CRITERIA), 5)
     for first, last in (((0, 0), (1, 0)), ((0, 1), (1, 1)), ((0, 2), (0, 4))):
@@ -256,7 +256,7 @@ def load_tables(clerk: Official) -> dict[str, str]:
         unit: slips.filter(has_text=unit).locator("input").input_value() for unit in UNITS
     }
     clerk.home("Nạp bảng tiêu chí")
-    clerk.attach("Bảng điểm chuẩn.docx", criteria_table())
+    clerk.attach("Bảng điểm chuẩn.docx", criteria_table(YEAR))
     assert "4 tiêu chí có điểm, cộng lại 100,00 điểm" in clerk.click("Đọc tệp")
     clerk.tick("Dùng cho cả 1 cụm, khối khác")
     checked = clerk.record("Đưa vào phiếu")

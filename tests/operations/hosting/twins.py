@@ -1,7 +1,6 @@
 """Two ledgers with the same codes, in which texts and points show whose they are."""
 
 import re
-from datetime import date
 from hashlib import sha256
 from io import BytesIO
 from secrets import token_urlsafe
@@ -18,7 +17,7 @@ from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.office_files import keep_file
 from ledger.office.reading_passes.secret import issue
 from ledger.operations.bootstrap import addresses, keyring, open_log
-from ledger.operations.bootstrap.opening import configured
+from ledger.operations.bootstrap.opening import configured, today
 from ledger.projections.papers import paper_code
 from ledger.rulebook.regulation import from_text
 from ledger.settings import Settings
@@ -54,7 +53,8 @@ class Twin(Federation):
         super().__init__(SimpleNamespace(ledger=ledger), from_text(text), text)
         self.play()
         self.sessions = {by: sessions.begin(ledger, by.person, self.name) for by in READERS}
-        self.reading_pass = issue(ledger, self.name, date(2027, 12, 1), by=ADMIN).secret
+        ledger.today = today  # the service that is asked for the pass has the real calendar
+        self.reading_pass = issue(ledger, self.name, by=ADMIN).secret
         self.put("account.link", ADMIN, person=CLERK.person, identity_issuer=ISSUER, account="an")
         self.own = self._secrets() | self._ids()
         with addresses(settings) as where:

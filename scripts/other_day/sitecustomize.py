@@ -1,0 +1,30 @@
+"""What every Python under `scripts/other-day` needs beside libfaketime."""
+
+import os
+import select
+import subprocess
+import time
+from pathlib import Path
+from typing import Any
+
+os.environ.pop("FAKETIME_SHARED", None)  # other accounts cannot open its semaphore
+_CLOCK = {n: value for n, value in os.environ.items() if n.startswith(("FAKETIME", "LD_PRELOAD"))}
+_start = subprocess.Popen.__init__
+
+
+def _start_on_that_day(self: Any, args: Any, *more: Any, env: Any = None, **named: Any) -> None:  # noqa: ANN401
+    """Hand the clock to programs with an environment of their own, but not to the browser."""
+    env = dict(os.environ if env is None else env)
+    preloaded = f"{env.pop('LD_PRELOAD', '')} {_CLOCK['LD_PRELOAD']}".split()
+    if "playwright/driver" not in str(args):
+        path = filter(None, (env.get("PYTHONPATH"), str(Path(__file__).parent)))
+        env |= _CLOCK | {"LD_PRELOAD": " ".join({*preloaded}), "PYTHONPATH": os.pathsep.join(path)}
+    _start(self, args, *more, env=env, **named)
+
+
+def _sleep(seconds: float) -> None:
+    """Wait; libfaketime makes `time.sleep` fail when the monotonic clock is left true."""
+    select.select([], [], [], seconds)
+
+
+subprocess.Popen.__init__, time.sleep = _start_on_that_day, _sleep
