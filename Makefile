@@ -5,14 +5,14 @@
 
 PYTHON := .venv/bin/python
 PYTEST := .venv/bin/pytest
-CODE   := $(wildcard ledger api bench)
+CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
 
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run start test check slow seeds signals tables bench bench-province regold pictures verify lock
+.PHONY: help setup run start example example-http other-day test check slow seeds signals tables bench bench-province regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -26,6 +26,12 @@ run: setup ## chạy sổ cái tại HOST:PORT (mặc định 127.0.0.1:8000)
 
 start: setup ## chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua start
+
+example: setup ## một câu chuyện ngắn trên sổ dùng một lần, kể bằng tiếng Anh
+	@$(PYTHON) -m examples.in_python
+
+example-http: setup ## cùng câu chuyện đó, qua HTTP
+	@$(PYTHON) -m examples.over_http
 
 # A third worker fills the cores while the others wait for PostgreSQL.
 test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
@@ -43,6 +49,9 @@ slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act
+
+other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-29, thêm TARGET=slow nếu cần
+	scripts/other-day "$(DAY)" $(MAKE) $(or $(TARGET),test)
 
 signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; dò các cách làm đổi kết quả xét; in số liệu
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py tests/audit/signals/test_dishonest.py -k "twenty or whole"

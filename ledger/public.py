@@ -4,11 +4,12 @@ These names and their signatures stay in every later release.
 """
 
 import json
-from collections.abc import Mapping
-from contextlib import AbstractContextManager
+from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager
 from datetime import date
 from decimal import Decimal
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from ledger.acts import act as acts
 from ledger.audit.evidence.findings import BundleFindings
@@ -35,6 +36,8 @@ from ledger.kernel.refusals import (
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.office.desk.papers import with_outdated
+from ledger.office.season_files.founding import init
+from ledger.operations import bootstrap
 from ledger.operations.bootstrap.opening import addresses, configured
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.proofs.signing.keys import KeyUnusable
@@ -103,11 +106,14 @@ __all__ = [
     "history",
     "open_ledger",
     "put",
+    "rebuild",
     "reprimands",
     "scorecard",
     "search",
+    "sign_log",
     "signals",
     "standings",
+    "temporary_ledger",
     "verify",
     "what_if",
 ]
@@ -121,6 +127,20 @@ def open_ledger(
     Only `write` needs the application's key. CannotRun: there is no such ledger.
     """
     return configured(settings or Settings(), write=write)
+
+
+@contextmanager
+def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[Settings]:
+    """Yield the settings of a new ledger on an embedded PostgreSQL, and delete it afterwards.
+
+    It has what `thidua init` records: a council, `admin.body` as its standing body, and `admin`.
+    No setting is read from the environment, so it is never somebody's real ledger.
+    """
+    with TemporaryDirectory(prefix="thidua-") as directory:
+        settings = Settings.model_construct(data=Path(directory))
+        with configured(settings, write=True, as_owner=True) as ledger:
+            init(ledger, person=admin.person, body=admin.body, council=council, from_day=from_day)
+            yield settings
 
 
 def put(
@@ -163,6 +183,23 @@ def application_of(ledger: Ledger, *, whole: bool = False) -> type[LedgerApplica
     a lawful erasure does not reach the copies that a projection makes of those.
     """
     return ledger.application(whole=whole)
+
+
+def rebuild(settings: Settings | None = None) -> int:
+    """Rebuild the read models from the events, as `thidua rebuild` does; return the position."""
+    with addresses(settings or Settings(), there=True) as where:
+        return bootstrap.rebuild(where.owner, [])
+
+
+def sign_log(settings: Settings | None = None) -> bool:
+    """Put the new events under a signed and witnessed checkpoint, as a running service does.
+
+    False: another process or machine runs the log, or it has a fault (`thidua log status`).
+    """
+    settings = settings or Settings()
+    with addresses(settings, there=True) as where:
+        log = bootstrap.open_log(settings, where.service, bootstrap.keyring(settings))
+        return log is not None and log.catch_up()
 
 
 def verify(settings: Settings | None = None, *, policy: Path | None = None) -> VerificationResult:

@@ -268,10 +268,16 @@ def _greeting(ledger: Ledger) -> str:
     )
 
 
-def token_command(person: Annotated[str, typer.Argument(metavar="NGƯỜI")]) -> None:
+def token_command(
+    person: Annotated[str, typer.Argument(metavar="NGƯỜI")],
+    others: Annotated[
+        list[str] | None, typer.Argument(metavar="[NGƯỜI]…", help="Thêm người: mỗi thẻ một dòng.")
+    ] = None,
+) -> None:
     """In một thẻ truy cập của bản trình diễn cho một người."""
     from api.main import demo_token  # noqa: PLC0415 — only this command needs the web
 
     settings = Settings()
     refuse_many(settings)
-    say(demo_token(settings, person))
+    for holder in (person, *(others or ())):
+        say(demo_token(settings, holder))

@@ -18,6 +18,7 @@ PROGRAM = typer.main.get_command(program())
 
 def commands_in(text):
     """Return the words after each `thidua` in code; an indented line may go on after a `\\`."""
+    text = re.sub(r"(?s)```\w*(.*?)```", lambda block: block[1].replace("\n", "\n    "), text)
     for found in CODE.finditer(re.sub(r"\\\n\s*", "", text)):
         code = " ".join("".join(filter(None, found.groups())).split())
         yield from (command[1].split() for command in COMMAND.finditer(code))

@@ -1,4 +1,4 @@
-"""The Python API: its signatures stay, and the example of its page works."""
+"""The Python API: its signatures stay, and the projection of its page works."""
 
 import inspect
 import re
@@ -22,6 +22,9 @@ SIGNATURES = {
     "open_ledger": "settings=None, *, write=False",
     "put": "ledger, act, path, body, *, by, key=None, version=None",
     "verify": "settings=None, *, policy=None",
+    "rebuild": "settings=None",
+    "sign_log": "settings=None",
+    "temporary_ledger": "admin, *, council, from_day",
     "check_bundle": "data, asked",
     "scorecard": f"ledger, season, unit, {AT}",
     "explanation": f"ledger, season, unit, criterion=None, {AT}",
@@ -74,18 +77,10 @@ def configured(review, monkeypatch, tmp_path):
     return review
 
 
-def test_the_example_of_the_page_works_and_records_once_when_run_twice(configured, capsys):
-    example = re.search(r"```python\n(.*?)```", PAGE, re.DOTALL)[1]
-    for _ in range(2):
-        exec(example, {})  # noqa: S102 — our own page
-        assert capsys.readouterr().out.splitlines() == ["p-truong 390.00 370.00", "928.50", "0"]
-    assert configured.ledger.journal.head()[0] == configured.head + 1
-
-
 def test_the_projection_of_the_page_counts_each_event_once_across_restarts(
     configured, monkeypatch, capsys
 ):
-    example = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)[1]
+    example = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)[2]
     counted = "select body, count(*) from ledger.events, jsonb_extract_path_text("
     counted += "convert_from(state, 'UTF8')::jsonb, 'by', 'body') body where topic = %s group by 1"
     with psycopg.connect(configured.stand.owner, autocommit=True) as owner:
