@@ -7,7 +7,7 @@ from pathlib import Path
 from fastapi import FastAPI
 from pydantic.warnings import UnsupportedFieldAttributeWarning
 
-from api import explorer, monitoring
+from api import monitoring
 from api.characters import TextOnly
 from api.contract import describer
 from api.exchange import AbsoluteForm, Exchange
@@ -107,7 +107,6 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     ):  # fmt: skip
         app.router.routes += router.routes  # `include_router` would search them one by one
     if pages and (joining := getattr(import_module("api.pages"), "join", None)):
-        explorer.join(app)  # first, as its files lie below those of the pages
         joining(app)
         import_module("api.sign_in.pages").join(app)
         import_module("api.desk").join(app)

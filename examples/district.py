@@ -1,5 +1,7 @@
 """An invented district in a throw-away ledger: two wards in a cluster, a season and criteria."""
 
+import signal
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import date
@@ -16,6 +18,7 @@ COUNCIL = Actor(person="council", body="HD", role=Role.COUNCIL)
 CITY = Actor(person="city", body="TP", role=Role.CITY)
 
 FIRST = date(2024, 1, 1)
+# The regulation ha-dong-2024 asks for 1000 points in all.
 CRITERIA = [
     {"code": "I", "name": "Public services", "max": "600", "type": "graded", "scored_by": "SELF"},
     {"code": "II", "name": "Reporting", "max": "400", "type": "graded", "scored_by": "SELF"},
@@ -25,6 +28,7 @@ CRITERIA = [
 @contextmanager
 def district() -> Iterator[Settings]:
     """Yield the settings of a ledger in which scoring can begin."""
+    signal.signal(signal.SIGINT, lambda *_: sys.exit("\nStopped."))
     with temporary_ledger(ADMIN, council=COUNCIL.body, from_day=FIRST) as settings:
         with open_ledger(settings, write=True) as ledger:
 

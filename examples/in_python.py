@@ -30,9 +30,10 @@ with district() as settings:
         for line in explanation(ledger, "2024", "PA").lines:
             print(f"   {line.criterion}. {line.name}")
             for change in line.steps:
+                paper = change.documents[0].printed
                 print(
-                    f"   #{change.position}  {change.on}  {change.before or '':>6} -> {change.after}"
-                    f"  {change.by.person:<8}{change.documents[0].printed}, clause {change.clause}"
+                    f"   #{change.position}  {change.on}  {change.before or '':>6} -> "
+                    f"{change.after}  {change.by.person:<8}{paper}, clause {change.clause}"
                 )
 
         print("\n3. What was known before the council decided, and what is known now?")
@@ -48,7 +49,8 @@ with district() as settings:
             print("   {unit}: {level} {status} at {points} points, by {document}".format(**row))
 
     print("\n5. Has anybody rewritten it?")
-    sign_log(settings)
+    if not sign_log(settings):
+        raise SystemExit("   The log could not be signed.")
     result = verify(settings)
 
 if result.code:

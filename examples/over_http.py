@@ -53,6 +53,7 @@ def ask(address: str) -> Any:
 print("An invented district, in a throw-away ledger behind `thidua serve`.")
 with district() as settings:
     environment = {"THIDUA_DATA": str(settings.data), "PORT": "0", "THIDUA_WORKERS": "1"}
+    environment["THIDUA_PG_BIN"] = str(settings.pg_bin or "")
     with served() as http:
         persons = sorted({step.by.person for step in STORY})
         tokens = dict(zip(persons, thidua("token", *persons).split(), strict=True))

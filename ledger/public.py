@@ -134,10 +134,10 @@ def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[
     """Yield the settings of a new ledger on an embedded PostgreSQL, and delete it afterwards.
 
     It has what `thidua init` records: a council, `admin.body` as its standing body, and `admin`.
-    No setting is read from the environment, so it is never somebody's real ledger.
+    Only THIDUA_PG_BIN is read from the environment, so it is never somebody's real ledger.
     """
     with TemporaryDirectory(prefix="thidua-") as directory:
-        settings = Settings.model_construct(data=Path(directory))
+        settings = Settings.model_construct(data=Path(directory), pg_bin=Settings().pg_bin)
         with configured(settings, write=True, as_owner=True) as ledger:
             init(ledger, person=admin.person, body=admin.body, council=council, from_day=from_day)
             yield settings
@@ -166,7 +166,8 @@ def put(
         wanted = ", ".join(action.parameters) or "không có"
         raise Invalid(f"tham số đường dẫn của việc {act}: {wanted}; đã nhận: {', '.join(path)}")
     fields = judged(action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False))
-    receipt = acts.put(ledger, act, path, fields, by=by, command=key, version=version)
+    codes = {name: str(value) for name, value in path.items()}
+    receipt = acts.put(ledger, act, codes, fields, by=by, command=key, version=version)
     return with_outdated(ledger, fields, receipt)
 
 

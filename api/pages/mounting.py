@@ -19,6 +19,7 @@ from api.pages.scrutiny import routes as scrutiny
 from api.pages.starting import guide, start
 from api.pages.working_year import calendars, duties
 from api.problems import Problem
+from api.sign_in.guard import POLICY
 
 
 def mount(app: FastAPI) -> None:
@@ -31,6 +32,8 @@ def mount(app: FastAPI) -> None:
         unit_years.router,
     ):  # fmt: skip
         app.router.routes += router.routes
+    app.add_route("/docs", _explorer, include_in_schema=False)
+    app.mount("/static/swagger", _Static(packages=[("fastapi_swagger", "resources")]))
     app.mount("/static", _Static(directory=str(files("api.pages") / "static")), name="static")
     app.state.problem_page = _problem_page
 
@@ -43,6 +46,13 @@ class _Static(StaticFiles):
         response = super().file_response(*args, **kwargs)
         response.headers["Cache-Control"] = "public, no-cache"
         return response
+
+
+def _explorer(_: Request) -> Response:
+    """Return the API explorer. The stylesheet of Swagger UI has its icons inline."""
+    page = files("api.pages").joinpath("templates/explorer.html").read_bytes()
+    policy = POLICY.replace("img-src 'self'", "img-src 'self' data:")
+    return Response(page, headers={"Content-Security-Policy": policy}, media_type="text/html")
 
 
 def _problem_page(request: Request, problem: Problem) -> Response:

@@ -31,7 +31,7 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
     "text/plain": ("txt", b""),
 }
 """What may be kept: the ending of its name when it is given out, and how its content begins."""
-_MAIN_PARTS = {"docx": b"word/document", "xlsx": b"xl/workbook"}
+_MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx"}
 """What tells the two kinds of zip files apart; a zip file has its names uncompressed."""
 _ANY_KIND = "application/octet-stream"
 
@@ -61,8 +61,10 @@ async def _paper(request: Request) -> tuple[str, bytes]:
 
 def _kind_of(body: bytes) -> str:
     """Return which of `KINDS` a file is, by its content. NotServed: none (415)."""
-    for kind, (ending, _) in KINDS.items():
-        if is_of_kind(body, kind) and _MAIN_PARTS.get(ending, b"") in body:
+    last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
+    zipped = _MAIN_PARTS[last] if last in body else None
+    for kind, (ending, begins) in KINDS.items():
+        if is_of_kind(body, kind) and (begins != _ZIP or ending == zipped):
             return kind
     raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
 

@@ -98,8 +98,9 @@ def rebuild_command(
 
 
 def _report(progress: Progress) -> None:
+    name = "Đang dựng lại" if sys.stderr.isatty() else progress.name  # all names need two lines
     sys.stderr.write(
-        f"\r{progress.name}: {progress.done}/{progress.of} sự kiện, {progress.rate}/giây, "
+        f"\r{name}: {progress.done}/{progress.of} sự kiện, {progress.rate}/giây, "
         f"còn {progress.seconds_left} giây   "
     )
     sys.stderr.flush()

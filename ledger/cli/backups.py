@@ -14,7 +14,7 @@ import typer
 
 from ledger.cli.opening import expect_writable, say
 from ledger.journal.server.closing import close, reopen
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
@@ -194,7 +194,7 @@ def restore_from(
         keys = keyring(settings)
         if backup.is_dump:  # which does not list its keys
             backup = backup._replace(summary=summary.model_copy(update={"origin": _origin(keys)}))
-        elif (settings.data / LISTING).exists():
+        elif is_there(settings.data / LISTING):
             _expect_same_ledger(settings.data.name, keys, summary)
         if not without_keys:
             if backup.is_dump:
@@ -288,10 +288,10 @@ def _signing(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, 
     found = {key.which: key.vkey for key in _needed(keys)}
     if (app := signing_app(owner, keys)) is not None:
         found[APP] = app.text()
-    if policy_file(log_directory(settings)).exists():  # otherwise they belong to another machine
+    if is_there(policy_file(log_directory(settings))):  # otherwise they belong to another machine
         for which in (LOG, WITNESS):
             file = keys.folder / f"{which}.vkey"
-            if which not in found and file.exists():
+            if which not in found and is_there(file):
                 found[which] = file.read_text("utf-8").strip()
     order = (APP, LOG, WITNESS)
     return tuple(PublicKey(which=which, vkey=found[which]) for which in order if which in found)

@@ -23,6 +23,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, Moment
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
+from ledger.questions.inspecting.history import history
 from ledger.questions.organising.directory import names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation
@@ -69,7 +70,10 @@ def show_explanation(
             f"{viet(first.total):>8}  {for_officials(first.says, names)}"
             for first in answer.way[:1]
         ]
-        for move in moves_of(answer):
+        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
+        so_far = [last.total for last in answer.way[-1:] if last.total != answer.figure]
+        head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
+        for move in moves_of(answer, others=told.entries):
             what = for_officials(move.total.says, names, move.event.on)
             what = f"{move.line.criterion} {move.name}" if move.line else what
             rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")

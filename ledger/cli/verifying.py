@@ -105,7 +105,9 @@ def _show(result: VerificationResult) -> None:
     findings = [*result.findings, *result.erased, *result.noted]
     by_check: dict[str, list[str]] = {}
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
-        by_check.setdefault(finding.check, []).append(f"· {finding.where}: {finding.says}")
+        # The operator's guide says what to do by the name of the check.
+        row = f"· {finding.where} ({finding.check}): {finding.says}"
+        by_check.setdefault(finding.check, []).append(row)
     rows, abridged = [], False
     for alike in by_check.values():
         rows += alike[:_EXAMPLES]

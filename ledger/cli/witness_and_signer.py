@@ -9,6 +9,7 @@ from starlette.applications import Starlette
 
 from ledger.cli.opening import complain, content_of, say
 from ledger.kernel import durable
+from ledger.kernel.system_errors import is_there
 from ledger.log.appointment import Appointment, secret_file
 from ledger.log.beginning import witness_file
 from ledger.log.serving import signer_app, witness_app
@@ -77,18 +78,18 @@ def witness_command(
     secret = secret_file(log_directory(settings))
     if invite is None and (called is not None or independent):
         raise CannotRun("--called và --independent chỉ đi cùng --invite")
-    if logs is None and invite is None and not secret.exists():
+    if logs is None and invite is None and not is_there(secret):
         raise CannotRun("cần --logs, hoặc in lời mời trước bằng «thidua witness --invite ĐỊA_CHỈ»")
     known = [] if logs is None else _logs(content_of(logs), str(logs))
     key = _key(keys, file, name)
-    if begin and not file.exists():
+    if begin and not is_there(file):
         Witness.begin(file)
     witness = Witness(file, key, known, posix_seconds, complain)
     if invite is not None:
         durable.write_first(secret, secrets.token_hex(32).encode(), mode=0o600)
         appointment = Appointment(invite, key.vkey, secret.read_text(), called or "", independent)
         return say(appointment.text().rstrip())
-    app = witness_app(witness, lambda: secret.read_text() if secret.exists() else "")
+    app = witness_app(witness, lambda: secret.read_text() if is_there(secret) else "")
     return _serve(settings, app, f"Nhân chứng {key.vkey}")
 
 
@@ -138,7 +139,7 @@ def _key(keys: Keyring, file: Path, name: str | None) -> SigningKey:
     try:
         return keys.witness()
     except KeyMissing:
-        if file.exists() or name is None:
+        if is_there(file) or name is None:
             raise
     key = SigningKey.new(name, COSIGNATURE)
     durable.write_once({keys.file(WITNESS): f"{key.text()}\n".encode()}, mode=0o600)

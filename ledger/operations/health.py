@@ -19,7 +19,7 @@ import psycopg
 from ledger.journal.server.replication import is_not_replicated
 from ledger.journal.server.standbys import missing_standby
 from ledger.kernel.patience import within
-from ledger.kernel.system_errors import NO_ROOM
+from ledger.kernel.system_errors import NO_ROOM, is_there
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.alarm import CannotRun
@@ -202,7 +202,7 @@ class LedgerHealth:
         has_log = is_hosted or log_view(settings).policy_text() is not None
         only_logs = settings.app_url and not settings.database_url
         try:
-            if is_hosted or (has_log and not only_logs and promise_file(settings).exists()):
+            if is_hosted or (has_log and not only_logs and is_there(promise_file(settings))):
                 keys.app()
             if has_log and settings.signer is None and self._runs_log():
                 keys.log()

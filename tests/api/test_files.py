@@ -3,6 +3,7 @@
 from concurrent.futures import ThreadPoolExecutor
 from hashlib import sha256
 from io import BytesIO
+from zipfile import ZipFile
 
 import pytest
 from docx import Document
@@ -150,6 +151,8 @@ def test_of_papers_sent_at_once_under_one_key_one_is_kept(web):
 def test_the_kind_of_a_file_that_is_sent_as_bytes_is_read_from_its_content(fresh):
     Document().save(word := BytesIO())
     Workbook().save(book := BytesIO())
+    with ZipFile(book, "a") as parts:
+        parts.writestr("xl/embeddings/annex.docx", word.getvalue())
     files = (
         PDF,
         word.getvalue(),

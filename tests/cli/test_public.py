@@ -117,6 +117,7 @@ CHANGE = {
         (public.Invalid, "points", "scorecard.adjust", CARD, CHANGE | {"points": 370.5}, HEAD),
         (public.Invalid, "set", "scorecard.adjust", CARD, CHANGE | {"points": {1}}, HEAD),
         (public.NotAllowed, "", "scorecard.adjust", CARD, CHANGE, UNIT),
+        (public.NotAllowed, "", "scorecard.adjust", CARD | {"season": 2024}, CHANGE, UNIT),
         (public.Refused, "", "scorecard.adjust", CARD, CHANGE | {"points": "999"}, HEAD),
     ],
 )

@@ -78,7 +78,7 @@ def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
     verifying._show(VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)]))
     printed = capsys.readouterr().out
     assert printed.startswith("NHẬT KÝ RẼ NHÁNH")
-    assert f"Có 51 sai lệch.\n\n· điểm kiểm: {signed}" in printed
+    assert f"Có 51 sai lệch.\n\n· điểm kiểm (fork): {signed}" in printed
     assert "và 48 điều cùng loại" in printed
 
 

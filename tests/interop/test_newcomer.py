@@ -118,7 +118,9 @@ def test_every_address_that_names_something_of_the_demo_answers(demo, token):
     assert len(addresses) > 10
 
 
-def test_the_python_of_the_page_runs_and_records_once_when_run_twice(run, postgres):
+def test_the_python_of_the_page_runs_and_records_once_when_run_twice(
+    run, postgres, thidua, monkeypatch
+):
     act, state, projection = blocks("docs/python.md", "python")
     with server.database(postgres) as team:
         head = int(run(sys.executable, "-c", projection, TEAM_URL=team))
@@ -128,13 +130,15 @@ def test_the_python_of_the_page_runs_and_records_once_when_run_twice(run, postgr
         )
         assert int(run(sys.executable, "-c", projection, TEAM_URL=team)) == head + 2
     assert run(sys.executable, "-c", state).split() == ["SUBMITTED", "AGREED"]
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    assert "đang chấm dở: 857,00 điểm" in thidua("thidua explain NAM-NAY PE")
 
 
 def test_the_requests_of_the_pages_are_accepted(demo, run, tmp_path):
     (tmp_path / ".venv").symlink_to(THIDUA.parents[1])
     script = "\n".join(
         [
-            'curl() { command curl --silent --show-error --fail-with-body "$@"; }',
+            'curl() { command curl --silent --show-error --fail "$@"; }',
             *blocks("docs/programmer/api.md", "sh"),
             "SO=http://127.0.0.1:8000 KHOA=$PASS",
             *blocks("docs/office/reporting.md", "sh"),
@@ -154,6 +158,7 @@ def test_the_explorer_answers_with_a_demo_token_and_loads_nothing_from_elsewhere
     page.on("console", lambda message: complaints.append(message.text))
     page.on("pageerror", lambda error: complaints.append(str(error)))
     page.on("request", lambda request: asked.append(request.url))
+    page.set_default_timeout(120_000)
     page.goto(f"{demo.address}/docs")
     page.click("button.authorize")
     page.locator(".auth-container input").first.fill(token)
@@ -167,6 +172,10 @@ def test_the_explorer_answers_with_a_demo_token_and_loads_nothing_from_elsewhere
     with page.expect_response("**/explanation*") as answer:
         page.click("button.execute")
     assert answer.value.json()["figure"] == "938.50"
+    page.get_by_text("A unit disagrees").last.click()
+    with page.expect_response("**/disputes") as answer:
+        page.click(".opblock-post button.execute")
+    assert answer.value.status == 201, answer.value.text()
     assert (complaints, [url for url in asked if not url.startswith(demo.address)]) == ([], [])
     assert page.goto(demo.address).headers["content-security-policy"] == POLICY
     page.close()

@@ -17,6 +17,7 @@ from itertools import chain
 from pathlib import Path, PurePosixPath
 from typing import IO
 
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 
 _READ_BYTES = 1 << 20
@@ -124,7 +125,7 @@ def _opened(file: Path) -> IO[bytes]:
             found.backup(made)
     except sqlite3.Error as error:
         copy.close()
-        if not file.exists():
+        if not is_there(file):
             raise FileNotFoundError(file) from None
         raise CannotRun(
             f"không chép được {file} ({error}): tệp hỏng, hoặc đĩa cho tệp tạm đã đầy. Chưa sao "

@@ -11,6 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ledger.kernel.durable import make_directory
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.operations.backup.taking import LedgerPlace
@@ -23,7 +24,7 @@ from ledger.proofs.merkle.reading import MerkleError
 def refuse_older_log(draft: Path, place: LedgerPlace) -> None:
     """Refuse if the existing log belongs to another ledger or is older than the backup's."""
     here, given = place.log_home / "log", draft / "log"
-    if not here.exists():
+    if not is_there(here):
         return
     if _names(here) and _names(given) and not _names(here) & _names(given):
         raise CannotRun(_ASIDE.format(here, "là của một sổ khác"))
@@ -44,13 +45,13 @@ def place_files(draft: Path, place: LedgerPlace) -> bool:
     os.sync()  # on Linux this waits; syncing a log's many files one by one would take minutes
     make_directory(place.keys)
     for file in sorted((draft / "keys").glob("*.vkey")):
-        if not (place.keys / file.name).exists():
+        if not is_there(place.keys / file.name):
             shutil.copyfile(file, place.keys / file.name)
     home = place.log_home
     make_directory(home)
-    there = (home / "log").exists()
+    there = is_there(home / "log")
     for name in ("promises", "log"):
-        if (draft / name).exists() and not (home / name).exists():
+        if is_there(draft / name) and not is_there(home / name):
             whole = draft / name
             if home != place.data:  # perhaps another file system, where a move is not one step
                 shutil.rmtree(near := home / ".restoring", ignore_errors=True)

@@ -20,6 +20,7 @@ from ledger.journal.erasure import Erased, erase_again
 from ledger.journal.migrations import Migration, migrate, shipped
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import make_directory
+from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.restored import Restored, mark
@@ -125,7 +126,7 @@ def draft_of(data: Path) -> Path:
 
 def refuse_half_restored(owner: str, data: Path) -> None:
     """Refuse an interrupted restore, which looks like a new ledger. CannotRun."""
-    if draft_of(data).exists():
+    if is_there(draft_of(data)):
         with connect(owner) as connection:
             if not _holds(connection):
                 raise CannotRun(HALF_RESTORED.format(draft_of(data)))
@@ -165,7 +166,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         loading.end()
         erased = erase_again(connection)
         has_passes = connection.execute(_IN_STREAM, (reading_pass.STREAM,)).rowcount > 0
-        if not complete and policy_file(draft / "log").exists():  # otherwise no log was signed here
+        if not complete and is_there(policy_file(draft / "log")):  # else no log was signed here
             mark(draft / "log", copy)
         kept_log = place_files(draft, place)
         if not complete and backup.is_dump and copy.root != EMPTY_ROOT:
@@ -173,7 +174,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         # A crash before the commit leaves the log without its ledger. Then nothing can be
         # recorded, and the next run finds the log and keeps it.
     shutil.rmtree(draft, ignore_errors=True)
-    log_elsewhere = copy.root != EMPTY_ROOT and not policy_file(place.log_home / "log").exists()
+    log_elsewhere = copy.root != EMPTY_ROOT and not is_there(policy_file(place.log_home / "log"))
     passes_in_doubt = has_passes and not complete
     return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent), passes_in_doubt)
 

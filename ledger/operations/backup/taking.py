@@ -14,7 +14,7 @@ from psycopg import IsolationLevel
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import rename_new, sync_directory
-from ledger.kernel.system_errors import NO_ROOM
+from ledger.kernel.system_errors import NO_ROOM, is_there
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.archive import Migrated, PublicKey, Summary, Writer, Written
 from ledger.operations.backup.files import packed
@@ -100,7 +100,7 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     not be replaced, another run is writing it, or the disk is full.
     """
     draft = file.with_name(f".{file.name}.new")
-    if file.exists() and not replace:
+    if is_there(file) and not replace:
         raise CannotRun(f"đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó")
     with suppress(FileNotFoundError):
         if draft.samefile(file):  # a crash left both names: writing the draft would ruin the backup
@@ -111,7 +111,7 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
                 fcntl.flock(opened, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise CannotRun(f"một lệnh khác đang ghi {file}") from None
-            if not draft.exists() or not os.path.samestat(draft.stat(), os.fstat(opened.fileno())):
+            if not is_there(draft) or not os.path.samestat(draft.stat(), os.fstat(opened.fileno())):
                 # Another run has just ended, so the file opened here is its finished backup.
                 raise CannotRun(f"một lệnh khác vừa ghi xong {file}")
             try:
