@@ -12,7 +12,7 @@ VERIFY_LEDGERS ?= 0
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run start example example-http other-day test check slow seeds signals tables bench bench-province regold pictures verify lock
+.PHONY: help setup run start example example-http other-day test test-all check slow seeds signals tables bench bench-province regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -44,8 +44,12 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	.venv/bin/lint-imports
 	$(PYTHON) -m ledger.docs --check
 
+# Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.
 slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
-	$(PYTEST) -n 2 --dist worksteal -m "(slow or browser) and not resting" -rs
+	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "(slow or browser) and not resting" -rsfE
+
+test-all: check ## mọi phép thử, cả những phần mà «make slow» chạy luân phiên
+	$(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act

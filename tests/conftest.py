@@ -25,7 +25,7 @@ from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
 from tests.refused import every_refusal_is_read
 from tests.season.not_played import NOT_REACHED
-from tests.seeds import REACHED
+from tests.seeds import REACHED, rotate
 
 __all__ = ["every_refusal_is_read"]
 
@@ -39,6 +39,7 @@ VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 """Whether a test's ledger is verified after it. `make test` spares that; CI does not."""
 SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
 """Their tests each tamper with a whole ledger, or restore one."""
+SLOW_MODULES = {TESTS / line for line in (TESTS / "slow_modules.txt").read_text().splitlines()[1:]}
 
 hypothesis.settings.register_profile("untimed", deadline=None)  # machines are shared and noisy
 hypothesis.settings.load_profile("untimed")
@@ -49,6 +50,10 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS):
             item.add_marker(pytest.mark.slow)
+        if item.path in SLOW_MODULES:
+            item.add_marker(pytest.mark.slow)
+    rotate(items)
+    items.sort(key=lambda item: item.path in SLOW_MODULES)  # short ones last: workers end together
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -1,5 +1,6 @@
-"""Which of the long runs on generated input a commit makes in `make slow`; `make seeds` makes all."""
+"""Which seeds and variants a commit runs in `make slow`; `make test-all` runs all."""
 
+import re
 import subprocess
 from collections.abc import Iterable
 from functools import cache
@@ -7,18 +8,41 @@ from pathlib import Path
 
 import pytest
 
-PARTS = 12
+PARTS = 40
+VARIANT_PARTS = 6
+NEVER_ROTATING = re.compile(
+    r"/(attacks|verification|evidence|proofs|interop|sign_in|golden|format_\d+)/|test_policy"
+)
+"""Where rights, tampering and stored formats are tested."""
 REACHED = "reached"
 """The property in which a walk reports the acts that the ledger accepted."""
 
 
 def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:
     """Return seeds as parameters, marked `resting` unless it is their turn at this commit."""
+    seeds = [*seeds]
+    parts = min(parts, len(seeds))
     turn, seeded, resting = _commit() % parts, pytest.mark.seeded, pytest.mark.resting
     return [
         pytest.param(seed, marks=[seeded] if n % parts == turn else [seeded, resting])
         for n, seed in enumerate(seeds)
     ]
+
+
+def rotate(items: Iterable[pytest.Item]) -> None:
+    """Of each test that is marked `rotates`, let all variants rest but a part, and at least one."""
+    matrices: dict[str, list[pytest.Item]] = {}
+    for item in items:
+        if item.get_closest_marker("rotates"):
+            matrices.setdefault(item.nodeid.partition("[")[0], []).append(item)
+    for name, variants in matrices.items():
+        if NEVER_ROTATING.search(name):
+            raise pytest.UsageError(f"{name} must run at every commit")
+        parts = min(VARIANT_PARTS, len(variants))
+        for n, item in enumerate(variants):
+            item.add_marker(pytest.mark.slow)
+            if n % parts != _commit() % parts:
+                item.add_marker(pytest.mark.resting)
 
 
 @cache

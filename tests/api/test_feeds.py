@@ -53,6 +53,7 @@ def test_only_what_moved_since_comes_again(review):
 
 
 @pytest.mark.parametrize("feed", FEEDS)
+@pytest.mark.rotates
 def test_a_feed_as_of_a_cut_is_what_it_was_then_page_by_page(review, feed):
     then, cut = pages(review, feed, limit=1_000)
     review.done(review.post(f"{CARD}/adjustments", ADJUSTED, HEAD))

@@ -15,7 +15,7 @@ SCHEMATHESIS = Path(sys.executable).with_name("schemathesis")
 TRIED = "examples,coverage,fuzzing"
 
 
-SIXTHS = 6
+SHARES = 20
 SELECTED = re.compile(r"Selected: (\d+)/(\d+)")
 
 
@@ -64,11 +64,11 @@ OFFICES = {"anywhere": "", "office": IN_THE_OFFICE}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("run", rotating(f"{o}-{n}" for o in OFFICES for n in range(SIXTHS)))
+@pytest.mark.parametrize("run", rotating(f"{o}-{n}" for o in OFFICES for n in range(SHARES)))
 def test_what_is_said_is_what_is_served(review, tmp_path, run):
-    office, sixth = run.split("-")
+    office, share = run.split("-")
     operations = review.app.openapi()["paths"]
-    paths = sorted(operations)[int(sixth) :: SIXTHS]
+    paths = sorted(operations)[int(share) :: SHARES]
     config = CONFIG + OFFICES[office]
     said, status = tried(review, tmp_path, paths, "--max-examples", "10", config=config)
     assert status == 0, said[-20_000:]

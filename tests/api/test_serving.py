@@ -279,6 +279,7 @@ PROGRAM = "import sys; from api.main import serve; from ledger.settings import S
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+@pytest.mark.rotates
 def test_the_service_says_when_it_is_ready_and_ends_when_it_is_told(stand, tmp_path, number):
     environment = {
         **os.environ,

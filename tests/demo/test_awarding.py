@@ -120,6 +120,7 @@ def test_what_is_wrong_is_told_with_the_unit_and_nothing_is_lost(open_page):
 
 @pytest.mark.parametrize("width", [320, 1280])
 @pytest.mark.parametrize(("who", "path"), [("p-noi-vu", FILES), ("p-noi-vu", PROPOSALS)])
+@pytest.mark.rotates
 def test_the_sheets_can_be_used_by_everybody(open_page, who, path, width):
     page = open_page(person=who, width=width, scripts=True)
     page.goto(path)

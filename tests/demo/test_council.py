@@ -189,6 +189,7 @@ def at_the_session(open_page):  # noqa: F811
 
 @pytest.mark.browser
 @pytest.mark.parametrize("path", [LIST, SHEET])
+@pytest.mark.rotates
 def test_the_council_s_pages_fit_a_telephone_and_axe_finds_nothing(at_the_session, path):
     page = at_the_session(width=320, scripts=True)
     for width in (320, 1100):

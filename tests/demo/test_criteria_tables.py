@@ -65,6 +65,7 @@ def test_how_points_are_computed_is_opened_for_one_criterion(open_page):
 
 
 @pytest.mark.parametrize("width", [320, 1280])
+@pytest.mark.rotates
 def test_the_table_can_be_used_by_everybody(open_page, width):
     page = open_page(person="p-pc", width=width, scripts=True)
     page.goto(SHEET)

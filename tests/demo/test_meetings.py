@@ -18,6 +18,7 @@ CONFERENCE = "/desk/PC:HEAD/seasons/2024/clusters/CUM-06/year-end-conference"
 
 
 @pytest.mark.parametrize("path", [PREPARATORY, CONFERENCE])
+@pytest.mark.rotates
 def test_the_sheets_fit_a_telephone_and_paper_and_axe_finds_nothing(open_page, path):
     page = open_page(person="p-pc", width=320, scripts=True)
     for width in (320, 1280):

@@ -202,6 +202,7 @@ def test_the_administrator_sees_what_a_role_opens_before_giving_it(open_page, le
         ("p-quan-tri", "/desk/PNV:ADMIN/roles/MEMBER"),
     ],
 )
+@pytest.mark.rotates
 def test_the_pages_of_the_offices_can_be_used_by_everybody(open_page, who, path, width):
     page = open_page(person=who, width=width, scripts=True)
     page.goto(path)

@@ -50,6 +50,7 @@ def record(page, ledger):
 
 
 @pytest.mark.parametrize("width", [320, 1280])
+@pytest.mark.rotates
 def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page, ledger, width):
     page = open_page(signed_in=False, width=width, scripts=True)
     assert page.locator("main button:visible").count() == 3

@@ -451,6 +451,7 @@ def test_eight_processes_racing_for_a_new_directory_share_one_server(directory):
 
 
 @pytest.mark.parametrize("after_seconds", [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8])
+@pytest.mark.rotates
 def test_a_first_start_killed_at_any_moment_leaves_nothing_half_made(directory, after_seconds):
     process = user_of(directory)
     with contextlib.suppress(subprocess.TimeoutExpired):
@@ -477,6 +478,7 @@ def test_a_server_that_comes_up_while_what_is_left_of_one_is_waited_for_is_joine
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize("after_seconds", [0.3, 0.5, 0.7, 0.8, 0.9])
+@pytest.mark.rotates
 def test_a_signal_during_the_start_leaves_no_process(directory, after_seconds, number):
     process = user_of(directory, stderr=subprocess.DEVNULL)
     with contextlib.suppress(subprocess.TimeoutExpired):

@@ -136,6 +136,7 @@ def test_waiting_letters_are_sent_even_if_new_ones_cannot_be_queued(
         ("RSET", "421 4.7.0 Try again later"),
     ],
 )
+@pytest.mark.rotates
 def test_a_refusal_of_the_sender_gives_up_no_letter_and_is_shown(
     office, ledger, unit, mail, server, at, reply
 ):

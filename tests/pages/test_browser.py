@@ -158,6 +158,7 @@ def test_an_inspector_asks_narrows_sorts_and_takes_a_list_home_without_scripts(o
 
 
 @pytest.mark.parametrize("path", PAGES)
+@pytest.mark.rotates
 def test_a_page_fits_a_telephone_and_double_size(open_page, path):
     page = open_page(width=320, scripts=True)
     for width in (320, 550):  # 1100 pixels at 200 % are 550
@@ -167,6 +168,7 @@ def test_a_page_fits_a_telephone_and_double_size(open_page, path):
 
 
 @pytest.mark.parametrize("path", PAGES)
+@pytest.mark.rotates
 def test_axe_finds_nothing_serious(open_page, path):
     for width in (1100, 320):
         page = open_page(width=width, scripts=True)

@@ -139,6 +139,7 @@ def test_with_a_script_acts_are_found_while_somebody_types(open_page):
 
 
 @pytest.mark.parametrize(("person", "path"), FORMS, ids=[path for _, path in FORMS])
+@pytest.mark.rotates
 def test_axe_finds_nothing_in_a_form_and_it_fits_a_telephone(open_page, person, path):
     for width in (320, 1280):
         page = open_page(width=width, scripts=True, person=person)

@@ -206,6 +206,7 @@ CITED = {"document.printed": "Tờ trình số 7/TTr-HĐ ngày 27/12/2024"}
 
 
 @pytest.mark.parametrize("change", [None, "sheet", "figures"])
+@pytest.mark.rotates
 def test_a_new_form_days_later_is_compared_with_the_draft_too(heard, at_desk, change):
     heard.agreed(B)
     council = at_desk(COUNCIL.person)

@@ -82,6 +82,7 @@ def dead_ends(page, ways_out):
 
 
 @pytest.mark.parametrize("with_unit", [False, True])
+@pytest.mark.rotates
 def test_no_form_has_a_required_field_that_is_empty_and_silent(stand, at_desk, with_unit):
     left = {act: one for act, one in ACTIONS.items() if not lacks(regulation(), act)}
     place = f"season=2024&cluster=C1&unit={acts.HEAD_UNIT}&group=CHUNG"

@@ -113,6 +113,7 @@ def test_once_a_duty_is_overdue_the_form_and_its_check_ask_for_the_day(at_desk):
 
 
 @pytest.mark.parametrize("act", sorted(SHEETS.keys() - {"regulation.issue", "grade.decide-all"}))
+@pytest.mark.rotates
 def test_every_sheet_has_the_day_outside_its_folds(office, at_desk, act):
     office.reviewing(A)
     roles = {right.role for right in ACTIONS[act].may}

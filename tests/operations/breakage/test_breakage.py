@@ -83,6 +83,7 @@ def attempt(installation, name):
 
 
 @pytest.mark.parametrize("way", WAYS)
+@pytest.mark.rotates
 def test_every_place_names_the_cause_and_is_green_after_the_repair(sound, way):
     with sound() as installation, ThreadPoolExecutor() as pool:
         names, start = installation.names, len(installation.service.said())
