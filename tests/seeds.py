@@ -30,11 +30,15 @@ def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:
 
 
 def rotate(items: Iterable[pytest.Item]) -> None:
-    """Of each test that is marked `rotates`, let all variants rest but a part, and at least one."""
+    """Of each test that is marked `rotates`, let all variants rest but a part, and at least one.
+
+    Tests of a module with the same `among=` are variants of one matrix.
+    """
     matrices: dict[str, list[pytest.Item]] = {}
     for item in items:
-        if item.get_closest_marker("rotates"):
-            matrices.setdefault(item.nodeid.partition("[")[0], []).append(item)
+        if mark := item.get_closest_marker("rotates"):
+            module, _, test = item.nodeid.partition("[")[0].partition("::")
+            matrices.setdefault(f"{module}::{mark.kwargs.get('among', test)}", []).append(item)
     for name, variants in matrices.items():
         if NEVER_ROTATING.search(name):
             raise pytest.UsageError(f"{name} must run at every commit")

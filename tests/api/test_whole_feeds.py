@@ -81,6 +81,7 @@ def test_a_whole_file_of_an_earlier_position_is_what_was_known_then(season):
 
 
 @pytest.mark.parametrize("feed", ["standings", "eligibility", "disagreements", "awards"])
+@pytest.mark.rotates
 def test_every_feed_comes_whole(season, feed):
     paged = season.get(f"/v1/feeds/{feed}?limit=5000", READER).json()["rows"]
     whole = season.get(f"/v1/feeds/{feed}", READER, Accept=LINES)

@@ -13,7 +13,7 @@ def matrix(module, size):
     return [
         SimpleNamespace(
             nodeid=f"tests/{module}::test[{n}]",
-            get_closest_marker=bool,
+            get_closest_marker=lambda _: pytest.mark.rotates,
             add_marker=own.append,
             marks=own,
         )

@@ -138,13 +138,15 @@ def _markup(node: Node, path: str = "") -> Iterator[str]:
 
 
 @pytest.mark.browser
-def test_every_page_is_short_and_axe_finds_nothing(pages, browser, address):
-    """All are measured; axe reads those that have any markup which it has not read yet."""
+@pytest.mark.rotates
+@pytest.mark.parametrize("third", range(3))
+def test_every_page_is_short_and_axe_finds_nothing(pages, browser, address, third):
+    """Each is measured; axe reads those that have any markup which it has not read yet."""
     faults, judged = [], set()
     with browser.new_context(viewport={"width": 1280, "height": 800}, locale="vi-VN") as context:
         window = context.new_page()
         window.goto(f"{address}/sign-in")
-        for route, where, page in pages:
+        for route, where, page in pages[third::3]:
             words, pixels = window.evaluate(_SHOW, page.response.text)
             is_filtered = {*page.response.url.params} - {"as_of", "valid_on"}
             if AT_A_GLANCE.fullmatch(route) and not is_filtered:

@@ -91,6 +91,7 @@ def test_nobody_else_sees_the_sheet(open_page):
 
 
 @pytest.mark.parametrize("width", [320, 1280])
+@pytest.mark.rotates
 def test_the_sheet_can_be_used_by_everybody(open_page, width):
     page = open_page(person="p-pc", width=width, scripts=True)
     page.goto(f"{SHEET}?criterion=I.3")

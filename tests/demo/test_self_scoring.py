@@ -178,6 +178,7 @@ def test_a_head_sees_one_line_for_all_units_and_nobody_as_missing_on_the_last_da
 
 
 @pytest.mark.parametrize("width", [320, 1280])
+@pytest.mark.rotates
 def test_the_sheet_can_be_used_by_everybody(open_page, width):
     page = open_page(person="p-pf", width=width, scripts=True)
     page.goto(SHEET)

@@ -49,6 +49,7 @@ def preset(owner, **settings):
     ],
     ids=lambda setting: "-".join((*setting, *setting.values())),
 )
+@pytest.mark.rotates
 def test_acts_at_once_are_all_recorded_whatever_the_database_presets(stand, setting):
     preset(stand.owner, **setting)
     ledger = open_ledger(stand.service, pool=6)

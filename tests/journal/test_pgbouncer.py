@@ -101,6 +101,7 @@ def test_a_pool_of_sessions_serves_a_whole_ledger(stand, tmp_path):
 @pytest.mark.parametrize("mode", ["transaction", "statement"])
 @pytest.mark.parametrize("round_robin", [0, 1])
 @pytest.mark.parametrize("busy", [0, 1, 2, 3])
+@pytest.mark.rotates
 def test_a_pool_of_transactions_is_refused_at_the_start(stand, tmp_path, mode, round_robin, busy):
     with bouncer(stand.owner, mode, round_robin) as through:
         others = [psycopg.connect(through, autocommit=True) for _ in range(busy)]

@@ -54,6 +54,7 @@ def many_letters(ledger, count):
 
 
 @pytest.mark.parametrize("typed", NO_ADDRESSES)
+@pytest.mark.rotates
 def test_what_is_no_address_is_refused_at_the_invitation(ledger, typed):
     with pytest.raises(Refused) as refused:
         opened(ledger, email=typed)

@@ -14,7 +14,10 @@ from typing import Self
 from api.sign_in.demo_issuer import demo_issuer
 from tests.opening import KEY
 
-PROGRAM = "import sys; from api.main import serve; from ledger.settings import Settings; sys.exit(serve(Settings()))"
+PROGRAM = (
+    "import gc, sys; gc.set_threshold(200_000); from api.main import serve; "  # it loads faster so
+    "from ledger.settings import Settings; sys.exit(serve(Settings()))"
+)
 PATIENCE_SECONDS = 60
 
 

@@ -256,6 +256,7 @@ def test_the_fonts_come_from_here_and_hold_every_letter(open_page):
 
 
 @pytest.mark.parametrize("path", [STANDINGS, CARD, "/events/49"])
+@pytest.mark.rotates
 def test_a_page_prints_on_a4(open_page, path):
     page = open_page(scripts=True)
     page.goto(path)

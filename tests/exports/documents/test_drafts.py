@@ -183,6 +183,7 @@ def test_a_sheet_with_faults_gives_no_draft_and_is_not_asked_for_its_paper(heard
 
 
 @pytest.mark.parametrize("change", [None, "sheet", "figures"])
+@pytest.mark.rotates
 def test_the_check_page_says_whether_the_draft_still_holds(heard, at_desk, change):
     council = at_desk(COUNCIL.person)
     assert "Soạn văn bản để ký" in council.read(f"{SHEET}?season=2024").main.text

@@ -273,6 +273,7 @@ def test_a_second_decision_does_not_grant_again_what_the_first_did(ended):
     ],
     ids=lambda one: one.kind.value if isinstance(one, WantedPaper) else "",
 )  # fmt: skip
+@pytest.mark.rotates
 def test_a_draft_has_only_its_own_lines_and_reads_the_same_once_recorded(ended, wanted, by, body):
     sheet = paper_drafts.citing(wanted.kind).model_validate(body)
     coming = paper_drafts.drafted_as(ended.stand.ledger, SEASON, wanted, sheet, by)

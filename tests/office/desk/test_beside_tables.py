@@ -44,6 +44,7 @@ def attach(browser, seen, body, status=200):
 
 
 @pytest.mark.parametrize("another_file", [False, True])
+@pytest.mark.rotates
 def test_rulings_outlive_edits_of_a_shared_sheet_but_not_another_file(
     office, at_desk, another_file
 ):

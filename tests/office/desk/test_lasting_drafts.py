@@ -104,6 +104,7 @@ def clerk(at_desk):
     ],
     ids=["one more", "shifted", "swapped", "one less"],
 )
+@pytest.mark.rotates
 def test_a_self_score_follows_its_criteria(office, clerk, saved_first, criteria, points, remark):
     before = Sheet(clerk, SHEET).type("points", {"I.2": "120", "I.3": "70"})
     evidence = f"{before.row('lines', 'I.3')}.evidence.0"

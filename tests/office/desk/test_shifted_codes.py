@@ -132,6 +132,7 @@ def test_each_row_of_the_scoring_form_is_named_as_its_own_card_has_it(office, he
     ],
     ids=["swapped", "one less"],
 )
+@pytest.mark.rotates
 def test_self_scores_entered_for_units_follow(
     office, at_desk, saved_first, criteria, points, remark
 ):

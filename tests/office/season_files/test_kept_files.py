@@ -70,6 +70,7 @@ def sums(ledger, name, season="2024"):
         ("G01", []),
     ],
 )
+@pytest.mark.rotates
 def test_a_season_is_read_like_the_clean_one(name, remarks, founded):
     loaded = load(founded.ledger, name)
     assert sums(founded.ledger, name) == SUMS
