@@ -10,6 +10,7 @@ from datetime import date
 from decimal import Decimal
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import Any
 
 from ledger.acts import act as acts
 from ledger.audit.evidence.findings import BundleFindings
@@ -129,6 +130,14 @@ def open_ledger(
     return configured(settings or Settings(), write=write)
 
 
+class _GivenSettings(Settings):
+    """Settings that come from their arguments alone."""
+
+    @classmethod
+    def settings_customise_sources(cls, *kind: Any, **sources: Any) -> tuple[Any, ...]:  # noqa: ANN401
+        return super().settings_customise_sources(*kind, **sources)[:1]
+
+
 @contextmanager
 def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[Settings]:
     """Yield the settings of a new ledger on an embedded PostgreSQL, and delete it afterwards.
@@ -137,7 +146,7 @@ def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[
     Only THIDUA_PG_BIN is read from the environment, so it is never somebody's real ledger.
     """
     with TemporaryDirectory(prefix="thidua-") as directory:
-        settings = Settings.model_construct(data=Path(directory), pg_bin=Settings().pg_bin)
+        settings = _GivenSettings(data=Path(directory), pg_bin=Settings().pg_bin)
         with configured(settings, write=True, as_owner=True) as ledger:
             init(ledger, person=admin.person, body=admin.body, council=council, from_day=from_day)
             yield settings
