@@ -15,10 +15,10 @@ _start = subprocess.Popen.__init__
 def _start_on_that_day(self: Any, args: Any, *more: Any, env: Any = None, **named: Any) -> None:  # noqa: ANN401
     """Hand the clock to programs with an environment of their own, but not to the browser."""
     env = dict(os.environ if env is None else env)
-    preloaded = f"{env.pop('LD_PRELOAD', '')} {_CLOCK['LD_PRELOAD']}".split()
-    if "playwright/driver" not in str(args):
+    preloaded = dict.fromkeys(f"{env.pop('LD_PRELOAD', '')} {_CLOCK['LD_PRELOAD']}".split())
+    if "run-driver" not in str(args):  # Playwright, which starts the browser
         path = filter(None, (env.get("PYTHONPATH"), str(Path(__file__).parent)))
-        env |= _CLOCK | {"LD_PRELOAD": " ".join({*preloaded}), "PYTHONPATH": os.pathsep.join(path)}
+        env |= _CLOCK | {"LD_PRELOAD": " ".join(preloaded), "PYTHONPATH": os.pathsep.join(path)}
     _start(self, args, *more, env=env, **named)
 
 

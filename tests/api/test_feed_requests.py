@@ -78,7 +78,7 @@ def test_an_unknown_parameter_is_refused_or_named(reviewed, feed):
         (f"{SCORES}?resume=TOKEN&season=2024", "resume"),
         ("/v1/feeds/awards?resume=TOKEN", "resume"),
         (f"{SCORES}?resume=TOKEN&after=1", "after"),
-        (f"{FINDINGS}?after=0", "after"),
+        (f"{FINDINGS}?after=1", "after"),
     ],
 )
 def test_parameters_that_do_not_go_together_are_refused(reviewed, address, field):

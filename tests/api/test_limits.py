@@ -41,7 +41,8 @@ def test_every_list_of_every_act_is_refused_just_above_the_limit_that_is_describ
     description = app.openapi()
     schemas, tried = description["components"]["schemas"], 0
     for action in ACTIONS.values():
-        body = description["paths"][f"/v1/{action.path}"]["post"]["requestBody"]
+        path = action.path.replace("{body}", "{body_code}")
+        body = description["paths"][f"/v1/{path}"]["post"]["requestBody"]
         named = body["content"]["application/json"]["schema"]["$ref"].split("/")[-1]
         for name, field in schemas[named]["properties"].items():
             for listed in (s for s in field.get("anyOf", [field]) if s.get("type") == "array"):

@@ -70,7 +70,7 @@ def members_of(kind: type) -> set[str]:
     found = set(kind.__members__) if issubclass(kind, Enum) else set()
     for base in kind.__mro__:
         if base.__module__.partition(".")[0] in OURS:
-            found |= {*vars(base), *vars(base).get("__annotations__", ())}
+            found |= {*vars(base), *inspect.get_annotations(base)}
     return {name for name in found if not name.startswith(("_", "model_"))}
 
 

@@ -1,7 +1,9 @@
 """The demo's running season, on any day of loading, and the times of its story."""
 
+from calendar import isleap
 from contextlib import closing
 from datetime import UTC, date, datetime, time, timedelta
+from itertools import count
 from pathlib import Path
 
 import psycopg
@@ -31,7 +33,8 @@ from tests.demo.whole import whole_demo
 from tests.log.made import Made
 from tests.opening import check_ledger, open_ledger
 
-LEAP_DAY = date(2028, 2, 29)
+LEAP_DAY = date(next(filter(isleap, count(datetime.now(VIETNAM).year + 1))), 2, 29)
+"""One still to come: the demo is loaded for the later of the service's and the database's day."""
 
 
 class StopError(Exception):

@@ -59,7 +59,7 @@ def test_what_is_installed_says_what_it_is_and_that_it_is_typed():
     told = distribution("thidua-ledger").metadata
     assert "Typing :: Typed" in told.get_all("Classifier")
     assert (CLONE / "ledger" / "py.typed").exists()
-    assert {told["Author"], told["License"], told["Home-page"]} == {None}
+    assert {told.get("Author"), told.get("License"), told.get("Home-page")} == {None}
 
 
 @pytest.fixture
