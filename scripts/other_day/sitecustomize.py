@@ -1,6 +1,7 @@
 """What every Python under `scripts/other-day` needs beside libfaketime."""
 
 import os
+import runpy
 import select
 import subprocess
 import time
@@ -17,7 +18,7 @@ def _start_on_that_day(self: Any, args: Any, *more: Any, env: Any = None, **name
     env = dict(os.environ if env is None else env)
     preloaded = dict.fromkeys(f"{env.pop('LD_PRELOAD', '')} {_CLOCK['LD_PRELOAD']}".split())
     if "run-driver" not in str(args):  # Playwright, which starts the browser
-        path = filter(None, (env.get("PYTHONPATH"), str(Path(__file__).parent)))
+        path = filter(None, (str(Path(__file__).parent), env.get("PYTHONPATH")))
         env |= _CLOCK | {"LD_PRELOAD": " ".join(preloaded), "PYTHONPATH": os.pathsep.join(path)}
     _start(self, args, *more, env=env, **named)
 
@@ -28,3 +29,9 @@ def _sleep(seconds: float) -> None:
 
 
 subprocess.Popen.__init__, time.sleep = _start_on_that_day, _sleep
+
+# Python loads one module of this name, and a test may bring its own.
+for _folder in os.environ["PYTHONPATH"].split(os.pathsep):
+    _other = Path(_folder, "sitecustomize.py")
+    if os.access(_other, os.R_OK) and not _other.samefile(__file__):
+        runpy.run_path(str(_other))
