@@ -24,7 +24,7 @@ from ledger.acts.days import after, ahead, day_fields, in_order
 from ledger.acts.faults import lacking, placed
 from ledger.acts.judging import Sound, judged, judging
 from ledger.acts.kept_files import unkept_files
-from ledger.acts.needed import NeededWhen, list_needed
+from ledger.acts.needed import NeededWhen, Reason, list_needed
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
 from ledger.acts.policy import TABLE, Entering, PolicyRow, Right, Scope
 from ledger.acts.scope import resolve, scope_of
@@ -39,7 +39,15 @@ from ledger.kernel.events import State, viet_stream
 from ledger.kernel.fields import Called, CodeOf, fields_with
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale, Unknown
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import LAST_POSITION, Code, DocumentRef, EffectiveDay, PastDay, Value
+from ledger.kernel.values import (
+    LAST_POSITION,
+    Code,
+    DocumentRef,
+    EffectiveDay,
+    PastDay,
+    Position,
+    Value,
+)
 from ledger.ledger import Ledger
 
 S = TypeVar("S", bound=State)
@@ -278,6 +286,7 @@ def act(  # noqa: PLR0913 — each is a fact of the table
             on_behalf_of=(Annotated[Code | None, behalf, _STOOD_FOR, JUDGES_OTHERS], None),
             **fields,
             **(_ENTERED if entered_rights(row, may) else {}),
+            **(_CORRECTING if records else {}),
         )
         if unmarked := [".".join(d.path) for d in day_fields(body) if d.mark is None]:
             raise TypeError(f"act {name}: {unmarked} must be a PastDay or an EffectiveDay")
@@ -324,6 +333,24 @@ _ENTERED: Mapping[str, Any] = {
     "source": (Annotated[DocumentRef | None, _SOURCE, _WITHOUT_OWN, JUDGES_OTHERS], None),
 }
 """The further fields of an act that the standing body can enter for others."""
+
+
+class Corrects(Value):
+    """The wrong entry in whose place an act is recorded."""
+
+    position: Annotated[Position, Called("Sự kiện ghi nhầm", "Số của sự kiện cần sửa.", 305)]
+    whole: Annotated[
+        bool, Called("Cả lần ghi", "Thay mọi việc đã ghi cùng lúc với sự kiện đó.")
+    ] = False
+    reason: Reason = None
+
+
+_IN_PLACE = Called("Sửa sai", "Chỉ nêu khi việc này thay cho một lần ghi nhầm.")
+_CORRECTING: Mapping[str, Any] = {
+    "corrects": (Annotated[Corrects | None, _IN_PLACE, JUDGES_OTHERS], None)
+}
+ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING)
+"""The fields of a body that an act's function does not take."""
 
 
 def _behalf(row: PolicyRow) -> str:
@@ -377,6 +404,7 @@ def put(
         command=command,
         dated=True if day else None,
     )
+    fields.pop("corrects", None)
     if first := ledger.journal.first_answer(mandate, content):
         return first
     request = _Request(action, action.located(path), body, fields, version)
@@ -409,7 +437,11 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
         scope = Scope()
         try:
             with desk.ledger.journal.in_turn(stream), _beside(unusable):
-                scope = _scope(action, desk.ledger, request.where, request.fields, desk.mandate)
+                scope = scope_named(
+                    action, desk.ledger, request.where, request.fields, desk.mandate
+                )
+                if corrects := vars(request.body).get("corrects"):
+                    return _in_place(request, desk, corrects)
                 return _decide(request, replace(desk, scope=replace(scope, act=action.name)))
         except LedgerError as answer:
             tries_left -= 1
@@ -419,6 +451,21 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
             _place_errors(answer, request)
             answer.cite(scope.regulation, scope.rules.cite)
             raise
+
+
+def _in_place(request: _Request, desk: Desk, corrects: Corrects) -> Receipt:
+    """Decide an act where a wrong entry stood, and record it in that one's place."""
+    from ledger.acts.correcting.in_place import correct  # noqa: PLC0415 — it runs other acts
+
+    action = request.action
+
+    def decide(then: Desk) -> Receipt:
+        scope = scope_named(action, then.ledger, request.where, request.fields, then.mandate)
+        there = replace(then, scope=replace(scope, act=action.name))
+        return _decide(request._replace(version=None), there)
+
+    versions = _versions(action, desk.ledger, request.where, request.version)
+    return correct(replace(desk, versions=versions), action, corrects, decide)
 
 
 def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
@@ -451,10 +498,25 @@ def _beside(unusable: Faults) -> Iterator[None]:
 
 
 def _decide(request: _Request, desk: Desk) -> Receipt:
-    """Check the author's right, the version and the season, then call the act's function."""
+    """Check the author's right and paper, then carry the act out."""
     action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
     row = TABLE[action.name]
     mandate = authorised(ledger, row, holders(scope, action.name), mandate, scope, request.fields)
+    faults = Faults()
+    check_paper(faults, row, mandate, request.fields)
+    desk = replace(desk, mandate=mandate, faults=faults)
+    return carry_out(action, desk, request.where, request.fields, request.version)
+
+
+def carry_out(
+    action: Action,
+    desk: Desk,
+    where: Mapping[str, Any],
+    fields: Mapping[str, Any],
+    version: int | Container[int] | None = None,
+) -> Receipt:
+    """Check the regulation's steps, the version and the season, then call the act's function."""
+    ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
     if lacking_step := lacks(scope.rules, action.name):
         raise Refused(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
     if needs_first_points(scope, action.name) and not ledger.journal.history(
@@ -462,14 +524,12 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     ):
         raise Refused(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
-    versions = _versions(action, ledger, request.where, request.version)
+    versions = _versions(action, ledger, where, version)
     if action.ends_with_season and scope.season_state and scope.season_state.closed:
         raise Refused(f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season")
-    faults = Faults()
-    check_paper(faults, row, mandate, request.fields)
-    desk = replace(desk, mandate=mandate, versions=versions, faults=faults)
+    desk = replace(desk, mandate=mandate, versions=versions)
     try:
-        return action.function(desk, **request.where, **request.fields)
+        return action.function(desk, **where, **fields)
     except (Refused, Conflict, Unknown) as answer:
         if isinstance(answer, Stale | Moved):
             raise
@@ -491,7 +551,7 @@ def _place_errors(answer: LedgerError, request: _Request) -> None:
         answer.tell(errors)
 
 
-def _scope(
+def scope_named(
     action: Action,
     ledger: Ledger,
     where: Mapping[str, Any],

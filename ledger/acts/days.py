@@ -154,8 +154,4 @@ def _day(event: Event, on: date, *, dated: bool) -> date | None:
 
 def _alike(one: Event, other: Event) -> bool:
     """Tell whether two events are about the same thing, as far as both name it."""
-    return all(
-        getattr(one, name, None) == getattr(other, name, None)
-        for name in other.identity
-        if getattr(one, name, None) is not None
-    )
+    return all(getattr(one, n) == getattr(other, n) for n in other.identity if n in one.identity)

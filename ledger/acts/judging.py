@@ -122,16 +122,18 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
     """Return the events that acts would record now, with the positions that they would get."""
     histories = journal.histories([act.stream for act in acts])
     head, at = journal.head()
-    at += timedelta(microseconds=1)  # the events of one time are taken for one act
+    at += timedelta(microseconds=1)
+    versions = {stream: len(history) for stream, history in histories.items()}
     made: list[AnyRecorded] = []
     for act, decided in zip(acts, judged(acts, histories), strict=True):
         mandate = act.under(under)
-        for n, one in enumerate(decided, 1):
+        for one in decided:
+            versions[act.stream] += 1
             event = one if isinstance(one, Event) else one(head + 1)
             made.append(
                 AnyRecorded(
                     stream=act.stream,
-                    version=len(histories[act.stream]) + n,
+                    version=versions[act.stream],
                     position=head + len(made) + 1,
                     topic=event.topic,
                     recorded_at=at,
@@ -142,6 +144,8 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     by=mandate.by,
                     regulation=mandate.regulation,
                     clause=mandate.clause_of(event),
+                    act_from=head + 1,
+                    corrects=mandate.corrects,
                     facts=event,
                 )
             )

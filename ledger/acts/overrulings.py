@@ -30,8 +30,8 @@ def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:
     journal = ledger.journal
     if not (streams := journal.streams(Overrulings.stream_prefix())):
         return None
-    at = journal.at(position).recorded_at
+    act = journal.at(position).act
     for recorded in journal.later(streams, 0, Cut(journal.head()[0])):
-        if recorded.recorded_at == at and isinstance(recorded.facts, ReadingOverruled):
+        if recorded.act == act and isinstance(recorded.facts, ReadingOverruled):
             return journal.at(recorded.position)
     return None

@@ -25,6 +25,9 @@ Mark = Annotated[str, Called("Mã đối chiếu tài khoản"), Field(pattern="
 class AccountLinked(Event, topic="account.linked.v1", called="gắn tài khoản đăng nhập"):
     """The person may sign in with an account from now on."""
 
+    identity = ("mark",)
+    rests_on = ()
+
     mark: Mark
 
     def words(self) -> str:
@@ -34,6 +37,9 @@ class AccountLinked(Event, topic="account.linked.v1", called="gắn tài khoản
 
 class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài khoản đăng nhập"):
     """The person may no longer sign in with an account, which is erased from the table."""
+
+    identity = ("mark",)
+    rests_on = ()
 
     mark: Mark
 
@@ -47,6 +53,8 @@ class Accounts(
     State, kind="account", key=("person",), called="tài khoản đăng nhập của người mang mã {0}"
 ):
     """One person's accounts, by their marks."""
+
+    final = "việc gắn tài khoản đăng nhập không tuyên bố ghi nhầm; hãy gỡ hoặc gắn lại tài khoản"
 
     linked: tuple[str, ...] = ()
 

@@ -24,6 +24,7 @@ from ledger.aggregates.organisation import (
     Renamed,
 )
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
@@ -78,6 +79,9 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
     """A body was registered; `under` is the body directly above it (trực thuộc)."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     kind: KindOfBody
@@ -97,6 +101,9 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
 class BodyRenamed(Renamed, topic="body.renamed.v1", called="đổi tên cơ quan"):
     """The body was renamed, effective from a date."""
 
+    identity = ()
+    rests_on = ()
+
     document: Document | None = None
 
     def words(self) -> str:
@@ -110,6 +117,8 @@ class BodyDissolved(
     """The body was dissolved."""
 
     noun = "Cơ quan"
+    identity = ()
+    rests_on = ()
 
 
 class BodyDivided(
@@ -118,12 +127,16 @@ class BodyDivided(
     """The body gave named parts to others and continues."""
 
     noun = "Cơ quan"
+    identity = ()
+    rests_on = ()
 
 
 class BodyInherited(Inherited, topic="body.inherited.v1", called="cơ quan kế thừa"):
     """The body took over from others."""
 
     noun = "Cơ quan"
+    identity = ()
+    rests_on = ()
 
 
 class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội đồng"):
@@ -131,6 +144,9 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
 
     `to_day` is None while no last day is known.
     """
+
+    identity = ("council",)
+    rests_on = (mentions("body.binding-ended"),)
 
     name: Name
     council: CouncilCode
@@ -148,6 +164,9 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
 
 class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phục vụ Hội đồng"):
     """The body ceased to serve a council; `to_day` was its last day."""
+
+    identity = ("council",)
+    rests_on = (*steps("body.bound"),)
 
     name: Name
     council: CouncilCode

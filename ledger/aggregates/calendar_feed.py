@@ -41,6 +41,9 @@ class CalendarAddressIssued(
 ):
     """A body or unit got a secret address; only the hash of the secret is kept."""
 
+    identity = ("secret_sha256",)
+    rests_on = ()
+
     secret_sha256: SecretHash
     issued_to: IssuedTo
     label: AddressLabel | None = None
@@ -55,6 +58,9 @@ class CalendarAddressRevoked(
     Event, topic="calendar-feed.address-revoked.v1", called="thu hồi địa chỉ lịch nghĩa vụ"
 ):
     """A secret address was revoked."""
+
+    identity = ("secret_sha256",)
+    rests_on = ()
 
     secret_sha256: SecretHash
     issued_to: IssuedTo
@@ -72,6 +78,11 @@ class CalendarFeed(
     called="địa chỉ lịch nghĩa vụ của {1}, năm {0}",
 ):
     """The addresses in use, by the hash of their secret, and all earlier ones."""
+
+    final = (
+        "địa chỉ lịch nghĩa vụ không tuyên bố ghi nhầm, vì thu hồi là dứt khoát; hãy thu hồi địa "
+        "chỉ này và cấp địa chỉ khác"
+    )
 
     in_use: tuple[tuple[str, str], ...] = ()
     known: frozenset[str] = frozenset()

@@ -13,6 +13,7 @@ from typing import Annotated, Literal, Self
 
 from ledger.kernel.actors import must_not_be_the_citys
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -37,6 +38,9 @@ class CouncilEstablished(
     """The council was established (thành lập), at a level of administration, from a day on."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     level: LevelOfCouncil
@@ -62,6 +66,9 @@ class StandingBodyNamed(
     `to_day` is None while no last day is known.
     """
 
+    identity = ("body",)
+    rests_on = (mentions("council.standing-body-ended", same=()),)
+
     body: BodyCode
     from_day: FromDay
     to_day: ToDay | None = None
@@ -82,6 +89,9 @@ class StandingBodyEnded(
     called="thôi làm cơ quan thường trực",
 ):
     """A body ceased to be the standing body; `to_day` was its last day."""
+
+    identity = ("body",)
+    rests_on = (*steps("council.standing-body-named"),)
 
     body: BodyCode
     to_day: ToDay
@@ -109,6 +119,9 @@ KeptFrom = Annotated[
 
 class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt đầu dùng sổ"):
     """The council keeps its work in this ledger from a day on (dùng sổ từ ngày)."""
+
+    identity = ()
+    rests_on = ()
 
     kept_from: KeptFrom
 

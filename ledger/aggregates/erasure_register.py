@@ -39,6 +39,9 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
     `units` are those that the events concern.
     """
 
+    identity = ("positions",)
+    rests_on = ()
+
     positions: ErasedAt
     law: LegalBasis
     document: Document
@@ -64,6 +67,8 @@ class ErasureRegister(
     State, kind="erasure", key=("council",), called="sổ lệnh xóa của Hội đồng {0}"
 ):
     """A council's orders. The caller reads from the journal which events have erasable parts."""
+
+    final = "lệnh xóa theo luật không tuyên bố ghi nhầm, vì phần đã xóa không còn để lấy lại"
 
     ordered: frozenset[int] = frozenset()
 

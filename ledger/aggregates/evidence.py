@@ -29,6 +29,9 @@ class EvidenceProvided(
 ):
     """A body (`source`) handed over a document on a unit's results, or on one criterion."""
 
+    identity = ("source", "criterion", "document")
+    rests_on = ()
+
     source: Annotated[Code, Called("Cơ quan cung cấp")]
     subject: Subject
     criterion: CriterionCode | None = None

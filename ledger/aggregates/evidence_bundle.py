@@ -43,6 +43,10 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
     the parts that may lawfully be erased are not handed over.
     """
 
+    identity = ()
+    rests_on = ()
+    nature = "DEED"
+
     season: SeasonCode
     unit: UnitCode
     dispute: DisputeCode | None = None

@@ -10,6 +10,7 @@ Stream: `grade/<season>/<unit>`.
 from dataclasses import dataclass, replace
 from typing import Annotated, Self
 
+from ledger.kernel.dependence import AT_ITS_MEETING
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, Link
 from ledger.kernel.refusals import Faults
@@ -69,6 +70,11 @@ class GradeDecided(
 ):
     """A unit's grade was decided, on a document; `replaces` is the decision that it corrects."""
 
+    identity = ()
+    rests_on = (AT_ITS_MEETING,)
+    nature = "DECISION"
+    as_known = ("by_rules", "contradicts", "replaces")
+
     grade: GradeCode
     name: GradeName
     by_rules: Annotated[GradeByRules, Called("Xếp loại theo quy định")]
@@ -93,6 +99,8 @@ class GradeDecided(
 @dataclass(frozen=True, kw_only=True)
 class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loại của {1}, năm {0}"):
     """The decision that stands, and its position; None and 0 before the first."""
+
+    of_members = True
 
     decided: GradeDecided | None = None
     position: int = 0

@@ -17,6 +17,7 @@ from typing import Annotated, Self
 from pydantic import Field
 
 from ledger.aggregates.award.wording import EventOnAwards, Wording
+from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import AnyRecorded, State, StatedText
 from ledger.kernel.fields import NEW_CODE, ORDERED, Called
 from ledger.kernel.refusals import Faults
@@ -74,6 +75,9 @@ class AnnualGuidanceIssued(
     `dossier_deadline` is the last day on which a file is on time.
     """
 
+    identity = ()
+    rests_on = ()
+
     quotas: Quotas = ()
     dossier_items: DossierItems = ()
     dossier_deadline: DossierDeadline | None = None
@@ -108,6 +112,9 @@ class QuotaTieDecided(
     """The council decided the order of units that were tied for the last place of a quota."""
 
     follows = (AnnualGuidanceIssued,)
+    identity = ("cluster", "level")
+    rests_on = (AT_ITS_MEETING, *steps(*follows))
+    nature = "DECISION"
 
     cluster: ClusterCode
     level: AwardLevel

@@ -52,6 +52,11 @@ def days_late(due: date | None, day: date) -> int:
 class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu giải trình"):
     """An inspector asked the unit to explain; with `as_head`, as the head of the unit `about`."""
 
+    identity = ("events",)
+    rests_on = ()
+    as_known = ("events",)
+    asked_as = (("as_head", "of_head"),)
+
     about: Annotated[UnitCode, Called("Về đơn vị")]
     as_head: Annotated[bool, Called("Hỏi cụm, khối trưởng")] = False
     events: EventsAskedAbout = ()
@@ -73,6 +78,8 @@ class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình 
     """The unit answered a question or added to its answer; `late` is the delay of the first."""
 
     goes_back = ("inquiry",)
+    identity = ("inquiry",)
+    rests_on = ()
 
     inquiry: AskedAt
     about: Annotated[UnitCode, Called("Về đơn vị")]
@@ -94,6 +101,9 @@ class ReasonVolunteered(
     Event, topic="inquiry.reason-volunteered.v1", called="nêu lý do khi sổ báo trước dấu hiệu"
 ):
     """The author of an act said why, on being told that it raises a signal; in the same command."""
+
+    identity = ("signal",)
+    rests_on = ()
 
     signal: Annotated[Text, Called("Mã dấu hiệu"), FOR_PROGRAMS]
     title: Annotated[Text, Called("Dấu hiệu")]

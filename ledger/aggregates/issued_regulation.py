@@ -64,6 +64,10 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     office is read with `own_names` and with this event's `replaces`, not with the file's.
     """
 
+    identity = ()
+    rests_on = ()
+    registers = True
+
     title: Annotated[Text, Called("Tên quy định")]
     text: Annotated[str, Called("Tệp quy định"), FOR_PROGRAMS]
     digest: Annotated[str, Field(pattern="^[0-9a-f]{64}$"), Called("Mã kiểm SHA-256")]

@@ -56,6 +56,9 @@ class EntriesBegun(
     then.
     """
 
+    identity = ()
+    rests_on = ()
+
     origin: Origin
     app: AppKey
     first: Annotated[Position, Called("Từ sự kiện")]
@@ -79,6 +82,9 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa 
     `app` is the new public key (C2SP vkey), `before` the id of the key replaced: 8 hex digits.
     """
 
+    identity = ()
+    rests_on = ()
+
     app: AppKey
     before: KeyBefore
     document: Document
@@ -99,6 +105,9 @@ class AppKeyRecovered(
 
     Only the owner of the database can record it, since the old key cannot sign it.
     """
+
+    identity = ()
+    rests_on = ()
 
     app: AppKey
     before: KeyBefore
@@ -132,6 +141,9 @@ class SuccessorBegun(
     public key of the new log. `seen` is all that is known of the events that this ledger lacks,
     `copied_at` when the backup was made that it came from, where that is known.
     """
+
+    identity = ()
+    rests_on = ()
 
     before: Annotated[Text, Called("Nhật ký cũ")]
     position: Annotated[Position, Called("Sự kiện"), Link("tuyên bố sự kiện số {} ghi nhầm")]
@@ -199,6 +211,11 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     last, None while the first one signs; `retired` are the ids of replaced keys. `origin` is the
     name of the latest successor, None while the first log continues.
     """
+
+    final = (
+        "việc về khóa ký và nhật ký không tuyên bố ghi nhầm, vì điều đã ký thì đã ký; công bố "
+        "nhầm khóa thì thay bằng khóa khác"
+    )
 
     begun: int | None = None
     app: str | None = None

@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Annotated, NamedTuple, Self
 
+from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Erasable, Event, State
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.refusals import Refused
@@ -39,6 +40,8 @@ class MatterOpened(
     """A body began to verify a matter about the unit; `name` is the name of its kind."""
 
     happened = "opened_on"
+    identity = ("code",)
+    rests_on = ()
 
     code: MatterCode
     kind: KindOfMatter
@@ -64,6 +67,8 @@ class MatterConcluded(
 
     follows = (MatterOpened,)
     identity = ("code",)
+    rests_on = (needs(MatterOpened, why="kết luận vụ việc nêu tại sự kiện số {}"),)
+    asked_as = (("code", "matter"),)
 
     code: MatterCode
     kind: KindOfMatter

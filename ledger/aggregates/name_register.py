@@ -23,6 +23,9 @@ ERASED = "đã xóa theo quy định"
 class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên vào kho tên"):
     """A person's name was stored, for the first time or in another spelling."""
 
+    identity = ()
+    rests_on = ()
+
     again: Annotated[bool, Called("Ghi lại")] = False
     person: Person = None
 
@@ -34,6 +37,9 @@ class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên
 
 class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên theo quy định"):
     """A person's name was erased by law."""
+
+    identity = ()
+    rests_on = ()
 
     law: LegalBasis
     document: Document

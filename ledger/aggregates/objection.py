@@ -18,6 +18,10 @@ from ledger.kernel.values import Position
 class EntryObjected(Event, topic="objection.raised.v1", called="phản đối việc ghi thay"):
     """The body objected to an act that was entered for it; `entry` is its first such event."""
 
+    identity = ("entry",)
+    rests_on = ()
+    nature = "DEED"
+
     entry: Annotated[Position, Called("Việc ghi thay"), Link("phản đối sự kiện số {}")]
     reason: StatedText = None
 

@@ -19,6 +19,10 @@ from ledger.kernel.values import Text
 class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách đọc tệp"):
     """The sender of a file said what a column or a row is, or corrected a cell; in the same act."""
 
+    identity = ()
+    rests_on = ()
+    nature = "DERIVED"
+
     rulings: Annotated[
         Annotated[tuple[Text, ...], Field(min_length=1)] | None,
         Called("Những chỗ đã sửa"),

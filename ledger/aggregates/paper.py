@@ -54,6 +54,10 @@ _BECAUSE = "phải nêu lý do"
 class DocumentReplaced(Event, topic="paper.replaced.v1", called="văn bản được thay thế"):
     """A document with an error of content was replaced by another of equivalent form."""
 
+    identity = ("document",)
+    rests_on = ()
+    asked_as = (("form", "replacement_form"),)
+
     document: Document
     form: FormOfPaper
     replacement: Replacement
@@ -75,6 +79,9 @@ class DocumentReplaced(Event, topic="paper.replaced.v1", called="văn bản đư
 class DocumentCorrected(Event, topic="paper.corrected.v1", called="văn bản được đính chính"):
     """A document with an error of form was corrected by an official letter (đính chính)."""
 
+    identity = ("document",)
+    rests_on = ()
+
     document: Document
     letter: Correction
     units: tuple[UnitCode, ...] = ()
@@ -91,6 +98,9 @@ class DocumentCorrected(Event, topic="paper.corrected.v1", called="văn bản đ
 
 class DocumentRecalled(Event, topic="paper.recalled.v1", called="văn bản bị thu hồi"):
     """A document was recalled (thu hồi) by another."""
+
+    identity = ("document",)
+    rests_on = ()
 
     document: Document
     recall: Recall

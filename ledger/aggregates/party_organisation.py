@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Self
 
+from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
@@ -44,6 +45,9 @@ class PartyOrganisationRegistered(
     """A party organisation was registered; `managed_by` is the committee that rates it."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     managed_by: ManagingBody
@@ -65,6 +69,9 @@ class UnitCovered(
     called="xếp loại tính cho đơn vị",
 ):
     """The organisation's rating counts for a unit: its own, or another's by certificate (R-18)."""
+
+    identity = ("unit",)
+    rests_on = (mentions("party-organisation.unit-coverage-ended"),)
 
     unit: UnitCode
     own: IsOwn
@@ -93,6 +100,9 @@ class UnitCoverageEnded(
     called="xếp loại thôi tính cho đơn vị",
 ):
     """The organisation's rating no longer counts for a unit; `to_day` was the last day it did."""
+
+    identity = ("unit",)
+    rests_on = (*steps("party-organisation.unit-covered"),)
 
     unit: UnitCode
     to_day: ToDay

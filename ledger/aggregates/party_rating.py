@@ -21,6 +21,7 @@ from typing import Annotated, Literal, Self
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import needs, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Conflict, Faults, Refused, resting_on
@@ -69,6 +70,9 @@ class PartyRatingRecorded(
     it, `evaluator` what that body is to the organisation, where that is known (B.III.1.2-2).
     """
 
+    identity = ()
+    rests_on = ()
+
     level: LevelOfParty
     status: StatusOfRating
     before: Annotated[PartyLevel | None, Called("Từ")] = None
@@ -100,6 +104,9 @@ class PartyRatingRevised(
     """The competent party body replaced a published level by another."""
 
     follows = (PartyRatingRecorded,)
+    identity = ()
+    rests_on = (*steps(*follows),)
+    asked_as = (("after", "level"),)
 
     before: Annotated[PartyLevel, Called("Từ")]
     after: Annotated[PartyLevel, Called("Thành")]
@@ -125,6 +132,9 @@ class PartyRatingRevised(
         return self.covers
 
 
+_RATING = needs(PartyRatingRecorded, PartyRatingRevised, why="về xếp loại tại sự kiện số {}")
+
+
 class PartyRatingCoverageCertified(
     Event,
     topic="party-rating.coverage-certified.v1",
@@ -134,6 +144,8 @@ class PartyRatingCoverageCertified(
     """A competent party body certified that the rating also counts for these units (R-18)."""
 
     follows = (PartyRatingRecorded,)
+    identity = ("units",)
+    rests_on = (_RATING,)
 
     units: Annotated[Covers, Called("Đơn vị")]
     level: LevelOfParty
@@ -158,6 +170,8 @@ class PartyRatingCancelled(
     """The competent party body withdrew the rating; there is none until a new one is recorded."""
 
     follows = (PartyRatingRecorded,)
+    identity = ()
+    rests_on = (_RATING,)
 
     before: Annotated[PartyLevel, Called("Từ")]
     covers: Covers

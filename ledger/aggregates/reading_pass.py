@@ -42,6 +42,9 @@ LastDay = Annotated[
 class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa đọc số liệu"):
     """A program may read feeds and reports until a day; only the hash of its secret is kept."""
 
+    identity = ("number",)
+    rests_on = ()
+
     number: PassNumber
     pass_sha256: PassHash
     until: LastDay
@@ -55,6 +58,9 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa đ�
 class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khóa đọc số liệu"):
     """A reading pass was revoked."""
 
+    identity = ("number",)
+    rests_on = ()
+
     number: PassNumber
 
     def words(self) -> str:
@@ -65,6 +71,10 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
 @dataclass(frozen=True, kw_only=True)
 class ReadingPasses(State, kind="reading-pass", key=("number",), called="các khóa đọc số liệu"):
     """All passes that were ever issued, and the numbers of those that were revoked."""
+
+    final = (
+        "việc cấp, thu hồi khóa đọc số liệu không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
+    )
 
     revoked: frozenset[int] = frozenset()
 

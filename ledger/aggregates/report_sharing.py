@@ -19,6 +19,9 @@ AGREED = "report-sharing.agreed.v1"
 class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
     """The ledger's reporting tables may be copied to the shared reporting database."""
 
+    identity = ()
+    rests_on = ()
+
     document: Document | None = None
 
     def words(self) -> str:
@@ -28,6 +31,9 @@ class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
 
 class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi gửi số liệu"):
     """Nothing more is copied to the shared reporting database, and what is there is removed."""
+
+    identity = ()
+    rests_on = ()
 
     document: Document | None = None
 
@@ -41,6 +47,8 @@ class ReportSharing(
     State, kind="report-sharing", key=("number",), called="việc gửi số liệu sang kho báo cáo chung"
 ):
     """Whether the office agrees now; None: it has not said."""
+
+    final = "việc đồng ý, thôi gửi số liệu không tuyên bố ghi nhầm; hãy ghi việc ngược lại"
 
     agreed: bool | None = None
 

@@ -23,6 +23,7 @@ from typing import Annotated, Literal, Self
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.refusals import Faults, Refused
@@ -109,6 +110,8 @@ class ReprimandBatchForwarded(
     """The office forwarded the documents of a month, or stated that there are none (`nil`)."""
 
     happened = "sent_on"
+    identity = ()
+    rests_on = ()
 
     month: Month
     sent_on: SentOn
@@ -138,6 +141,9 @@ class ReprimandDocumentWithdrawn(
 
     The withdrawal may be older than the month's batch, which contains the document anyway.
     """
+
+    identity = ("code",)
+    rests_on = (needs(ReprimandBatchForwarded, why="thu hồi văn bản chuyển tại sự kiện số {}"),)
 
     code: PaperCode
     withdrawn: Annotated[DocumentRef, Called("Văn bản bị thu hồi")]

@@ -13,6 +13,7 @@ from datetime import date
 from typing import Annotated, Literal, NamedTuple, Self
 
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import mentions
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import FOR_PROGRAMS, Called, Link, Topics
 from ledger.kernel.refusals import Faults, Refused
@@ -96,6 +97,9 @@ def same_name(one: str | None, other: str | None) -> bool:
 class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tích theo văn bản"):
     """A unit's result of one year was taken from a paper; `code` is the regulation's, if any."""
 
+    identity = ("year", "kind", "name")
+    rests_on = (mentions("results.cancelled", same=(("year", "year"),)),)
+
     unit: UnitCode
     year: YearOfResult
     starts_on: Annotated[EffectiveDay, Called("Từ ngày")]
@@ -120,6 +124,8 @@ class ResultCancelled(Event, topic="results.cancelled.v1", called="hủy thành 
     """A paper cancelled a result that was taken from another paper."""
 
     goes_back = ("result",)
+    identity = ("result",)
+    rests_on = ()
 
     result: ResultMeant
     unit: UnitCode

@@ -12,6 +12,7 @@ from datetime import date
 from typing import Annotated, NamedTuple, Self
 
 from ledger.kernel.actors import Role
+from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, NeverChosen
 from ledger.kernel.refusals import Faults, Refused
@@ -52,6 +53,9 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
     `to_day` is None while no last day is known.
     """
 
+    identity = ("body", "role")
+    rests_on = (mentions("role.ended"),)
+
     body: BodyOfRole
     role: RoleOfPerson
     from_day: FromDay
@@ -74,6 +78,9 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
 class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     """The person may no longer act in a role; `to_day` was the last day."""
 
+    identity = ("body", "role")
+    rests_on = (*steps("role.granted"),)
+
     body: BodyOfRole
     role: RoleOfPerson
     to_day: ToDay
@@ -92,6 +99,9 @@ class AdministratorAppointed(
     Event, topic="role.administrator-appointed.v1", called="chủ cơ sở dữ liệu chỉ định quản trị"
 ):
     """The owner of the database, and no administrator, gave the role that the next event grants."""
+
+    identity = ("body",)
+    rests_on = ()
 
     body: BodyOfRole
     reason: StatedText = None

@@ -17,6 +17,7 @@ from typing import Annotated, Literal, NamedTuple, Self
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
@@ -64,6 +65,9 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
     """A season was opened under a council; it includes both days."""
 
     happened = named_from = "starts_on"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     kind: KindOfSeason
@@ -91,6 +95,9 @@ class RegulationAdopted(
     If the regulation expires before the season ends, `served_until` is its last day and `instead`
     the regulation that replaces it.
     """
+
+    identity = ()
+    rests_on = ()
 
     regulation: RegulationCode
     digest: Annotated[Digest, Called("Mã kiểm SHA-256")]
@@ -124,6 +131,8 @@ class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi
     """The season was closed; nothing more is scored in it."""
 
     follows = (SeasonOpened,)
+    identity = ()
+    rests_on = (*steps(*follows),)
 
     document: Document | None = None
     reason: StatedText = None
@@ -141,6 +150,9 @@ class ResultsAggregated(
     called="báo cáo tổng hợp kết quả",
 ):
     """The council, by its standing body, reported the clusters' results to the district (C.2-2)."""
+
+    identity = ()
+    rests_on = ()
 
     clusters: Annotated[tuple[ClusterCode, ...], Field(min_length=1)]
     units: tuple[UnitCode, ...] = ()

@@ -93,6 +93,9 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
     """A unit was registered."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     kind: KindOfUnit = UnitKind.OTHER
@@ -107,6 +110,9 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
 
 class UnitRenamed(Renamed, topic="unit.renamed.v1", called="đổi tên đơn vị"):
     """The unit was renamed by a document, effective from a date."""
+
+    identity = ()
+    rests_on = ()
 
     document: Document
 
@@ -127,6 +133,8 @@ class UnitDissolved(
     """The unit was dissolved."""
 
     noun = "Đơn vị"
+    identity = ()
+    rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
         """Return the successors."""
@@ -142,6 +150,8 @@ class UnitDivided(
     """The unit gave named parts to others and continues."""
 
     noun = "Đơn vị"
+    identity = ()
+    rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
         """Return the successors."""
@@ -154,6 +164,8 @@ class UnitInherited(
     """The unit took over from others."""
 
     noun = "Đơn vị"
+    identity = ()
+    rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
         """Return the predecessors."""

@@ -60,7 +60,7 @@ def sealing_of(drafts: Sequence[DecidedEvent], after: int = 0) -> Sealing:
         for position, draft in enumerate(drafts, first + after):
             mandate = draft.mandate(first)
             if sealer is None or sealer.mandate is not mandate:
-                sealer = Sealer(mandate, at)
+                sealer = Sealer(mandate, at, first)
             event = draft.decided(first) if callable(draft.decided) else draft.decided
             envelope, row = sealer.seal(event, draft.stream, draft.version, position)
             recorded.append(envelope)

@@ -74,6 +74,8 @@ class Act(Generic[S]):
     """Another role of the mandate's person, in which this act's events are recorded."""
     represented: Role | None = None
     """The role of the body that this act's own `on_behalf_of` names."""
+    mandate: Mandate | None = None
+    """The whole metadata but for the command's id, where a correction keeps an earlier one."""
 
     def under(self, mandate: Mandate) -> Mandate:
         """Return the command metadata for this act's events.
@@ -81,6 +83,8 @@ class Act(Generic[S]):
         An act with its own date counts as dated by a person: the date comes from an office's files
         or from the demo.
         """
+        if self.mandate:
+            return replace(self.mandate, command=mandate.command)
         if clerk := mandate.clerk:
             author = mandate.by
             mandate = replace(
@@ -457,8 +461,7 @@ class Journal:
         """Return all events that were recorded in one transaction with one, in order."""
         where = "where recorded_at = %s order by notification_id"
         found = self._recorder.select(where, (recorded.recorded_at,), whole=True)
-        by = recorded.by.person, recorded.command
-        return [one for one in found if (one.by.person, one.command) == by]
+        return [one for one in found if one.act == recorded.act]
 
     def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
         """Return the events at these positions in order, with their erasable parts.

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from ledger.journal.canonical import canonical, canonical_event
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import TOPICS, AnyRecorded, Event, Recorded
+from ledger.kernel.events import TOPICS, AnyRecorded, Event, InPlace, Recorded
 from ledger.kernel.values import DocumentRef
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.signing.entry import committed, instant
@@ -64,6 +64,7 @@ class Mandate:
     source: DocumentRef | None = None
     clerk: Actor | None = None
     """Who enters the act, while it is decided as that of `by`; `Act.under` swaps the two."""
+    corrects: InPlace | None = None
 
     def clause_of(self, event: Event) -> str | None:
         """Return the clause of the regulation in force that an event falls under."""
@@ -80,11 +81,13 @@ def seal(
 class Sealer:
     """Seals events with one mandate and time; what their envelopes share is prepared once."""
 
-    def __init__(self, mandate: Mandate, recorded_at: datetime) -> None:
-        """Take the metadata of the command, and the time at which it is recorded."""
+    def __init__(self, mandate: Mandate, recorded_at: datetime, first: int = 0) -> None:
+        """Take the metadata of the command, and the time and first position of its act."""
         self.mandate, self._recorded_at = mandate, recorded_at
         by = mandate.by
         given = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
+        if first:
+            given["act_from"] = first
         self._fields: dict[str, Any]
         self._fields = {**given, "by": by, "on": mandate.on, "recorded_at": recorded_at}
         self._written = {
@@ -98,6 +101,11 @@ class Sealer:
         if paper := mandate.source:
             self._fields["source"] = paper
             self._written["source"] = paper.model_dump(mode="json", exclude_none=True)
+        if corrects := mandate.corrects:
+            self._fields["corrects"] = corrects
+            self._written["corrects"] = corrects.model_dump(mode="json", exclude_none=True) | {
+                "first_recorded_at": instant(corrects.first_recorded_at)
+            }
 
     def seal(
         self, event: Event, stream: str, version: int, position: int

@@ -10,12 +10,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from operator import is_
-from typing import Annotated, Any, ClassVar, Generic, NamedTuple, Self, TypeVar
+from typing import Annotated, Any, ClassVar, Generic, Literal, NamedTuple, Self, TypeVar
 
 from pydantic import BaseModel, create_model
 
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.fields import STATED, Called, Link
+from ledger.kernel.dependence import Dependence
+from ledger.kernel.fields import STATED, STREAM, Called, Link, fields_with
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, OneLine, Position, Text, Value
@@ -63,6 +64,20 @@ class Event(Value):
     """The field with the day on which it happened; without one, the act's date counts."""
     identity: ClassVar[tuple[str, ...]] = ()
     """The fields that say which thing of its stream it is about, if there can be several."""
+    rests_on: ClassVar[tuple[Dependence, ...]] = ()
+    """The earlier events that it goes on from, see `ledger.kernel.dependence`."""
+    nature: ClassVar[Literal["FACT", "DECISION", "DERIVED", "DEED"]] = "FACT"
+    """What a correction of another event may do to it.
+
+    The DECISION of the council or an authority neither falls nor changes. What the ledger DERIVED
+    by itself is worked out again, or stays. A DEED was done, whatever it was about.
+    """
+    registers: ClassVar[bool] = False
+    """Whether it registers its stream's code, so that events which name the code need it."""
+    as_known: ClassVar[tuple[str, ...]] = ()
+    """The fields that say what was known at the time; they stay true after any correction."""
+    asked_as: ClassVar[tuple[tuple[str, str], ...]] = ()
+    """Its fields, and those of its rows, that its act calls otherwise, each with that name."""
     goes_back: ClassVar[tuple[str, ...]] = ()
     """The fields with positions of events of its stream that cannot be dated after it."""
     planned: ClassVar[str] = ""
@@ -120,6 +135,13 @@ class Event(Value):
         """Return what happened in plain Vietnamese, for history, pages and exports."""
         raise NotImplementedError(type(self).__name__)
 
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given, under the act's names, among its other fields."""
+        known = dict(vars(self).get("matter", ())) | vars(self)
+        streams = (name for name in fields_with(type(self), STREAM) if known[name])
+        known |= {name: known[name].rpartition("/")[2] for name in streams}
+        return {other: known[own] for own, other in self.asked_as if own in known} | known
+
     def happens_under(self) -> str | None:
         """Return the clause that it falls under; None if the regulation has none for it."""
         return clause_about(self.rule_topic) if self.rule_topic else None
@@ -137,6 +159,9 @@ class EnteredInError(
     This differs from ended, withdrawn or corrected, which mean that the world changed. If this
     declaration is itself declared an error, the event is valid again.
     """
+
+    identity = ("position",)
+    rests_on = ()
 
     position: Annotated[Position, Called("Sự kiện"), Link("tuyên bố sự kiện số {} ghi nhầm")]
     units: Annotated[tuple[Code, ...], Called("Đơn vị")] = ()
@@ -158,6 +183,9 @@ class NameCorrected(Event, topic="fact.name-corrected.v1", called="sửa tên vi
     only while the event that gave the name does.
     """
 
+    identity = ("position",)
+    rests_on = ()
+
     position: Annotated[Position, Called("Sự kiện"), Link("sửa tên ghi ở sự kiện số {}")]
     before: Annotated[OneLine, Called("Tên viết sai")]
     name: Annotated[OneLine, Called("Tên đúng")]
@@ -167,6 +195,22 @@ class NameCorrected(Event, topic="fact.name-corrected.v1", called="sửa tên vi
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         return f"Sửa tên viết sai «{self.before}» thành «{self.name}», ngay từ đầu"
+
+
+class InPlace(Value):
+    """In the envelope of an event that a correction recorded where another one stood (ADR 51)."""
+
+    replaced: tuple[int, ...] = ()
+    """The events that it replaces, the first entry first; none if that left it out."""
+    stands_at: int
+    """The position of the first entry; if it had none there, of the event that it comes after."""
+    first_recorded_at: datetime
+    by: Actor
+    """Who made the correction."""
+    changes: tuple[str, ...] = ()
+    """What was typed wrongly, in Vietnamese; nothing if it only followed the mistake."""
+    locked: bool | None = None
+    """True if it was typed wrongly on a card that was locked before the correction."""
 
 
 class Recorded(Value, Generic[E]):
@@ -179,6 +223,10 @@ class Recorded(Value, Generic[E]):
     the erasable part. `erased` says that this part was deleted, and `erased_by` by which order;
     None means that there is no order. `by` recorded the event; if that was `on_behalf_of` a body,
     `represented` is that body's role, and `source` the paper from which it was entered.
+
+    `act_from` is the first position of its transaction; events before format 5 have none. An event
+    that `corrects` another has `by`, `on` and `source` of the step that it stands for. The
+    declaration that voids a replaced event has `corrects` too, with nothing `replaced`.
     """
 
     stream: str
@@ -198,9 +246,38 @@ class Recorded(Value, Generic[E]):
     regulation: str | None = None
     clause: str | None = None
     commitment: str | None = None
+    act_from: int | None = None
+    corrects: InPlace | None = None
     facts: E
     erased: bool = False
     erased_by: int | None = None
+
+    @property
+    def act(self) -> tuple[object, ...]:
+        """Return what all events of one act have in common, and no others."""
+        if self.act_from:
+            return (self.act_from,)
+        return self.recorded_at, self.command, self.by.person
+
+    @property
+    def subject(self) -> tuple[object, ...]:
+        """Return what it is about; an event that says the same thing anew has the same."""
+        return self.stream, self.topic, *(getattr(self.facts, n) for n in self.facts.identity)
+
+    @property
+    def stands_at(self) -> int:
+        """Return its place in the order of what happened, which no correction moves."""
+        return self.corrects.stands_at if self.corrects else self.position
+
+    @property
+    def first_recorded_at(self) -> datetime:
+        """Return when the step was first entered, rightly or not."""
+        return self.corrects.first_recorded_at if self.corrects else self.recorded_at
+
+    @property
+    def order(self) -> tuple[int, int]:
+        """Return the key by which events are sorted as they happened."""
+        return self.stands_at, self.position
 
     @property
     def author(self) -> Actor:
@@ -247,6 +324,11 @@ def standing(
         if r.position not in gone and not isinstance(r.facts, EnteredInError)
         if type(r.facts) is not NameCorrected or r.facts.position not in gone
     )
+
+
+def successors(events: Iterable[AnyRecorded]) -> dict[int, AnyRecorded]:
+    """Return, by the position of each event that some valid ones replace, the one in its place."""
+    return {position: r for r in events if r.corrects for position in r.corrects.replaced}
 
 
 class Spelling(NamedTuple):
@@ -300,6 +382,10 @@ class State:
     """The id with those names in braces, as `@act` takes it."""
     stream_name: ClassVar[str] = ""
     """The Vietnamese name of such a stream; the numbers stand for the codes in its id."""
+    final: ClassVar[str] = ""
+    """If its events cannot be declared errors: why, and what to do instead, in Vietnamese."""
+    of_members: ClassVar[bool] = False
+    """Whether the units that its events name must be members of a cluster in the season."""
 
     stream: str
     version: int = 0

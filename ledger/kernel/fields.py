@@ -196,3 +196,22 @@ def describe_fields(model: type[BaseModel], properties: dict[str, Any]) -> None:
             said["description"] = hint
         if (example := example_of(field)) is not None:
             said["examples"] = [example]
+
+
+def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
+    """Yield each plain value in a record, at any depth, with the model and field that have it."""
+    for name, value in vars(record).items():
+        for one in value if isinstance(value, tuple) else (value,):
+            if isinstance(one, BaseModel):
+                yield from values_in(one)
+            elif one is not None:
+                yield type(record), name, one
+
+
+def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
+    """Return an annotation without its marks and without None."""
+    if get_origin(hint) is Annotated:
+        return plain(get_args(hint)[0])
+    if get_origin(hint) in {Union, UnionType}:
+        return plain(next(one for one in get_args(hint) if one is not type(None)))
+    return hint

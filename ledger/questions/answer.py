@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, get_args
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, voided
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, InPlace, standing, voided
 from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_moment
@@ -73,6 +73,8 @@ class EventView:
     correlation: str | None = None
     conflict: str | None = None
     voided_by: int | None = None
+    corrects: InPlace | None = None
+    """Given if a correction recorded it in the place of another event."""
 
     @property
     def author(self) -> By:
@@ -124,7 +126,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
     own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
-    del fields["command"], fields["commitment"]
+    del fields["command"], fields["commitment"], fields["act_from"]
     reason, papers, conflict = _shape(type(facts))
     fields["by"] = _by(by["person"], by["body"], by["role"], fields["regulation"])
     fields["says"] = facts.words()

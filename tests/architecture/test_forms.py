@@ -3,10 +3,10 @@
 import pytest
 from pydantic import BaseModel
 
-from api.desk.forms.fields import plain, variants
+from api.desk.forms.fields import variants
 from api.desk.forms.subjects import subject_of
 from ledger.acts.act import ACTIONS
-from ledger.kernel.fields import NEW_CODE, marks_of, names_something, words_of
+from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain, words_of
 from ledger.kernel.values import Code
 
 TYPED = {

@@ -16,7 +16,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every, plain
+from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every
 from api.desk.forms.line_names import LineNames
 from api.desk.forms.rows import FILL
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
@@ -25,7 +25,7 @@ from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.exports.documents.upward_proposal import granted_above
 from ledger.kernel.actors import Role
-from ledger.kernel.fields import words_of
+from ledger.kernel.fields import plain, words_of
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import shared

@@ -70,7 +70,7 @@ def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the latest acts that a role may correct, each as its first event and a count."""
     head, by, acts = ledger.journal.head()[0], hat.actor, dict[object, list[AnyRecorded]]()
     for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
-        acts.setdefault((recorded.recorded_at, recorded.command), []).append(recorded)
+        acts.setdefault(recorded.act, []).append(recorded)
     own = (
         a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by)
     )

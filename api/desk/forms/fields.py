@@ -29,6 +29,7 @@ from ledger.kernel.fields import (
     Topics,
     marks_of,
     names_something,
+    plain,
     words_of,
 )
 from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
@@ -51,7 +52,7 @@ SEEN = "seen"
 """The field for the figure that somebody saw. People never type it: the desk knows it."""
 OWN_ADDRESS = "secret_sha256"
 """The field for the hash of a secret that the desk makes, and shows to its author only."""
-_LEFT_OUT = frozenset({"sha256", SEEN})
+_LEFT_OUT = frozenset({"sha256", SEEN, "corrects"})
 """Fields that nobody fills in on a page."""
 _OF_CLERKS = ("represented", "source")
 """Fields that a form has only where it knows that the standing body enters the act."""
@@ -665,15 +666,6 @@ def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — an
     if bare is Decimal:
         return "points"
     return "area" if last in _LONG else "line"
-
-
-def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
-    """Return an annotation without its marks and without None."""
-    if get_origin(hint) is Annotated:
-        return plain(get_args(hint)[0])
-    if get_origin(hint) in {Union, UnionType}:
-        return plain(next(one for one in get_args(hint) if one is not type(None)))
-    return hint
 
 
 def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any annotation

@@ -11,7 +11,7 @@ from typing import get_args
 
 from pydantic import BaseModel
 
-from api.desk.forms.fields import Filled, FormField, plain
+from api.desk.forms.fields import Filled, FormField
 from api.pages.rendering import ENVIRONMENT, called
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.awarding.results import ResultLine
@@ -19,7 +19,7 @@ from ledger.acts.scoring.whole_cluster import ScoredLine
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.reprimand import batch_named
 from ledger.kernel.actors import Actor
-from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of, plain
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
 from ledger.office.desk.forms import Form

@@ -12,7 +12,7 @@ from typing import get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from api.desk.forms.fields import GIVEN, OWN_ADDRESS, SEEN, FormField, plain
+from api.desk.forms.fields import GIVEN, OWN_ADDRESS, SEEN, FormField
 from api.desk.forms.filled import typed_from
 from api.desk.forms.rows import APART
 from ledger.acts.act import Action
@@ -25,7 +25,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.aggregates.guidance import DossierItem, Quota
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
-from ledger.kernel.fields import NEW_CODE, marks_of, names_something
+from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain
 from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices
 from ledger.tables.cells import typed_day

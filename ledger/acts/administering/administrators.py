@@ -46,8 +46,10 @@ def keep_administrator(
         **journal.below(RoleBinding.stream_prefix()),
         **journal.below(Accounts.stream_prefix()),
     }
-    changed = {c.stream: (*known.get(c.stream, ()), *imagined(desk, [c])) for c in (change, *also)}
-    before, after = _terms(known), _terms({**known, **changed})
+    changed = dict(known)
+    for made in imagined(desk, [change, *also]):
+        changed[made.stream] = (*changed.get(made.stream, ()), made)
+    before, after = _terms(known), _terms(changed)
     if day := _first_lost(before, after, today):
         raise Refused(
             f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "

@@ -15,6 +15,7 @@ from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import CouncilCode, LegalBasis
+from ledger.kernel.values import LAST_POSITION
 
 APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
@@ -43,6 +44,7 @@ def order_erasure(
     that day: of the council, of its standing body, or as an inspector.
     """
     desk.faults.once(map(str, positions), field="positions")
+    positions = (*positions, *_copies(desk, positions))
     erasable, units = _meant(desk, council, positions)
     if approver is not None:
         _must_approve(desk, approver)
@@ -57,6 +59,15 @@ def order_erasure(
             by=desk.mandate.by,
         )
     )
+
+
+def _copies(desk: Desk, positions: tuple[int, ...]) -> list[int]:
+    """Return the other entries of the same steps, into which corrections copied their texts."""
+    journal, named = desk.ledger.journal, {*positions}
+    later = journal.since(min(named) - 1, limit=LAST_POSITION, whole=False)
+    chains = ({r.position, *r.corrects.replaced} for r in later if r.corrects)
+    copies = set[int]().union(*(chain for chain in chains if chain & named)) - named
+    return [r.position for r in journal.chosen([*copies]) if r.commitment and not r.erased]
 
 
 def _meant(

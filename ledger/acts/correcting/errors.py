@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import replace
-from itertools import product
-from typing import Annotated, NamedTuple
+from itertools import chain, product
+from typing import Annotated, Any, NamedTuple
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
@@ -11,6 +11,14 @@ from ledger.acts.awarding.award_flags import record_of_clusters
 from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
 from ledger.acts.correcting.depending import depending
 from ledger.acts.correcting.falling import Along, Falling, falling, obstacles
+from ledger.acts.correcting.replaying import (
+    Past,
+    borne_on,
+    decided_again,
+    differing,
+    is_near,
+    valid_from,
+)
 from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.needed import Reason
 from ledger.acts.policy import require
@@ -19,16 +27,10 @@ from ledger.acts.scope import scope_of
 from ledger.acts.scoring.recomputing import imagined, versions
 from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.complaint import ComplaintDecided
 from ledger.aggregates.conduct import (
-    ConditionReplacedByDecision,
     Conduct,
-    ConductAttributed,
-    ShortcomingFound,
 )
 from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
-from ledger.aggregates.grade import GradeDecided
-from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.objection import Objections
@@ -46,15 +48,22 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
+from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, standing, viet_stream
+from ledger.kernel.events import (
+    STREAMS,
+    AnyRecorded,
+    Chronicle,
+    EnteredInError,
+    standing,
+    viet_stream,
+)
 from ledger.kernel.fields import Called
-from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Position
 from ledger.projections.projection import kind_of
 from ledger.questions.organising.directory import roles_of
-from ledger.questions.supposing.causes import act_of
 from ledger.rulebook.steps import stages_under
 
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED, CardStage.CLOSED})
@@ -67,35 +76,8 @@ CAUSES: dict[str, ReviewCause] = {
     "grade": "GRADE_MOVED",
 }
 
-
-FINAL = {
-    "account": (
-        "việc gắn tài khoản đăng nhập không tuyên bố ghi nhầm; hãy gỡ hoặc gắn lại tài khoản"
-    ),
-    "calendar-feed": (
-        "địa chỉ lịch nghĩa vụ không tuyên bố ghi nhầm, vì thu hồi là dứt khoát; hãy thu hồi địa "
-        "chỉ này và cấp địa chỉ khác"
-    ),
-    "erasure": "lệnh xóa theo luật không tuyên bố ghi nhầm, vì phần đã xóa không còn để lấy lại",
-    "log": (
-        "việc về khóa ký và nhật ký không tuyên bố ghi nhầm, vì điều đã ký thì đã ký; công bố nhầm "
-        "khóa thì thay bằng khóa khác"
-    ),
-    "reading-pass": (
-        "việc cấp, thu hồi khóa đọc số liệu không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
-    ),
-    "report-sharing": (
-        "việc đồng ý, thôi gửi số liệu không tuyên bố ghi nhầm; hãy ghi việc ngược lại"
-    ),
-}
+FINAL = {kind: state.final for kind, state in STREAMS.items() if state.final}
 """Kinds of streams whose events cannot be declared errors, with the reason and the alternative."""
-
-
-DECISIONS = (
-    AwardDecided, ComplaintDecided, ConditionReplacedByDecision, ConductAttributed,
-    CouncilDecisionIssued, CouncilScoreDetermined, GradeDecided, QuotaTieDecided, ShortcomingFound,
-)  # fmt: skip
-"""What the council or a higher body decided. It is declared an error by name, or not at all."""
 
 SAYS, MAY = "Tuyên bố sự kiện ghi nhầm", (RECORDER, COUNCIL, REGISTRY, ADMIN_OF_ROLES)
 _ABOVE = "Thường trực Hội đồng TĐKT"
@@ -152,16 +134,57 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
         acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
     for recorded in declared:
         relies_on |= _guarded(desk, recorded, positions)
-    units = [card for stream in positions for card in _judged_by(desk, stream)]
     undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
+    relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, of, positions))
+    return record_with_flags(desk, [*acts, *again.acts], relies_on, but=undone, cards=again.cards)
+
+
+def record_with_flags(
+    desk: Desk,
+    acts: Sequence[Act[Any]],
+    relies_on: dict[str, int],
+    *,
+    but: Container[str],
+    cards: Sequence[tuple[str, str]] = (),
+    beside: Sequence[Write] = (),
+) -> Receipt:
+    """Record a correction, and flag the awards that it moves, `but` for those in some streams."""
+    streams = dict.fromkeys(act.stream for act in acts)
+    units = [card for stream in streams for card in _judged_by(desk, stream)]
     return record_of_clusters(
         desk,
-        [stream.partition("/")[2] for stream in positions if Cluster.owns(stream)],
-        [*acts, *again.acts],
-        relies_on=relies_on | again.relies_on | _in_one_cluster(desk, acts) | read,
-        cards=[c for c in (*units, *again.cards) if Award.stream_id(c[0], c[1]) not in undone],
-        cause=next((CAUSES[k] for k in map(kind_of, positions) if k in CAUSES), "SCORE_MOVED"),
+        [stream.partition("/")[2] for stream in streams if Cluster.owns(stream)],
+        acts,
+        relies_on=_in_one_cluster(desk, acts) | relies_on,
+        beside=beside,
+        cards=[c for c in (*units, *cards) if Award.stream_id(c[0], c[1]) not in but],
+        cause=next((CAUSES[k] for k in map(kind_of, streams) if k in CAUSES), "SCORE_MOVED"),
     )
+
+
+def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]]) -> dict[str, int]:
+    """Return the versions that a restoring relies on.
+
+    Refused: had the events counted all along, a later step would be refused or say something else.
+    """
+    if not of.restored:
+        return {}
+    ledger, declared = desk.ledger, {*chain(*positions.values())}
+    present, past = Past(ledger), Past(ledger, declared)
+    near = set[str]().union(*(borne_on(ledger, r) for r in of.restored))
+    for step in valid_from(ledger.journal, min(r.stands_at for r in of.restored), declared):
+        if step.position < of.meant[0].position or not is_near(step, near):
+            continue
+        try:
+            if any(r.stream == step.stream and r.order > step.order for r in of.restored):
+                raise Refused("việc này đã được sửa sau đó; hãy ghi lại việc đã bỏ")
+            facts = decided_again(step, present, past)
+            why = f"lẽ ra phải là «{facts.words()}»" if differing(step.facts, facts) else ""
+        except LedgerError as refusal:
+            why = refusal.says
+        says = f"chưa khôi phục được, vì trái với {_said(step)}, ghi sau đó: {why}"
+        desk.faults.check(not why, says, field="position")
+    return versions(present.read | past.read)
 
 
 def _versions_read(of: Falling) -> dict[str, int]:
@@ -217,9 +240,9 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
     """
     ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
     for recorded in others:
-        is_own = recorded.position not in of.along or act_of(recorded) == act_of(of.meant[0])
+        is_own = recorded.position not in of.along or recorded.act == of.meant[0].act
         desk.faults.check(
-            is_own or not isinstance(recorded.facts, DECISIONS),
+            is_own or recorded.facts.nature != "DECISION",
             f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "
             "nhầm thì sửa quyết định đó trước",
             field="position",
@@ -297,7 +320,7 @@ def _guarded(
             ]
             return keep_administrator(desk, own, "position", others)
         case "scorecard":
-            return _below_the_lock(desk, meant)
+            return below_the_lock(desk, meant)
     if isinstance(meant.facts, MeetingHeld):
         return _agreed_at(desk, meant)
     return _nothing_rests_on(desk, meant, positions)
@@ -425,7 +448,7 @@ def _nothing_rests_on(
     return {stream: len(history) for stream, history in histories.items()}
 
 
-def _below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+def below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     """Return the version of the card, on which the act relies.
 
     NotAllowed, except for the council and its standing body: the card is locked, or the event is a

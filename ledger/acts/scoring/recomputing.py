@@ -7,7 +7,7 @@ with the event that changed it. Units are compared within one criteria set if th
 cluster on the season's last day, or on the cluster's last day if it ended before.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Any, NamedTuple
@@ -50,6 +50,15 @@ class Compared(NamedTuple):
                 for criterion, standing in card.achieved().items():
                     found.setdefault(criterion, {})[unit] = standing
         return found
+
+    def due(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+        """Yield each line that is not as computed, with its card after the lines before it."""
+        achieved = self.achieved()
+        for unit in sorted(self.units & self.cards.keys()):
+            card = self.cards[unit]
+            for due in card.recomputed(_without(achieved, unit)):
+                yield card, due
+                card = card.with_recomputed(due)
 
     def others_of(self, unit: str) -> dict[str, Others]:
         """Return what the compared units except one achieved, by criterion."""
@@ -129,21 +138,20 @@ def _recompute(
     was = _set(criteria, histories, year).achieved()
     will_be = _set(criteria, _with(histories, made), year)
     achieved = will_be.achieved()
-    for unit in sorted(will_be.units & will_be.cards.keys()):
-        card = will_be.cards[unit]
-        decisions: list[Decision] = []
-        for due in card.recomputed(_without(achieved, unit)):
-            moved = {
-                other
-                for other in {*was.get(due.criterion, {}), *achieved.get(due.criterion, {})}
-                if was.get(due.criterion, {}).get(other)
-                != achieved.get(due.criterion, {}).get(other)
-            }
-            decisions.append(decision(card, due, *_cause(made, moved, unit)))
-            card = card.with_recomputed(due)
-        if decisions:
-            found.acts.append(Act(Scorecard, card.stream, _decided(decisions)))
-            found.cards.append((season, unit))
+    decisions: dict[str, list[Decision]] = {}
+    for card, due in will_be.due():
+        unit, then, now = card.code(2), was.get(due.criterion, {}), achieved.get(due.criterion, {})
+        moved = {other for other in {*then, *now} if then.get(other) != now.get(other)}
+        decisions.setdefault(unit, []).append(decision(card, due, *_cause(made, moved, unit)))
+    for unit, own in decisions.items():
+        found.acts.append(Act(Scorecard, Scorecard.stream_id(season, unit), _decided(own)))
+        found.cards.append((season, unit))
+
+
+def lines_due(desk: Desk, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+    """Yield each line under a criteria set that is not as computed, with its card before it."""
+    season = criteria.split("/")[1]
+    return _set(criteria, _known(desk, season, criteria)[0], _season(desk, season)).due()
 
 
 def decision(card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None) -> Decision:

@@ -100,6 +100,8 @@ class Award(
 ):
     """A unit's nominations, proposals and decisions: the latest of each level."""
 
+    of_members = True
+
     nominated: Level | None = None
     nominated_at: int = 0
     titles: frozenset[Level] = frozenset()

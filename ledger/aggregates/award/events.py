@@ -18,6 +18,7 @@ from ledger.aggregates.award.terms import (
     ProposedBy,
 )
 from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
+from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
@@ -94,6 +95,10 @@ class AwardNominated(
     `beside`: for a title that is held beside an award, so that no earlier nomination is replaced.
     """
 
+    identity = ("level",)
+    rests_on = (AT_ITS_MEETING,)
+    as_known = ("verdict", "contradicts", "wording")
+
     level: NominatedLevel
     meeting: MeetingNamed | None = None
     verdict: VerdictThen
@@ -126,6 +131,10 @@ class AwardProposed(
 ):
     """The council or the district proposed the unit; `nominated` is the cluster's nomination."""
 
+    identity = ("level", "proposed_by")
+    rests_on = (*steps("award.proposal-returned"),)
+    as_known = ("verdict", "contradicts", "wording")
+
     level: AwardLevel
     proposed_by: ProposedBy
     nominated: Annotated[Level | None, Called("Cụm, khối suy tôn")] = None
@@ -156,6 +165,11 @@ class AwardDecided(
     EventOnAwards, topic="award.decided.v1", about="award.decide", called="quyết định khen thưởng"
 ):
     """The authority granted, refused or postponed an award; `proposed` is the level proposed."""
+
+    identity = ("level",)
+    rests_on = ()
+    nature = "DECISION"
+    as_known = ("verdict", "contradicts", "wording")
 
     outcome: AwardOutcome
     level: AwardLevel
@@ -193,6 +207,10 @@ class AwardReviewFlagged(
     verdict the grant relied on, `after` the verdict now.
     """
 
+    identity = ("level", "because_of")
+    rests_on = ()
+    nature = "DERIVED"
+
     level: AwardLevel
     decided: DecidedAt
     because_of: BecauseOf
@@ -227,6 +245,7 @@ class AwardCancelled(
 
     follows = (AwardDecided,)
     identity = ("level",)
+    rests_on = (*steps(*follows),)
 
     level: AwardLevel
     decided: DecidedAt

@@ -25,6 +25,7 @@ from ledger.aggregates.award.terms import (
     Women,
 )
 from ledger.aggregates.award.wording import EventOnAwards
+from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
@@ -43,6 +44,9 @@ class AwardBallotRecorded(
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
     `in_favour` is enough.
     """
+
+    identity = ("level", "voters")
+    rests_on = (AT_ITS_MEETING,)
 
     level: AwardLevel
     voters: Annotated[Voters, Called("Nơi bỏ phiếu")]
@@ -77,6 +81,9 @@ class NominationPublished(
     called="công khai đơn vị được đề nghị",
 ):
     """The nominees for an award were made public (công khai), from a first to a last day."""
+
+    identity = ("level",)
+    rests_on = ()
 
     level: AwardLevel
     first_day: Annotated[Day, Called("Từ ngày")]
@@ -119,6 +126,9 @@ class StandardsFound(
 ):
     """It was recorded which standards of the law the unit met for an award, by which document."""
 
+    identity = ("level",)
+    rests_on = ()
+
     level: AwardLevel
     standards: Annotated[FoundStandards, Field(min_length=1)]
     met: Annotated[bool, Called("Đạt")]
@@ -148,6 +158,8 @@ class FileReceived(
     """
 
     happened = "received_on"
+    identity = ("level",)
+    rests_on = ()
 
     level: AwardLevel
     received_on: ReceivedOn
@@ -183,6 +195,7 @@ class FileFoundIncomplete(
 
     follows = (FileReceived,)
     identity = ("level",)
+    rests_on = (*steps(*follows),)
 
     level: AwardLevel
     missing: Annotated[MissingItems, Field(min_length=1)]
@@ -204,6 +217,7 @@ class FileReturned(
 
     follows = (FileReceived,)
     identity = ("level",)
+    rests_on = (*steps(*follows),)
 
     level: AwardLevel
     document: Document
@@ -221,6 +235,9 @@ class ProposalReturned(
     called="trả lại đề nghị khen thưởng",
 ):
     """A higher authority returned a proposal to the one who made it, who may make it again."""
+
+    identity = ("level", "proposed_by")
+    rests_on = (*steps("award.proposed"),)
 
     level: AwardLevel
     proposed_by: ProposedBy

@@ -15,6 +15,7 @@ from ledger.aggregates.cluster.terms import (
     KindOfCluster,
     MemberMoves,
 )
+from ledger.kernel.dependence import AT_ITS_MEETING, mentions, steps
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.terms import (
     CouncilCode,
@@ -38,6 +39,9 @@ class ClusterEstablished(
     """The City set up a cluster of similar units, under the direction of a council (A.I.1)."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
+    registers = True
 
     name: Name
     kind: KindOfCluster
@@ -62,6 +66,8 @@ class ClusterRenamed(
     """The cluster was renamed, effective from a date."""
 
     named_from = "from_day"
+    identity = ()
+    rests_on = ()
 
     before: NameBefore
     name: Name
@@ -86,6 +92,9 @@ class ClusterDissolved(
 
     `moves` are the members that go to other clusters by the same decision, from the next day on.
     """
+
+    identity = ()
+    rests_on = ()
 
     to_day: ToDay
     document: Document
@@ -118,6 +127,9 @@ class MemberAdmitted(
     `to_day` is None while no last day is known.
     """
 
+    identity = ("unit",)
+    rests_on = (mentions("cluster.member-left"),)
+
     unit: UnitCode
     from_day: FromDay
     to_day: ToDay | None = None
@@ -139,6 +151,9 @@ class MemberLeft(
     Event, topic="cluster.member-left.v1", about="cluster.members", called="đơn vị rời cụm, khối"
 ):
     """A unit ceased to be a member, by a document of the City; `to_day` was its last day."""
+
+    identity = ("unit",)
+    rests_on = (*steps("cluster.member-admitted"),)
 
     unit: UnitCode
     to_day: ToDay
@@ -163,6 +178,10 @@ class LeadershipIntroduced(
     called="giới thiệu cụm, khối trưởng, phó",
 ):
     """The members introduced a unit as Head or Deputy of a coming season (A.II.3.3.b)."""
+
+    identity = ("unit", "role", "season")
+    rests_on = (AT_ITS_MEETING, *steps("cluster.member-admitted"))
+    asked_as = (("season", "for_season"),)
 
     unit: UnitCode
     role: LeadingRole
@@ -190,6 +209,12 @@ class LeadershipAssigned(
     called="phân công cụm, khối trưởng, phó",
 ):
     """A unit was assigned Head or Deputy for a term (nhiệm kỳ) and, as a rule, for one season."""
+
+    identity = ("unit", "role", "season")
+    rests_on = (
+        *steps("cluster.member-admitted"),
+        mentions("cluster.leadership-ended", same=(("role", "role"),)),
+    )
 
     unit: UnitCode
     role: LeadingRole
@@ -219,6 +244,9 @@ class LeadershipEnded(
     called="thôi làm cụm, khối trưởng, phó",
 ):
     """A unit ceased to be Head or Deputy before its term ended; its acts stay valid."""
+
+    identity = ("unit", "role")
+    rests_on = (*steps("cluster.leadership-assigned"),)
 
     unit: UnitCode
     role: LeadingRole
@@ -252,6 +280,9 @@ class DelegationGranted(
     `acts` are the only acts it is for; if None, every act of the Head within the scope.
     """
 
+    identity = ("deputy", "season", "scope")
+    rests_on = ()
+
     head: HeadUnit
     deputy: DeputyUnit
     scope: DelegatedScope
@@ -281,6 +312,9 @@ class DelegationEnded(
     called="kết thúc ủy quyền",
 ):
     """A delegation was ended; `delegation` is the position of the event that granted it."""
+
+    identity = ("delegation",)
+    rests_on = ()
 
     delegation: DelegationAt
     head: HeadUnit

@@ -76,6 +76,8 @@ class Complaint(
 ):
     """The current state of a complaint; `courses` are its instances, with their dates."""
 
+    of_members = True
+
     stage: ComplaintStage = ComplaintStage.EMPTY
     matter: Matter | None = None
     known_on: date | None = None

@@ -29,6 +29,7 @@ from ledger.aggregates.complaint.terms import (
     Round,
     SettledBy,
 )
+from ledger.kernel.dependence import steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called
 from ledger.kernel.terms import Addressees, DecidedAt, Document, NotifiedOf, ReceivedOn, UnitCode
@@ -71,6 +72,8 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
     """A complaint about an award decision was received; its author knew of it on `known_on`."""
 
     happened = "received_on"
+    identity = ()
+    rests_on = ()
 
     received_on: ReceivedOn
     known_on: KnownOn
@@ -90,6 +93,8 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
     """The complaint was accepted for settlement (thụ lý)."""
 
     follows = (ComplaintReceived,)
+    identity = ("instance",)
+    rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
     settled_by: SettledBy
@@ -107,6 +112,8 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
     """The complaint was not accepted for settlement (không thụ lý), on a ground of the law."""
 
     follows = (ComplaintReceived,)
+    identity = ("instance",)
+    rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
     settled_by: SettledBy
@@ -133,6 +140,8 @@ class ComplexityDeclared(
     """
 
     follows = (ComplaintReceived,)
+    identity = ("instance",)
+    rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
     ground: ComplexFor
@@ -154,6 +163,8 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
 
     follows = (ComplaintReceived,)
     happened = "held_on"
+    identity = ("instance",)
+    rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
     held_on: DialogueDay
@@ -176,6 +187,9 @@ class ComplaintDecided(
     """The complaint was decided; the granting authority changes the award by an act of its own."""
 
     follows = (ComplaintReceived, ComplaintAccepted)
+    identity = ("instance",)
+    rests_on = (*steps(*follows),)
+    nature = "DECISION"
 
     instance: Round
     settled_by: SettledBy
@@ -198,6 +212,8 @@ class ComplaintDecisionSent(
     """The decision was sent to these addressees; `told` is its position."""
 
     follows = (ComplaintReceived, ComplaintDecided)
+    identity = ("instance",)
+    rests_on = (*steps(*follows),)
 
     instance: Round
     told: NotifiedOf
@@ -216,6 +232,8 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called=
     """The complaint was withdrawn, by a signed letter."""
 
     follows = (ComplaintReceived,)
+    identity = ()
+    rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     document: Document
     reason: StatedText = None
@@ -232,6 +250,8 @@ class SecondComplaintReceived(
 
     follows = (ComplaintReceived, ComplaintDecided)
     happened = "received_on"
+    identity = ()
+    rests_on = (*steps(*follows),)
 
     received_on: ReceivedOn
     decided: DecidedAt | None = None

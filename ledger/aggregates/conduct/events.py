@@ -30,6 +30,7 @@ from ledger.aggregates.conduct.terms import (
     SignsOfViolation,
     WhoReviewed,
 )
+from ledger.kernel.dependence import AT_ITS_MEETING, needs, steps
 from ledger.kernel.events import Erasable, Event, Stated, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -71,6 +72,8 @@ class InspectionOpened(
     """A body began an inspection, check or audit; with signs of violation it defers awards."""
 
     happened = "opened_on"
+    identity = ("code",)
+    rests_on = ()
 
     code: FactCode
     kind: KindOfInspection = "INSPECTION"
@@ -90,6 +93,17 @@ class InspectionOpened(
         )
 
 
+_CASE = needs(
+    "conduct.condition-replaced",
+    "conduct.deep-review-recorded",
+    "conduct.discipline-recorded",
+    "conduct.inspection-opened",
+    "conduct.prosecution-recorded",
+    "conduct.shortcoming-found",
+    why="về việc ghi tại sự kiện số {}",
+)
+
+
 class InspectionConcluded(
     Event,
     topic="conduct.inspection-concluded.v1",
@@ -100,6 +114,8 @@ class InspectionConcluded(
 
     follows = (InspectionOpened,)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "inspection"),)
 
     code: FactCode
     kind: KindOfInspection
@@ -124,6 +140,12 @@ class RemediationCompleted(
 
     follows = (InspectionOpened, InspectionConcluded)
     identity = ("code",)
+    rests_on = (
+        needs(InspectionConcluded, why="khắc phục kết luận tại sự kiện số {}"),
+        _CASE,
+        *steps(*follows),
+    )
+    asked_as = (("code", "inspection"),)
 
     code: FactCode
     kind: KindOfInspection
@@ -145,6 +167,10 @@ class DeferralExceptionApproved(
     called="cấp có thẩm quyền chấp thuận ngoại lệ",
 ):
     """The competent authority approved that this one ground does not defer awards (R-21)."""
+
+    identity = ("ground",)
+    rests_on = (_CASE._replace(same=(("ground", "code"),)),)
+    asked_as = (("ground", "inspection"),)
 
     ground: Annotated[Code, Called("Căn cứ")]
     kind: KindOfInspection
@@ -172,6 +198,8 @@ class DeferralExceptionRevoked(
 
     follows = (DeferralExceptionApproved,)
     identity = ("ground",)
+    rests_on = (needs(DeferralExceptionApproved, why="rút chấp thuận tại sự kiện số {}"),)
+    asked_as = (("ground", "inspection"),)
 
     ground: Annotated[Code, Called("Căn cứ")]
     kind: KindOfInspection
@@ -196,6 +224,9 @@ class DisciplineRecorded(
     called="kỷ luật cá nhân của đơn vị",
 ):
     """A person of the unit was disciplined, for an offence at a time and a place."""
+
+    identity = ("code",)
+    rests_on = ()
 
     code: FactCode
     person: Person = None
@@ -235,6 +266,8 @@ class DisciplineAnnulled(
 
     follows = (DisciplineRecorded,)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "discipline"),)
 
     code: FactCode
     form: FormOfDiscipline
@@ -253,6 +286,9 @@ class ProsecutionRecorded(
     called="khởi tố, truy tố",
 ):
     """A person of the unit came under investigation (khởi tố) or was prosecuted (truy tố)."""
+
+    identity = ("code",)
+    rests_on = ()
 
     code: FactCode
     person: Person = None
@@ -283,6 +319,8 @@ class ProsecutionAdvanced(
 
     follows = (ProsecutionRecorded,)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "prosecution"),)
 
     code: FactCode
     before: Annotated[ProsecutionStage, Called("Từ")]
@@ -304,6 +342,8 @@ class ProsecutionEnded(
 
     follows = (ProsecutionRecorded, ProsecutionAdvanced)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "prosecution"),)
 
     code: FactCode
     stage: StageOfCase
@@ -325,6 +365,11 @@ class ConductAttributed(
     called="Hội đồng xác định tính cho đơn vị nào",
 ):
     """The council decided for which unit a discipline or prosecution counts (R-23)."""
+
+    identity = ("code",)
+    rests_on = (_CASE, _CASE._replace(is_needed=False))
+    nature = "DECISION"
+    asked_as = (("after", "to"),)
 
     code: FactCode
     before: Annotated[Code, Called("Từ")]
@@ -356,6 +401,11 @@ class ShortcomingFound(
     already cost points, `double_effect` are the events that took them, so that everyone sees that
     the same matter counts twice (R-20).
     """
+
+    identity = ("code",)
+    rests_on = (AT_ITS_MEETING,)
+    nature = "DECISION"
+    as_known = ("double_effect",)
 
     code: FactCode
     kind: KindOfShortcoming
@@ -392,6 +442,8 @@ class ShortcomingWithdrawn(
 
     follows = (ShortcomingFound,)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "shortcoming"),)
 
     code: FactCode
     kind: KindOfShortcoming
@@ -413,6 +465,9 @@ class DeepReviewRecorded(
     called="kết quả kiểm điểm sâu",
 ):
     """The result of an in-depth review (kiểm điểm sâu) was provided; it has no effect (R-19)."""
+
+    identity = ("code",)
+    rests_on = ()
 
     code: FactCode
     reviewed: WhoReviewed
@@ -436,6 +491,10 @@ class ConditionReplacedByDecision(
     called="thay điều kiện xếp loại tổ chức đảng",
 ):
     """The council accepted another assessment for a party rating that a unit cannot have (R-18)."""
+
+    identity = ("code",)
+    rests_on = (AT_ITS_MEETING,)
+    nature = "DECISION"
 
     code: FactCode
     clause: Annotated[Text, Called("Điều khoản")]
@@ -464,6 +523,8 @@ class ConditionReplacementWithdrawn(
 
     follows = (ConditionReplacedByDecision,)
     identity = ("code",)
+    rests_on = (_CASE,)
+    asked_as = (("code", "replacement"),)
 
     code: FactCode
     clause: Annotated[Text, Called("Điều khoản")]
@@ -493,6 +554,9 @@ class ConditionsConfirmed(
     called="xác nhận điều kiện mà sổ cái không tự kiểm tra",
 ):
     """The person in charge answered what the ledger cannot know; later answers replace these."""
+
+    identity = ()
+    rests_on = ()
 
     answers: Annotated[tuple[ConditionAnswer, ...], Called("Các trường hợp")]
     document: Document | None = None

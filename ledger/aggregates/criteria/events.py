@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import mentions, needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -135,6 +136,9 @@ class CriteriaSetIssued(
     `scale` is absent where it is the shipped one. The totals count capped groups at their caps.
     """
 
+    identity = ("version",)
+    rests_on = (mentions("criteria.set-issued", same=()),)
+
     version: SetVersion
     criteria: TableRows
     units: tuple[UnitCode, ...] = ()
@@ -172,6 +176,9 @@ class CriteriaSetIssued(
         return self.units
 
 
+_ISSUED = needs(CriteriaSetIssued, why="về bộ tiêu chí ban hành tại sự kiện số {}")
+
+
 class CriteriaSetReported(
     Event, topic="criteria.set-reported.v1", about="criteria.scale", called="báo cáo bộ tiêu chí"
 ):
@@ -179,6 +186,7 @@ class CriteriaSetReported(
 
     follows = (CriteriaSetIssued,)
     identity = ("version",)
+    rests_on = (_ISSUED,)
 
     version: SetVersion
     to: ReportedTo
@@ -200,7 +208,8 @@ class CriterionMarkedNotApplicable(
     """A criterion does not apply to a unit (không giao); `treatment` says how it is scored."""
 
     follows = (CriteriaSetIssued,)
-    identity = ("version",)
+    identity = ("version", "unit", "criterion")
+    rests_on = (_ISSUED,)
 
     version: SetVersion
     unit: UnitCode

@@ -88,6 +88,8 @@ class Dispute(
 ):
     """The current state of a disagreement; `result` is the position of its latest result."""
 
+    of_members = True
+
     stage: DisputeStage = DisputeStage.EMPTY
     matter: Matter | None = None
     figure: Decimal | None = None

@@ -22,8 +22,9 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
+from ledger.kernel.dependence import AT_ITS_MEETING, cites, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
-from ledger.kernel.fields import STATED, Called
+from ledger.kernel.fields import STATED, Called, CodeOf, Link
 from ledger.kernel.terms import (
     Addressees,
     Conflicted,
@@ -132,6 +133,16 @@ class DisagreementRaised(
     `disputed` is the position of the disputed event, `meeting` the session that left it unsettled.
     """
 
+    identity = ()
+    rests_on = (
+        cites(
+            "meeting.held",
+            within="meeting",
+            why="chưa thống nhất được tại cuộc họp ghi ở sự kiện số {}",
+        ),
+    )
+    as_known = ("disputed",)
+
     figure: CurrentPoints | None = None
     claimed: ClaimedPoints | None = None
     disputed: DisputedAt | None = None
@@ -147,6 +158,13 @@ class DisagreementRaised(
         return f"Nêu {self.matter.words()}{event}{figure}{claimed}"
 
 
+IN_ITS_ROUND = needs(
+    DisagreementRaised,
+    "dispute.disagreement-reopened",
+    why="về ý kiến khác nhau nêu, mở lại tại sự kiện số {}",
+)
+
+
 class PositionStated(
     DisputeEvent,
     topic="dispute.position-stated.v1",
@@ -156,8 +174,10 @@ class PositionStated(
     """A unit or body stated its position on the disagreement."""
 
     follows = (DisagreementRaised,)
+    identity = ("stated_by",)
+    rests_on = (IN_ITS_ROUND, *steps(*follows))
 
-    stated_by: Annotated[Code, Called("Nơi trình bày")]
+    stated_by: Annotated[Code, Called("Nơi trình bày"), CodeOf("unit", "body", "council")]
     documents: Documents = ()
     statement: Annotated[Statement | None, ERASABLE, STATED] = None
 
@@ -179,6 +199,8 @@ class DisagreementSettled(
     """The cluster settled it itself; if figures changed, separate adjustments record this."""
 
     follows = (DisagreementRaised,)
+    identity = ()
+    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     meeting: MeetingNamed | None = None
     outcome: Annotated[Settlement | None, ERASABLE, STATED] = None
@@ -198,6 +220,8 @@ class OpinionReserved(
     """A unit kept its opinion on record (bảo lưu ý kiến), before or after the decision."""
 
     follows = (DisagreementRaised,)
+    identity = ("unit",)
+    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     unit: UnitCode
     meeting: MeetingNamed | None = None
@@ -222,6 +246,8 @@ class DisagreementEscalated(
     """The council was asked to decide: by the head, or by the standing body in its stead."""
 
     follows = (DisagreementRaised,)
+    identity = ()
+    rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     escalated_by: Annotated[Code, Called("Nơi báo cáo")]
     escalated_by_role: Annotated[Escalator, Called("Vai trò của nơi báo cáo")]
@@ -251,6 +277,15 @@ class CouncilDecisionIssued(
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
+    identity = ()
+    rests_on = (
+        AT_ITS_MEETING,
+        needs(DisagreementEscalated, why="trả lời báo cáo xin ý kiến tại sự kiện số {}"),
+        IN_ITS_ROUND,
+        *steps(*follows),
+    )
+    nature = "DECISION"
+    asked_as = (("after", "points"),)
 
     outcome: CouncilOutcome
     effects: Annotated[tuple[Effect, ...], Called("Điểm sau quyết định")] = ()
@@ -289,9 +324,11 @@ class CouncilDecisionNotified(
     """These units and bodies were notified of the decision; `told` is its position."""
 
     follows = (CouncilDecisionIssued,)
+    identity = ()
+    rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     addressees: Addressees
-    told: NotifiedOf
+    told: Annotated[NotifiedOf, Link("thông báo quyết định tại sự kiện số {}")]
     document: Document | None = None
 
     def words(self) -> str:
@@ -318,6 +355,8 @@ class DisagreementReopened(
     """
 
     follows = (DisagreementSettled, CouncilDecisionIssued)
+    identity = ()
+    rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     round: Annotated[int, Called("Vòng"), Field(ge=2)]
     decided: DecidedAt

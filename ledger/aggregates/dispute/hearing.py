@@ -9,11 +9,12 @@ computed again from the journal up to the position before the report
 
 from collections.abc import Sequence
 from decimal import Decimal
-from typing import Annotated, Literal, NamedTuple, get_args
+from typing import Annotated, Any, Literal, NamedTuple, get_args
 
 from pydantic import Field
 
 from ledger.aggregates.dispute.events import (
+    IN_ITS_ROUND,
     Ballot,
     CouncilBallot,
     CouncilDecisionIssued,
@@ -32,6 +33,7 @@ from ledger.aggregates.dispute.terms import (
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes, names_of
+from ledger.kernel.dependence import AT_ITS_MEETING
 from ledger.kernel.events import ERASABLE
 from ledger.kernel.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
 from ledger.kernel.refusals import Faults, Refused
@@ -220,6 +222,11 @@ class HearingFileFrozen(
     report.
     """
 
+    identity = ()
+    rests_on = (IN_ITS_ROUND,)
+    nature = "DERIVED"
+    as_known = ("file",)
+
     escalated: Annotated[Position, Called("Báo cáo tại sự kiện")]
     file: Annotated[HearingFile, Called("Hồ sơ")]
     sha256: Annotated[Sha256, Called("Mã kiểm SHA-256")]
@@ -311,6 +318,9 @@ class CouncilBallotRecorded(
     share that the session fell short of, unless it is that of the shipped regulations.
     """
 
+    identity = ()
+    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND)
+
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
     meeting: MeetingNamed | None = None
     motion: CouncilMotion | None = None
@@ -341,6 +351,10 @@ class CouncilBallotRecorded(
             return ""
         result = "được" if self.ballot.carried else "không được"
         return f"phương án «{self.motion.words()}» {result} quá nửa số thành viên đồng ý"
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given, without a ballot that was counted from the votes."""
+        return super().asked() | ({"ballot": None} if self.votes else {})
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

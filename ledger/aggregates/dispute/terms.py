@@ -5,7 +5,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.fields import Called, Link, Topics
+from ledger.kernel.fields import Called, CodeOf, Link, Topics
 from ledger.kernel.values import Code, Points, Position, Text
 
 Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING"]
@@ -60,7 +60,9 @@ Dissent = Annotated[
         "Một thành viên đề nghị giữ nguyên điểm.",
     ),
 ]
-InterestedUnits = Annotated[tuple[Code, ...], Called("Đơn vị trong cuộc có thành viên biểu quyết")]
+InterestedUnits = Annotated[
+    tuple[Code, ...], Called("Đơn vị trong cuộc có thành viên biểu quyết"), CodeOf("unit")
+]
 InWriting = Annotated[
     int,
     Called("Gửi ý kiến bằng văn bản", "Số thành viên vắng mặt gửi ý kiến bằng văn bản.", 2),

@@ -3,7 +3,7 @@
 The order in which they can happen and the decisions are in `ledger.aggregates.meeting`.
 """
 
-from typing import Annotated
+from typing import Annotated, Any
 
 from pydantic import Field
 
@@ -29,6 +29,7 @@ from ledger.aggregates.meeting.terms import (
     Secretary,
     StandingBodyCame,
 )
+from ledger.kernel.dependence import needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import ClusterCode, Document, StatedContent, UnitCode
@@ -45,6 +46,8 @@ class MeetingProposed(
     """The Head reported to the council what a meeting is to be about, and on which day."""
 
     planned = "on_day"
+    identity = ()
+    rests_on = ()
 
     kind: KindOfMeeting
     cluster: ClusterCode | None = None
@@ -60,6 +63,9 @@ class MeetingProposed(
         )
 
 
+_PROPOSAL = needs(MeetingProposed, why="trả lời báo cáo về cuộc họp tại sự kiện số {}")
+
+
 class CouncilConcurrenceGiven(
     Event,
     topic="meeting.council-concurrence-given.v1",
@@ -69,6 +75,8 @@ class CouncilConcurrenceGiven(
     """The council agreed to a meeting's content and to its day (thống nhất nội dung, thời gian)."""
 
     follows = (MeetingProposed,)
+    identity = ()
+    rests_on = (_PROPOSAL,)
 
     on_day: PlannedFor
     document: Document | None = None
@@ -92,6 +100,8 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
 
     follows = (MeetingProposed,)
     happened = "held_on"
+    identity = ()
+    rests_on = ()
 
     kind: KindOfMeeting
     cluster: ClusterCode | None = None
@@ -109,6 +119,10 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     quorate: Annotated[bool, Called("Đủ số dự họp")]
     minutes: Minutes | None = None
     secretary: Secretary | None = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given; only the council's members are typed."""
+        return super().asked() | ({"members": None} if self.cluster else {})
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -147,6 +161,8 @@ class ConcurrenceWithheld(
     """
 
     follows = (MeetingProposed,)
+    identity = ()
+    rests_on = (_PROPOSAL,)
 
     outcome: CouncilObjection
     proposed_for: PlannedFor
@@ -167,6 +183,9 @@ class MeetingArranged(
     Event, topic="meeting.arranged.v1", about="meeting.guests", called="đơn vị đăng cai, khách mời"
 ):
     """A meeting was prepared: which unit hosts it (đơn vị đăng cai), and who else is invited."""
+
+    identity = ()
+    rests_on = ()
 
     kind: KindOfMeeting
     cluster: ClusterCode | None = None
@@ -211,6 +230,9 @@ class UnitDelegates(Value):
         return f"{self.unit} có {who} ({fit}{f'; thiếu {lacking}' if lacking else ''})"
 
 
+_HELD = needs(MeetingHeld, why="về cuộc họp ghi ở sự kiện số {}")
+
+
 class AttendanceDetailed(
     Event,
     topic="meeting.attendance-detailed.v1",
@@ -220,6 +242,9 @@ class AttendanceDetailed(
     """It was recorded who came from each unit, and whether they were the right people."""
 
     follows = (MeetingHeld,)
+    identity = ()
+    rests_on = (_HELD,)
+    asked_as = (("delegates", "attendance"),)
 
     kind: KindOfMeeting
     cluster: ClusterCode
@@ -252,6 +277,9 @@ class AbsenceExplained(
 ):
     """A member gave the reason why it did not come to a meeting (lý do vắng)."""
 
+    identity = ("unit",)
+    rests_on = (_HELD,)
+
     kind: KindOfMeeting
     cluster: ClusterCode
     held_on: HeldOn
@@ -280,6 +308,8 @@ class ContentRecorded(
     """The items and the results of a meeting were recorded (nội dung, kết quả)."""
 
     follows = (MeetingHeld,)
+    identity = ("items",)
+    rests_on = (_HELD,)
 
     kind: KindOfMeeting
     cluster: ClusterCode | None = None

@@ -3,7 +3,7 @@
 The order in which they can happen and the decisions are in `ledger.aggregates.scorecard`.
 """
 
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
@@ -25,6 +25,7 @@ from ledger.aggregates.scorecard.terms import (
     WithdrawnAt,
 )
 from ledger.kernel.code_names import name_codes
+from ledger.kernel.dependence import AT_ITS_MEETING, cites, mentions, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called, CodeOf, Link
 from ledger.kernel.terms import (
@@ -120,6 +121,14 @@ def _own(conflict: Conflicted, did: str) -> str:
     return f" (cụm trưởng hoặc cụm phó {did} chính đơn vị mình)" if conflict else ""
 
 
+_CRITERIA = cites(
+    "criteria.set-issued",
+    within="criteria",
+    same=(("criteria_version", "version"),),
+    why="chấm theo bộ tiêu chí ban hành tại sự kiện số {}",
+)
+
+
 class SelfScoreSubmitted(
     Event, topic="scorecard.self-score-submitted.v1", about="score.self", called="gửi điểm tự chấm"
 ):
@@ -129,6 +138,9 @@ class SelfScoreSubmitted(
     to the scale. `scale` is given if it is not the shipped one. Both apply to every total of the
     card.
     """
+
+    identity = ()
+    rests_on = (_CRITERIA, _CRITERIA._replace(is_needed=True, in_scenarios=False))
 
     submission: Submission
     criteria: CriteriaNamed
@@ -163,6 +175,12 @@ class SelfScoreSubmitted(
         bare = Summing(self.scale or SHIPPED_SCALE, self.rescaling)
         return bare if bare.is_plain else self.summing()
 
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given, each line with its note."""
+        notes = {one.criterion: one.note for one in self.notes or ()}
+        lines = [{**dict(one), "note": notes.get(one.criterion)} for one in self.lines]
+        return super().asked() | {"lines": lines}
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         again = f" lần {self.submission}" if self.submission > 1 else ""
@@ -174,6 +192,9 @@ class SelfScoreSubmitted(
         return f"{did}{again}: {len(self.lines)} tiêu chí, tổng {viet(self.total)} điểm{of}{scaled}"
 
 
+ON_THE_SELF_SCORE = needs(SelfScoreSubmitted, why="trên điểm tự chấm gửi tại sự kiện số {}")
+
+
 class SelfScoreMissing(
     Event,
     topic="scorecard.self-score-missing.v1",
@@ -181,6 +202,9 @@ class SelfScoreMissing(
     called="không gửi điểm tự chấm",
 ):
     """The unit sent no self-score; nothing is invented in its place (R-11)."""
+
+    identity = ()
+    rests_on = ()
 
     no_head: NoHead = None
     reason: StatedText = None
@@ -196,6 +220,8 @@ class ScorecardReturned(
     """The head sent the card back to the unit, before reviewing it."""
 
     follows = (SelfScoreSubmitted,)
+    identity = ()
+    rests_on = (ON_THE_SELF_SCORE,)
 
     submission: Submission
     no_head: NoHead = None
@@ -216,6 +242,8 @@ class ReviewOpened(
     """
 
     follows = (SelfScoreSubmitted,)
+    identity = ()
+    rests_on = (ON_THE_SELF_SCORE,)
 
     submission: Submission
 
@@ -233,6 +261,9 @@ class CriterionScored(
     """A criterion that the unit does not score itself got its first points, from the body named."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ("criterion",)
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
+    asked_as = (("after", "points"),)
 
     criterion: CriterionCode
     self_scored: Annotated[Points | None, Called("Đơn vị tự chấm")] = None
@@ -263,6 +294,9 @@ class CriterionAdjusted(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("explanation",)
+    identity = ("criterion",)
+    rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
+    asked_as = (("after", "points"),)
 
     criterion: CriterionCode
     layer: Annotated[AdjustedLayer, Called("Bước chấm")] = "REVIEW"
@@ -293,6 +327,12 @@ class CriterionAdjusted(
         )
 
 
+def _cited(batch: str, code: str) -> dict[str, str]:
+    """Return a reprimand document as acts name it."""
+    _, season, batch_code = batch.split("/")
+    return {"batch": batch_code, "batch_season": season, "document": code}
+
+
 class ReprimandApplied(
     Event,
     topic="scorecard.reprimand-applied.v1",
@@ -302,6 +342,17 @@ class ReprimandApplied(
     """Points were taken from a criterion for a reprimand or reminder document (C.3-2)."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ("reprimand", "reprimand_code")
+    rests_on = (
+        needs(
+            "reprimand.batch-forwarded",
+            within="reprimand",
+            why="áp dụng văn bản chuyển tại sự kiện số {}",
+        ),
+        ON_THE_SELF_SCORE,
+        *steps(*follows),
+    )
+    asked_as = (("after", "points"),)
 
     criterion: CriterionCode
     before: PointsBefore | None = None
@@ -313,6 +364,10 @@ class ReprimandApplied(
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
     reason: StatedText = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: the document by its code."""
+        return super().asked() | _cited(self.reprimand, self.reprimand_code)
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -335,6 +390,9 @@ class ReprimandReversed(
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ("reprimand", "reprimand_code")
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
+    asked_as = (("after", "points"),)
 
     criterion: CriterionCode
     before: PointsBefore
@@ -371,6 +429,8 @@ class ReviewCompleted(
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ()
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
@@ -415,6 +475,8 @@ class ResultNotified(
     """
 
     follows = (SelfScoreSubmitted, ReviewCompleted)
+    identity = ()
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     addressees: ResultAddressees
     told: NotifiedOf
@@ -436,6 +498,8 @@ class ExplanationRequested(
     """The head asked the unit to explain one line (giải trình)."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ("criterion",)
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
     figure: Annotated[Points | None, Called("Số điểm")] = None
@@ -453,6 +517,8 @@ class ExplanationGiven(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("request",)
+    identity = ("criterion",)
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
     request: RequestedAt | None = None
@@ -477,6 +543,8 @@ class ExplanationAnswered(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("explanation",)
+    identity = ("explanation",)
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
     explanation: ExplanationAt
@@ -518,6 +586,8 @@ class ChangesConfirmed(
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
+    identity = ()
+    rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     changes: Annotated[tuple[ConfirmedChange, ...], Called("Các thay đổi"), Field(min_length=1)]
     document: Document | None = None
@@ -545,6 +615,8 @@ class ScoresAgreed(
     """
 
     follows = (SelfScoreSubmitted, ReviewCompleted)
+    identity = ()
+    rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
 
     meeting: MeetingNamed | None = None
     total: TotalPoints | None = None
@@ -568,6 +640,12 @@ class ScoreVerified(
     """The council verified (thẩm định) the agreed figures without changing them."""
 
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
+    identity = ()
+    rests_on = (
+        needs(ScoresAgreed, why="thẩm định kết quả thống nhất tại sự kiện số {}"),
+        ON_THE_SELF_SCORE,
+        *steps(*follows),
+    )
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
@@ -597,6 +675,24 @@ class CouncilScoreDetermined(
     """
 
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
+    identity = ()
+    rests_on = (
+        needs(
+            "dispute.council-decision-issued",
+            within="dispute",
+            why="theo quyết định của Hội đồng tại sự kiện số {}",
+        ),
+        cites(ScoresAgreed, why="trên kết quả thống nhất tại sự kiện số {}"),
+        mentions(
+            "reprimand.batch-forwarded",
+            within="reprimands.batch",
+            why="dẫn văn bản chuyển tại sự kiện số {}",
+        ),
+        ON_THE_SELF_SCORE,
+        *steps(*follows),
+    )
+    nature = "DECISION"
+    asked_as = (("after", "points"),)
 
     lines: Annotated[tuple[Figure, ...], Called("Từng tiêu chí"), Field(min_length=1)]
     total: TotalPoints | None = None
@@ -611,6 +707,13 @@ class CouncilScoreDetermined(
     def happens_under(self) -> str | None:
         """Return the clause: where a disagreement was decided, that of disagreements."""
         return clause_about("dispute.council") if self.dispute else super().happens_under()
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: documents by their codes."""
+        return super().asked() | {
+            "reprimands": [_cited(one.batch, one.code) for one in self.reprimands],
+            "withdrawals": () if self.dispute else self.relies_on,
+        }
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -630,6 +733,8 @@ class ScorecardClosed(
     """
 
     follows = (SelfScoreSubmitted,)
+    identity = ()
+    rests_on = ()
 
     outcome: ClosedAs
     successor: Successor | None = None

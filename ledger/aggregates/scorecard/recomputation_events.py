@@ -6,6 +6,7 @@ changes; the decisions are in `ledger.aggregates.scorecard.computing`.
 
 from typing import Annotated, Literal
 
+from ledger.aggregates.scorecard.events import ON_THE_SELF_SCORE
 from ledger.aggregates.scorecard.terms import ComputedPoints
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import Event
@@ -49,6 +50,10 @@ class LineRecomputed(
     the review, the self layer changes; after it has begun, the review layer does.
     """
 
+    identity = ("criterion",)
+    rests_on = (ON_THE_SELF_SCORE,)
+    nature = "DERIVED"
+
     unit: UnitCode
     criterion: CriterionCode
     layer: Annotated[RecomputedLayer, Called("Bước chấm")]
@@ -82,6 +87,10 @@ class RecomputationFlagged(
 
     If the computed figure equals the current one again, there is nothing left to decide.
     """
+
+    identity = ("criterion",)
+    rests_on = (ON_THE_SELF_SCORE,)
+    nature = "DERIVED"
 
     unit: UnitCode
     criterion: CriterionCode

@@ -88,6 +88,8 @@ class Scorecard(
 ):
     """The card's current state, with every decision on it."""
 
+    of_members = True
+
     @property
     def notified_layer(self) -> Layer:
         """Return the layer whose figures the addressees are notified of at this stage."""

@@ -3,7 +3,7 @@
 The order in which they can happen and the decisions are in `ledger.aggregates.year`.
 """
 
-from typing import Annotated
+from typing import Annotated, Any
 
 from ledger.aggregates.year.terms import (
     DUTIES,
@@ -33,8 +33,9 @@ from ledger.aggregates.year.terms import (
     TookPart,
     Units,
 )
+from ledger.kernel.dependence import AT_ITS_MEETING
 from ledger.kernel.events import Event
-from ledger.kernel.fields import Called
+from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, viet_day
@@ -55,6 +56,8 @@ class DocumentAdopted(
 
     happened = "adopted_on"
     goes_back = ("replaces",)
+    identity = ("kind",)
+    rests_on = (AT_ITS_MEETING,)
 
     kind: KindOfPaper
     document: Document
@@ -101,6 +104,8 @@ class ModelRegistered(
     """A member registered a model or a topic of emulation (đăng ký mô hình, chuyên đề)."""
 
     happened = "registered_on"
+    identity = ("unit", "kind", "title")
+    rests_on = ()
 
     unit: UnitCode
     kind: KindOfModel
@@ -135,9 +140,11 @@ class ModelIntroduced(
     """
 
     goes_back = ("model",)
+    identity = ("unit", "title")
+    rests_on = (AT_ITS_MEETING,)
 
     unit: UnitCode
-    by_unit: Annotated[Code, Called("Đơn vị giới thiệu")]
+    by_unit: Annotated[Code, Called("Đơn vị giới thiệu"), CodeOf("unit")]
     title: Title
     model: ModelAt | None = None
     meeting: MeetingNamed | None = None
@@ -163,6 +170,8 @@ class ModelSpread(
     """A model known in the cluster was taken up by others (nhân rộng)."""
 
     goes_back = ("model",)
+    identity = ("model",)
+    rests_on = ()
 
     model: ModelAt
     title: Title
@@ -187,6 +196,9 @@ class OpinionGiven(
     Event, topic="year.opinion-given.v1", about="year.opinion", called="thành viên góp ý"
 ):
     """A member took part in drafting the cluster's rules, programme, criteria or scale (góp ý)."""
+
+    identity = ("unit", "about")
+    rests_on = ()
 
     unit: UnitCode
     about: OpinionAbout
@@ -215,6 +227,9 @@ class ReportSubmitted(
 
     Reports to the council go through its standing body (R-30), which is `through`.
     """
+
+    identity = ("unit", "period")
+    rests_on = ()
 
     of_cluster: Annotated[bool, Called("Của cụm, khối")]
     unit: UnitCode
@@ -251,6 +266,9 @@ class AchievementsAppraised(
 ):
     """The Head and the council, with other bodies, appraised members' achievements (thẩm định)."""
 
+    identity = ("units",)
+    rests_on = ()
+
     units: Units
     council: CouncilCode
     bodies: AppraisingBodies = ()
@@ -277,6 +295,9 @@ class AgreedScoresReported(
     called="báo cáo kết quả chấm điểm đã thống nhất",
 ):
     """The agreed scores were reported to the council's standing members before the year-end."""
+
+    identity = ("units",)
+    rests_on = (AT_ITS_MEETING,)
 
     meeting: MeetingNamed
     units: Units
@@ -308,6 +329,9 @@ class ActivityHeld(
     `direction` is the document by which the council asked for it.
     """
 
+    identity = ("title", "held_on")
+    rests_on = ()
+
     title: Title
     held_on: ActivityOn
     took_part: TookPart = ()
@@ -337,6 +361,9 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
     By the council's standing body (C.2-1), or by the Head's helper section (A.II.2.4.b).
     """
 
+    identity = ("duty", "units", "sent_on")
+    rests_on = ()
+
     by_helper: Annotated[bool, Called("Bộ phận giúp việc đôn đốc")]
     duty: DutyId
     whole_cluster: Annotated[bool, Called("Cả cụm, khối")]
@@ -348,6 +375,10 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
     def happens_under(self) -> str:
         """Return the clause that it falls under."""
         return clause_about("year.follow-up") if self.by_helper else clause_about("year.remind")
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: no units, for the whole cluster."""
+        return super().asked() | ({"units": ()} if self.whole_cluster else {})
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -79,6 +79,8 @@ class ClusterYear(
 ):
     """The year as recorded so far; documents and models by the position of their event."""
 
+    of_members = True
+
     papers: Mapping[int, Paper] = field(default_factory=dict)
     models: Mapping[int, Model] = field(default_factory=dict)
 

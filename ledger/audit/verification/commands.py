@@ -68,7 +68,8 @@ def check_commands_in_database(connection: Connection[TupleRow]) -> list[Discrep
                 " (select count(*) from ledger.events e,"
                 "   lateral (select convert_from(e.state, 'UTF8')::jsonb as entry) s"
                 "   where e.notification_id between c.first and c.last"
-                "   and entry ->> 'command' = c.id and entry -> 'by' ->> 'person' = c.person)"
+                "   and entry ->> 'command' = c.id"
+                "   and coalesce(entry -> 'corrects', entry) -> 'by' ->> 'person' = c.person)"
                 " <> c.last - c.first + 1) order by c.first"
             ).fetchall()
     except psycopg.DataError as error:

@@ -484,8 +484,8 @@ class Pass:
 
 
 def _command_of(recorded: AnyRecorded) -> int:
-    command = recorded.command
-    return NO_COMMAND if command is None else command_mark(recorded.by.person, command)
+    command, by = recorded.command, (recorded.corrects or recorded).by
+    return NO_COMMAND if command is None else command_mark(by.person, command)
 
 
 def _accept(_public: bytes, _message: bytes, _signature: bytes) -> bool:

@@ -225,11 +225,8 @@ def _ends_of_reviews(
 
 
 def _act_of(recorded: AnyRecorded) -> tuple[object, ...]:
-    """Return an event's act. One command may hold several acts, by or for different people.
-
-    Without a command's id, the time of the transaction tells it.
-    """
-    return recorded.command or recorded.recorded_at, recorded.by.person, recorded.on_behalf_of
+    """Return the part of an event's act that was recorded for one body."""
+    return recorded.act, recorded.on_behalf_of
 
 
 @dataclass

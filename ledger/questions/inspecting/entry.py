@@ -7,6 +7,7 @@ from typing import NamedTuple
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.events import ON_THE_SELF_SCORE
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, Event
@@ -146,7 +147,7 @@ def _needed(history: Sequence[AnyRecorded]) -> Mapping[int, frozenset[int]]:
     found = {}
     for recorded in history:
         step = _STEPS.get(type(recorded.facts))
-        keys = [key for key, _ in needs(recorded, given) if key[0] != "submission"]
+        keys = [key for key, _ in needs(recorded, given) if key[0] != ON_THE_SELF_SCORE.topics]
         found[recorded.position] = frozenset(given[k] for k in (*keys, (step,)) if k in given)
         given.update(dict.fromkeys(gives(recorded), recorded.position))
         given[type(recorded.facts),] = recorded.position

@@ -12,7 +12,7 @@ from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.questions.inspecting.entry import positions_named
-from ledger.questions.supposing.causes import Key, gives, leanings, needs
+from ledger.questions.supposing.causes import Key, gives, leanings, needs, rested_on
 
 Paper = tuple[str, str]
 """A reprimand document: its batch's stream and its code."""
@@ -43,7 +43,7 @@ def consequences(
     does not count anyway: it gives nothing and is not told.
     """
     void = voided(events, gone) - set(gone)
-    counted = [r for r in events if r.position not in void]
+    counted = sorted((r for r in events if r.position not in void), key=lambda r: r.order)
     found = _read(counted, gone, withdrawn, {})
     spared = _attributed_again(counted, gone, found.left)
     return _read(counted, gone, withdrawn, spared) if spared else found
@@ -104,8 +104,9 @@ def _groundless(
     grounds: list[int | None] = [*getattr(facts, "relies_on", ())]
     gone = [p for p in grounds if p in out]
     if isinstance(facts, CouncilScoreDetermined):
-        for cited in facts.reprimands:
-            giver = givers.get(("papers", cited.batch))
+        batches = rested_on(recorded, is_needed=False, in_scenarios=False)
+        for cited, (batch, _) in zip(facts.reprimands, batches, strict=True):
+            giver = givers.get(batch)
             grounds.append(giver)
             if giver in out:
                 gone.append(giver)

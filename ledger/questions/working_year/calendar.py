@@ -20,6 +20,7 @@ from ledger.questions.working_year.dossier import AtOnce, ByClass, Dossier, Upto
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.working_year import OF_SINGLE_LINES
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
 from ledger.rulebook.validity import status_on
 
@@ -199,8 +200,8 @@ def findings_of_cluster(
 ) -> FindingsView:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
     at, of = _seen(ledger, season, cluster, as_of, valid_on)
-    of_papers = of_signed_papers(ledger, Cut(at.position, valid_on), [of])
-    found = [*_finding_views(of), *(_finding_view(f, cluster) for _, f in of_papers)]
+    unfrozen = _unfrozen(ledger, Cut(at.position, valid_on), [of])
+    found = [*_finding_views(of), *(_finding_view(f, cluster) for _, f in unfrozen)]
     found.sort(key=_order)
     return _answer(ledger, at, valid_on, of.season, of.on, tuple(found), cluster=cluster)
 
@@ -242,14 +243,22 @@ def findings_in(
     """
     same: dict[tuple[object, ...], list[tuple[Dossier, FindingView]]] = {}
     views = [(of, f) for of in dossiers for f in _finding_views(of, None if of_duties else ())]
-    of_papers = of_signed_papers(ledger, cut, dossiers)
-    views += ((of, _finding_view(f, of.cluster.code(1))) for of, f in of_papers)
+    unfrozen = _unfrozen(ledger, cut, dossiers)
+    views += ((of, _finding_view(f, of.cluster.code(1))) for of, f in unfrozen)
     for of, f in views:
         # What rests on no event is the same thing only where it is no cluster's own.
         own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
         key = (f.finding, f.unit, f.positions, f.says, f.arose_on, own)
         same.setdefault(key, []).append((of, f))
     return tuple(sorted(map(_of_one, same.values()), key=_order))
+
+
+def _unfrozen(
+    ledger: Ledger, cut: Cut, dossiers: Sequence[Dossier]
+) -> Iterator[tuple[Dossier, Finding]]:
+    """Yield the findings that no hearing file freezes."""
+    yield from of_signed_papers(ledger, cut, dossiers)
+    yield from ((of, finding) for of in dossiers for finding in impossible_streams(of))
 
 
 def _order(f: FindingView) -> tuple[date, str, str, str, tuple[int, ...]]:

@@ -175,6 +175,8 @@ class Dossier:
     elsewhere: Sequence[AnyRecorded] = ()
     void: frozenset[int] = frozenset()
     """The positions of events that were declared entered in error."""
+    with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
+    """The whole histories of the streams that have such events."""
     by_class: ByClass = field(default_factory=dict)
     """The events of each stream that was asked for, by their class."""
     by_id: Callable[[str], Regulation] = regulation
@@ -410,6 +412,7 @@ def dossier(
     elsewhere = [r for s in others for r in standing(found[s])]
     regulations = regulations or regulations_in(read)
     texts = read.histories(read.streams(REGULATIONS)) if issued else {}
+    void = {stream: voided(history) for stream, history in found.items()}
     return Dossier(
         season=year,
         seasons=seasons,
@@ -418,7 +421,8 @@ def dossier(
         on=on,
         streams={s: standing(h) for s, h in found.items() if h and s not in others},
         elsewhere=elsewhere,
-        void=frozenset().union(*map(voided, found.values())),
+        void=frozenset().union(*void.values()),
+        with_errors={stream: history for stream, history in found.items() if void[stream]},
         by_class={} if by_class is None else by_class,
         by_id=regulations.by_id,
         successors=regulations.successors(texts, year.council),

@@ -41,6 +41,7 @@ KINDS = (
         "FILE_LATE": "Hồ sơ gửi muộn",
     }),
     FindingKind("SCORES", "Chấm điểm chưa đúng", {
+        "IMPOSSIBLE_STREAM": "Hồ sơ không còn khớp sau khi bỏ việc ghi nhầm",
         "REPRIMAND_TWICE": "Một văn bản trừ điểm hai lần",
         "FLAWED_DECISION": "Hội đồng quyết định sai trình tự",
         "MOVED_AFTER_NOTICE": "Đổi điểm sau thông báo",

@@ -1,0 +1,93 @@
+"""What a correction changed, in an official's words: «8 thành 8,5».
+
+These words are stored for ever, so of an erasable text they give only the label.
+"""
+
+from collections.abc import Iterator
+from datetime import date
+from decimal import Decimal
+from itertools import zip_longest
+from typing import Any
+
+from pydantic import BaseModel
+
+from ledger.acts.correcting.replaying import differing
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded, viet_stream
+from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
+from ledger.kernel.values import DocumentRef, viet, viet_day
+
+_FOLLOWING = frozenset({"before", "total", "computed", "conflict", "wording"})
+"""Fields that change with what was typed."""
+
+
+def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
+    """Return how an entry differs from the one of its kind that it replaces."""
+    if wrong is None:
+        return ("ghi thêm, vì lần ghi trước bỏ sót",)
+    said = []
+    if wrong.stream != right.stream:
+        said.append(f"trước ghi nhầm vào {viet_stream(wrong.stream)}")
+    elif wrong.author.body != right.author.body and wrong.represented and right.represented:
+        said.append(f"ghi thay {wrong.author.body} thành {right.author.body}")
+    if wrong.on != right.on:
+        said.append(f"ngày {viet_day(wrong.on)} thành {viet_day(right.on)}")
+    for name in differing(wrong.facts, right.facts):
+        said += _of_field(wrong.facts, right.facts, name)
+    said += _of_papers(wrong.source, right.source)
+    return tuple(dict.fromkeys(said))
+
+
+def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
+    model, was, now = type(right), getattr(wrong, name), getattr(right, name)
+    if was == now or name in _FOLLOWING:
+        return
+    words = words_of(model.model_fields[name])
+    label = words.label[:1].lower() + words.label[1:] if words else "nội dung"
+    rows = [*zip_longest(*(one if isinstance(one, tuple) else (one,) for one in (was, now)))]
+    if name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
+        yield label
+    elif any(isinstance(one, BaseModel) for one in rows[0]):
+        for old, new in rows:
+            yield from _of_rows(old, new, label)
+    else:
+        both = " thành ".join(_said(one, model, name) for one in (was, now))
+        yield both if name in {"after", "points"} else f"{label} {both}"
+
+
+def _of_rows(old: Any, new: Any, label: str) -> Iterator[str]:  # noqa: ANN401 — a record or None
+    if isinstance(old or new, DocumentRef):
+        yield from _of_papers(old, new)
+    elif type(old) is not type(new):
+        yield label
+    else:
+        line = f"tiêu chí {code}: " if (code := vars(new).get("criterion")) else ""
+        yield from (line + says for name in vars(new) for says in _of_field(old, new, name))
+
+
+def _of_papers(old: DocumentRef | None, new: DocumentRef | None) -> Iterator[str]:
+    if old and new and old != new:
+        is_other = old.printed != new.printed
+        yield (
+            f"«{old.printed}» thành «{new.printed}»"
+            if is_other
+            else f"chi tiết của «{new.printed}»"
+        )
+    elif old != new and (paper := old or new):
+        yield f"{'bỏ' if old else 'dẫn thêm'} «{paper.printed}»"
+
+
+def _said(value: object, model: type[BaseModel], name: str) -> str:
+    match value:
+        case None | () | False:
+            return "không"
+        case True:
+            return "có"
+        case tuple():
+            return ", ".join(_said(one, model, name) for one in value)
+        case Decimal():
+            return viet(value).rstrip("0").removesuffix(",")
+        case date():
+            return viet_day(value)
+    text = viet_stream(str(value)) if name in fields_with(model, STREAM) else str(value)
+    return names_of(model.model_fields[name].annotation).get(text, text)

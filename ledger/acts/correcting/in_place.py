@@ -1,0 +1,414 @@
+"""A correction in place (sửa sai): the right act is decided where the wrong one stood (ADR 51).
+
+Each later step that it may bear on is then decided again. From the first event that changes, the
+rest of a stream is declared an error and recorded anew, so that whoever folds the stream in its
+stored order gets the right state. All this is one transaction.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from functools import partial
+from itertools import chain, count, groupby
+from operator import attrgetter
+from typing import Any
+
+from ledger.acts.act import Action, Corrects, Desk
+from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.correcting.changes import changes
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK, LOCKED, below_the_lock, record_with_flags
+from ledger.acts.correcting.falling import falling
+from ledger.acts.correcting.replaying import (
+    Past,
+    borne_on,
+    decided_again,
+    differing,
+    is_near,
+    renumbered,
+    reproduced,
+    valid_from,
+)
+from ledger.acts.correcting.requests import acts_that_record
+from ledger.acts.policy import require
+from ledger.acts.rights import RECORDER
+from ledger.acts.scope import named_by_stream, scope_of
+from ledger.acts.scoring.recomputing import decision, lines_due, versions
+from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.scorecard import (
+    LineRecomputed,
+    RecomputationFlagged,
+    RecomputedFigure,
+    Scorecard,
+)
+from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing
+from ledger.kernel.fields import values_in
+from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Refused, Unknown
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import LAST_POSITION, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
+from ledger.questions.answer import event_view
+from ledger.questions.inspecting.entry import positions_named
+
+Steps = Sequence[AnyRecorded]
+TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
+_COMPUTED = (LineRecomputed, RecomputationFlagged)
+
+
+def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
+    """Return the valid events that a correction of an event replaces.
+
+    That is its `whole` act, or the event and what cannot be recorded without it. Refused: the event
+    is void, was replaced, or was typed by nobody.
+    """
+    journal, named = ledger.journal, ledger.journal.at(position, "corrects")
+    if position not in {r.position for r in standing(journal.history(named.stream))}:
+        raise Refused(f"sự kiện số {position} đã được sửa hoặc đã bỏ", field="corrects")
+    if named.facts.nature == "DERIVED":
+        raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
+    first = (
+        journal.at(named.corrects.replaced[0])
+        if named.corrects and named.corrects.replaced
+        else named
+    )
+    act = {r.position for r in journal.with_its_act(first) if not r.corrects}
+    events = [
+        r
+        for r in valid_from(journal, min([*act, named.stands_at]))
+        if r.first_recorded_at == named.first_recorded_at and (r.corrects or r.position in act)
+        if r.facts.nature != "DERIVED" and acts_that_record([r])
+    ]
+    if whole or not events[1:]:
+        return events or [named]
+    past = Past(ledger)
+    for lead in (events[0], named):  # a decision on a disagreement also sets lines, for one
+        subjects = {r.subject for r in reproduced(lead, past)[1]} - {lead.subject}
+        together = [r for r in events if r.position == lead.position or r.subject in subjects]
+        if position in {r.position for r in together}:
+            return together
+    return [named]
+
+
+def correct(
+    desk: Desk, action: Action, corrects: Corrects, decide: Callable[[Desk], Receipt]
+) -> Receipt:
+    """Record an act in the place of a wrong entry, and what followed as it is decided now.
+
+    NotAllowed: another body typed the entry, or its card is locked. Refused: the act or a later
+    step would be refused there, or would change what others recorded or decided.
+    """
+    ledger, by = desk.ledger, desk.mandate.by
+    present, past = Past(ledger), Past(ledger)
+    wrong = entry_at(ledger, corrects.position, whole=corrects.whole)
+    first, today = wrong[0], Mandate(by=by, on=ledger.today(), command=desk.mandate.command)
+    scope = scope_of(ledger, first, today.on)
+    if any(r.by.body != by.body for r in wrong):
+        raise NotAllowed(f"việc này do {first.by.body} ghi vào sổ, nên chỉ nơi đó sửa được")
+    require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, scope)
+    faults = Faults()
+    if action not in acts_that_record(wrong):
+        raise Refused(f"«{action.says}» không ghi việc {_said(first)}", field="corrects")
+    faults.check(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
+
+    gone = {r.position for r in wrong}
+    later = [r for r in valid_from(ledger.journal, first.stands_at) if r.order >= first.order]
+    then = replace(desk.mandate, by=first.by, command=None)
+    then = then if then.dated else replace(then, on=first.on, dated=first.dated)
+    with faults.at():
+        after, right, writes = _decided(
+            ledger, wrong, later, lambda there: decide(Desk(there, then, scope)), present
+        )
+    faults.refuse()
+
+    mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
+    desk = replace(desk, mandate=mandate, scope=scope)
+    rewriting = _Rewriting(desk, present, past)
+    rewriting.pair(wrong, right.events, after)
+    for _, steps in groupby(later, attrgetter("first_recorded_at")):
+        for step in steps:
+            rewriting.take(step, is_wrong=step.position in gone)
+        rewriting.recompute()
+    acts = rewriting.acts(corrects.reason)
+    relies_on = versions(present.read | past.read)
+    if roles := [act for act in acts if RoleBinding.owns(act.stream)]:
+        relies_on |= keep_administrator(desk, roles[0], "corrects", roles[1:])
+    awards = {r.stream for r in rewriting.void if r.facts.nature == "DECISION"}
+    rated = (r for r in rewriting.new if PartyRating.owns(r.stream))
+    cards = [(str(scope.season), unit) for r in rated for unit in r.facts.concerns()]
+    receipt = record_with_flags(desk, acts, relies_on, but=awards, cards=cards, beside=writes)
+    return receipt._replace(notices=right.notices)
+
+
+def _decided(
+    ledger: Ledger, wrong: Steps, later: Steps, decide: Callable[[Ledger], Receipt], present: Past
+) -> tuple[AnyRecorded | None, Receipt, Any]:
+    """Return the step that the right act waits for, its events, and the rows beside them.
+
+    It waits only on another unit's card that was entered later, for steps that are no younger.
+    """
+    first, past = wrong[0], Past(ledger, {r.position for r in wrong})
+    past.read = present.read
+    past.go_to(first)
+    try:
+        return None, decide(past.ledger), past.writes
+    except (Refused, Conflict, Unknown) as refusal:
+        last = refusal
+    cards = {*filter(Scorecard.owns, past.asked)}
+    for step in later if cards.isdisjoint(r.stream for r in wrong) else ():
+        if step.stream in cards and step.on <= first.on and last.field != "seen":
+            past.before = (step.stands_at, step.position + 1)
+            try:
+                return step, decide(past.ledger), past.writes
+            except (Refused, Conflict) as refusal:
+                last = refusal if refusal.field else last
+    raise last
+
+
+class _Rewriting:
+    """The past as it is rewritten step by step. An event keeps its old position until the end."""
+
+    def __init__(self, desk: Desk, present: Past, past: Past) -> None:
+        self._desk, self._present, self._past = desk, present, past
+        self._unused = count(LAST_POSITION // 2)
+        self._coming: dict[int, list[AnyRecorded]] = defaultdict(list)
+        """The right events, by the position of the step at which they are put."""
+        self._near: set[str] = set()
+        self._comparing: set[str] = set()
+        """The criteria sets of rewritten cards that score units against each other."""
+        self._unchanged: set[int] = set()
+        self._last: AnyRecorded | None = None
+        self.void: list[AnyRecorded] = []
+        self.new: list[AnyRecorded] = []
+
+    def pair(self, wrong: Steps, right: Steps, after: AnyRecorded | None) -> None:
+        """Give each right event the place of the wrong one on the same thing, or of its kind."""
+        streams = {r.stream for r in wrong}
+        right = [
+            r
+            for r in right
+            if r.facts.nature != "DERIVED"
+            or (isinstance(r.facts, HearingFileFrozen) and r.stream not in streams)
+        ]
+        left, pairs = [*wrong], dict[int, AnyRecorded]()
+        for key in map(attrgetter, ("subject", "topic")):
+            for new in (r for r in right if r.position not in pairs):
+                if old := next((r for r in left if key(r) == key(new)), None):
+                    pairs[new.position] = left.pop(left.index(old))
+        numbers = {r.position: next(self._unused) for r in right}
+        numbers |= {position: old.position for position, old in pairs.items()}
+        places = dict[str, AnyRecorded]()
+        for made in right:
+            old, facts = pairs.get(made.position), renumbered(made.facts, numbers)
+            own = {
+                "position": numbers[made.position],
+                "causation": numbers.get(made.causation or 0),
+            }
+            new = made.model_copy(update=own | {"facts": facts})
+            behind = (after, old, wrong[0], places.get(new.stream))
+            place = places[new.stream] = max(filter(None, behind), key=attrgetter("order"))
+            if not (said := changes(old, new)) and old and old is place:
+                self._unchanged.add(old.position)
+                continue
+            locked = _past_the_lock(self._desk, old or wrong[0], new) if said else None
+            by = new.by.model_copy(update={"person": self._desk.mandate.by.person})
+            corrects = self._in_place(old, old or wrong[0]).model_copy(
+                update={"stands_at": place.stands_at, "changes": said, "locked": locked}
+            )
+            self._coming[place.position].append(
+                new.model_copy(update={"by": by, "corrects": corrects})
+            )
+        for old in left:
+            _past_the_lock(self._desk, old, right[0] if right else old)
+        if not left and not any(
+            r.corrects and r.corrects.changes for r in chain(*self._coming.values())
+        ):
+            raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
+        for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
+            _must_be_unused(self._desk.ledger, old, wrong)
+
+    def take(self, step: AnyRecorded, *, is_wrong: bool) -> None:
+        """Go through one step: drop it, keep it, or record it anew."""
+        self._past.go_to(step)
+        if is_wrong and step.position not in self._unchanged:
+            self._drop(step)
+        elif is_near(step, self._near):
+            facts = self._again(step)
+            if facts != step.facts or step.stream in self._past.rewritten or self._names_void(step):
+                self._drop(step)
+                if facts is not None:
+                    in_place = {"facts": facts, "corrects": self._in_place(step, step)}
+                    self._add(step.model_copy(update=in_place))
+            self._last = step if facts and facts.nature != "DERIVED" else self._last
+        self._past.before = (step.stands_at, step.position + 1)
+        for new in self._coming.get(step.position, ()):
+            self._add(new)
+            self._last = new
+
+    def recompute(self) -> None:
+        """Add the lines that the last act now moves on cards that are scored against the leader."""
+        cause, self._last = self._last, None
+        if cause is None:
+            return
+        for card, due in self._due():
+            unit = named_by_stream(cause.stream).get("unit")
+            facts = decision(card, due, 0, None if unit == card.code(2) else unit)(cause.position)
+            corrects = self._in_place(None, cause).model_copy(
+                update={"stands_at": self._past.before[0]}
+            )
+            own = {"stream": card.stream, "position": next(self._unused), "topic": facts.topic}
+            self._add(
+                cause.model_copy(
+                    update=own | {"facts": facts, "corrects": corrects, "causation": None}
+                )
+            )
+
+    def acts(self, reason: str | None) -> list[Act[Any]]:
+        """Return the declarations, then the new events. The first declaration causes the others."""
+        desk, acts = self._desk, list[Act[Any]]()
+        replaced = {r.position for r in self.new}
+        for old in self.void:
+            declare = partial(Chronicle.declare_error, position=old.position, reason=reason)
+            corrects = self._in_place(None, old) if old.position in replaced else None
+            mandate = replace(desk.mandate, corrects=corrects)
+            acts.append(
+                Act(Chronicle, old.stream, declare, caused_by=0 if acts else None, mandate=mandate)
+            )
+        nth = {r.position: n for n, r in enumerate(self.new, len(acts))}
+
+        def deciding(facts: Event) -> Callable[[Chronicle], Callable[[int], Event]]:
+            return lambda _: lambda first: renumbered(facts, {p: first + n for p, n in nth.items()})
+
+        for r in self.new:
+            mandate = Mandate(
+                by=r.by, on=r.on, dated=r.dated, on_behalf_of=r.on_behalf_of, source=r.source,
+                represented=r.represented, causation=r.causation, corrects=r.corrects,
+                regulation=r.regulation, rules=desk.ledger.regulations.by_id(r.regulation),
+            )  # fmt: skip
+            cause = nth.get(r.causation or 0)
+            acts.append(
+                Act(Chronicle, r.stream, deciding(r.facts), caused_by=cause, mandate=mandate)
+            )
+        return acts
+
+    def _again(self, step: AnyRecorded) -> Event | None:
+        """Return what a later step says now; None if the ledger would no longer derive it."""
+        e: Event = step.facts
+        if e.nature == "DERIVED":
+            return self._derived(step)
+        try:
+            facts = decided_again(step, self._present, self._past)
+        except LedgerError as refusal:
+            way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
+            says = f"sửa như vậy thì việc {_said(step)} không còn ghi được: {refusal.says}. {way}"
+            raise Refused(says, under=refusal.under) from None
+        names = differing(e, facts)
+        is_anothers = step.by.body != self._desk.mandate.by.body
+        if (e.nature == "DECISION" and names) or (
+            is_anothers and _figures(e, names) != _figures(facts, names)
+        ):
+            whose = "là quyết định" if e.nature == "DECISION" else f"do {step.by.body} tự ghi"
+            raise Refused(
+                f"sửa như vậy sẽ làm đổi {_said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
+                under=clause_about("score.council"),
+            )
+        return facts
+
+    def _derived(self, step: AnyRecorded) -> Event | None:
+        e = step.facts
+        if isinstance(e, _COMPUTED) and self._comparing:
+            dues = ((c, due) for c, due in self._due(step.stream) if due.criterion == e.criterion)
+            return next((decision(c, due, 0, e.moved_by)(e.because_of) for c, due in dues), None)
+        here = {r.position for r in self._past.history(step.stream)}
+        lost = {r.position for r in self.void if r.stream == step.stream} - here
+        return e if lost.isdisjoint(positions_named(e)) else None
+
+    def _due(self, only: str = "") -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+        """Yield the lines to compute again, of one card or of all that are compared."""
+        desk = replace(self._desk, ledger=self._past.ledger)
+        sets = {desk.state(Scorecard, only).criteria} if only else self._comparing
+        for criteria in sorted(filter(None, sets)):
+            yield from (one for one in lines_due(desk, criteria) if only in {"", one[0].stream})
+
+    def _names_void(self, step: AnyRecorded) -> bool:
+        """Tell whether a step must be recorded anew only to name an event's new position."""
+        if step.facts.nature in {"DERIVED", "DEED"} or STREAMS[kind_of(step.stream)].final:
+            return False
+        void = {r.position: 0 for r in self.void}
+        return step.causation in void or bool(renumbered(step.facts, void) != step.facts)
+
+    def _drop(self, step: AnyRecorded) -> None:
+        self._rewrite(step)
+        self.void.append(step)
+
+    def _add(self, new: AnyRecorded) -> None:
+        self._rewrite(new, new)
+        self.new.append(new)
+
+    def _rewrite(self, about: AnyRecorded, *added: AnyRecorded) -> None:
+        past, stream = self._past, about.stream
+        past.rewritten[stream] = (*past.history(stream), *added)
+        self._near |= borne_on(self._desk.ledger, about)
+        card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
+        if card and card.compares and card.criteria not in self._comparing:
+            self._comparing.add(card.criteria)
+            self._near |= borne_on(self._desk.ledger, past.history(card.criteria)[0])
+
+    def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
+        earlier = old.corrects.replaced if old and old.corrects else ()
+        return InPlace(
+            replaced=(*earlier, old.position) if old else (),
+            stands_at=place.stands_at,
+            first_recorded_at=place.first_recorded_at,
+            by=self._desk.mandate.by,
+        )
+
+
+def _past_the_lock(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> bool | None:
+    """Tell whether a correction is on a locked card. Refused: it does not go by the paper."""
+    cards = [r for r in (wrong, right) if Scorecard.owns(r.stream)]
+    if not any(desk.state(Scorecard, r.stream).stage in LOCKED for r in cards):
+        for recorded in cards:
+            below_the_lock(desk, recorded)
+        return None
+    had, has = ({d.printed for d in event_view(r).documents} for r in (wrong, right))
+    under = clause_about("score.agree")
+    if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or had):
+        says = f"phiếu đã khóa, nên chỉ còn sửa được việc chép từ văn bản. {TO_THE_COUNCIL}"
+        raise NotAllowed(says, under=under)
+    if not has:
+        raise Refused(
+            "phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under, field="document"
+        )
+    names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
+    if not had <= has and _figures(wrong.facts, names) != _figures(right.facts, names):
+        raise Refused(
+            f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {'; '.join(sorted(had))}",
+            under=under,
+        )
+    return True
+
+
+def _must_be_unused(ledger: Ledger, old: AnyRecorded, wrong: Steps) -> None:
+    """Refuse to take away an entry of a register on which later events rest."""
+    if "season" in named_by_stream(old.stream) and not old.facts.registers:
+        return
+    of = falling(ledger, old.position, "DEPENDENT")
+    for position in sorted(of.along.keys() - {r.position for r in wrong})[:1]:
+        says = (
+            f"việc {_said(of.events[position])} dựa vào lần ghi này. Hãy sửa hoặc bỏ việc đó trước"
+        )
+        raise Refused(says)
+
+
+def _figures(facts: Event, names: Sequence[str]) -> list[Decimal]:
+    """Return the points in some fields of an event."""
+    only = facts.model_copy(update=dict.fromkeys(vars(facts).keys() - {*names}))
+    return [value for *_, value in values_in(only) if isinstance(value, Decimal)]
+
+
+def _said(step: AnyRecorded) -> str:
+    return f"«{step.facts.words()}» ngày {viet_day(step.on)} (sự kiện số {step.position})"

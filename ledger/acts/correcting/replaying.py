@@ -1,0 +1,271 @@
+"""Decide a recorded step again (xét lại), where it stood, in a ledger whose past is another.
+
+The act that records the step is run in both pasts, the present one and the other. Only what differs
+between the two runs counts. So neither a rule that has changed since, nor a request that cannot be
+read back in full, makes a step look refused.
+"""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from copy import copy
+from dataclasses import replace
+from datetime import datetime
+from operator import attrgetter
+from typing import Any, TypeVar
+
+from pydantic import BaseModel, ValidationError
+
+from ledger.acts.act import ENVELOPE, Action, Desk, carry_out, scope_named
+from ledger.acts.correcting.falling import codes_named
+from ledger.acts.correcting.requests import acts_that_record, request_of, row_model, typed_into
+from ledger.acts.judging import Judging, judged, would_record
+from ledger.acts.policy import require
+from ledger.acts.scope import named_by_stream
+from ledger.acts.standing_in import rights_of
+from ledger.acts.steps import holders
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.journal.journal import Act, Cut, Journal, Mandate, Receipt
+from ledger.journal.statements import Write
+from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.fields import EVENT, STATED, STREAM, fields_with, values_in
+from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
+from ledger.kernel.values import LAST_POSITION, VIETNAM
+from ledger.ledger import Ledger
+
+Histories = dict[str, tuple[AnyRecorded, ...]]
+R = TypeVar("R", bound=BaseModel)
+
+
+class Past(Judging):
+    """A journal of the valid events before a place in their order; it records nothing."""
+
+    def __init__(self, ledger: Ledger, without: Collection[int] = ()) -> None:
+        """Read a ledger's events, as if those at some positions were declared errors."""
+        super().__init__(ledger.journal)
+        self._journal, self._without, self._head = ledger.journal, without, ledger.journal.head()
+        self._below: dict[str, Sequence[str]] = {}
+        self.stored, self.ledger = ledger, copy(ledger)
+        self.ledger.journal, self.ledger.kept = self, copy(ledger.kept)  # a copy caches nothing
+        self.before = (0, 0)
+        self.read: Histories = {}
+        """The streams that were read, as they are stored."""
+        self.asked: set[str] = set()
+        """The streams on which acts were to decide."""
+        self.rewritten: Histories = {}
+        """The streams that have other events up to the place."""
+        self.writes: Sequence[Write] = ()
+        """What the last act would write beside its events."""
+
+    def go_to(self, step: AnyRecorded) -> None:
+        """Stand just before an event, on the day on which it was first entered."""
+        today = step.first_recorded_at.astimezone(VIETNAM).date()
+        self.before, self.ledger.today = step.order, lambda: today
+
+    def head(self) -> tuple[int, datetime]:
+        """Return the ledger's last position and its time, so that new events get unused ones."""
+        return self._head
+
+    def histories(
+        self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
+    ) -> Histories:
+        """Return the valid events of some streams, with their erasable parts."""
+        del until, whole
+        if unread := [stream for stream in streams if stream not in self.read]:
+            self.read |= self._journal.histories(unread, Cut(self._head[0]), whole=True)
+        return {
+            stream: self.rewritten[stream]
+            if stream in self.rewritten
+            else tuple(
+                r for r in standing(self.read[stream], self._without) if r.order < self.before
+            )
+            for stream in streams
+        }
+
+    def below(
+        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
+    ) -> Histories:
+        """Return the histories of all streams that begin with one of these."""
+        del until, without
+        for prefix in {*prefixes} - self._below.keys():
+            self._below[prefix] = self._journal.streams(prefix)
+        new = {stream for stream in self.rewritten if stream.startswith(prefixes)}
+        histories = self.histories(sorted(new.union(*(self._below[p] for p in prefixes))))
+        return {stream: history for stream, history in histories.items() if history}
+
+    def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
+        """Return the ids of streams that begin with a prefix."""
+        return tuple(self.below(prefix, until=until))
+
+    def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
+        """Return the events at some positions, each as this past has it."""
+        rewritten = (r for history in self.rewritten.values() for r in history)
+        events = {r.position: r for r in (*self._journal.chosen(positions), *rewritten)}
+        return [events[position] for position in sorted(events.keys() & {*positions})]
+
+    def at(self, position: int, field: str | None = None) -> AnyRecorded:
+        """Return the event at a position. Unknown: there is none."""
+        return next(iter(self.chosen([position])), None) or self._journal.at(position, field)
+
+    def record(  # type: ignore[override] # as Journal has it
+        self, acts: Sequence[Act[Any]], *, under: Mandate, writes: Sequence[Write] = (), **_: object
+    ) -> Receipt:
+        """Return the events that acts would record at the place."""
+        self.asked |= {act.stream for act in acts}
+        decided = judged(acts, self.histories([act.stream for act in acts]))
+        first, self.writes = self._head[0] + 1, writes
+        envelopes = (
+            {
+                "dated": act.under(under).dated,
+                "causation": None if act.caused_by is None else first + act.caused_by,
+            }
+            for act, events in zip(acts, decided, strict=True)
+            for _ in events
+        )
+        made = zip(would_record(self, acts, under), envelopes, strict=True)
+        return Receipt(tuple(r.model_copy(update=envelope) for r, envelope in made))
+
+
+def valid_from(journal: Journal, position: int, without: Iterable[int] = ()) -> list[AnyRecorded]:
+    """Return the valid events that stand at a position or after it, in their order."""
+    later = standing(journal.since(position - 1, limit=LAST_POSITION), without)
+    return sorted((r for r in later if r.stands_at >= position), key=attrgetter("order"))
+
+
+def borne_on(ledger: Ledger, changed: AnyRecorded) -> set[str]:
+    """Return the streams and codes by which `is_near` knows the steps that an event may bear on."""
+    _, *codes = changed.stream.split("/")
+    named, near = named_by_stream(changed.stream), {changed.stream, *changed.facts.concerns()}
+    if "cluster" in named:
+        near |= {member.what for member in ledger.state(Cluster, named["cluster"]).members}
+    if "unit" not in named:
+        near |= {code for series, code in codes_named(changed) if series == "code"}
+    return near | {*(codes[1:] or codes)}
+
+
+def is_near(step: AnyRecorded, near: Collection[str]) -> bool:
+    """Tell whether a step names one of some streams and codes, or is about a whole season."""
+    kind, *codes = step.stream.split("/")
+    streams = (v for model, n, v in values_in(step.facts) if n in fields_with(model, STREAM))
+    named = {step.stream, *codes, step.by.person, step.author.body, *step.facts.concerns()}
+    named |= {*streams, *(code for _, code in codes_named(step))}
+    return kind == "season" or not named.isdisjoint(near)
+
+
+def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
+    """Return what a step says in another past. LedgerError: only there it would be refused."""
+    action, was = reproduced(step, present)
+    facts: Event = step.facts
+    # Verifiers add up a card at each event that has a total, so none is copied unseen.
+    summed = {"total"} & vars(facts).keys() if step.stream in other.rewritten else set()
+    if action is None and summed:
+        action = reproduced(step, other)[0] or acts_that_record([step])[0]
+        was = _run(action, step, other)
+    if action is None:
+        return facts
+    now = _run(action, step, other)
+    if not _is_allowed(action, step, other) and _is_allowed(action, step, present):
+        raise Refused(f"khi đó {step.author.body} không có quyền làm việc này")
+    before, after = _own(step, was), _own(step, now)
+    if before is None or after is None or _beside(before, was) != _beside(after, now):
+        raise Refused("việc này sẽ kéo theo những thay đổi khác với khi đã ghi")
+    names = differing(before.facts, after.facts)
+    names += running(facts) if names else ()
+    return facts.model_copy(update={name: getattr(after.facts, name) for name in (*names, *summed)})
+
+
+def reproduced(step: AnyRecorded, past: Past) -> tuple[Action | None, Sequence[AnyRecorded]]:
+    """Return an act that records a step in a past, with all its events; None if no act does."""
+    for action in acts_that_record([step]) if step.facts.nature != "DERIVED" else ():
+        try:
+            if _own(step, made := _run(action, step, past)):
+                return action, made
+        except LedgerError:
+            continue
+    return None, ()
+
+
+def differing(one: Event, other: Event) -> list[str]:
+    """Return the fields in which two events of one kind say something else."""
+    apart = {*one.as_known, *running(one)}
+    return [name for name, value in one if name not in apart and value != getattr(other, name)]
+
+
+def running(facts: Event) -> tuple[str, ...]:
+    """Return the field with the total that the ledger adds to a change of lines; nobody gave it."""
+    fields = vars(facts)
+    return ("total",) if "total" in fields and fields.keys() & {"criterion", "lines"} else ()
+
+
+def renumbered(record: R, positions: Mapping[int, int]) -> R:
+    """Return facts that name other positions, but for what they keep as it was known."""
+
+    def moved(value: Any, name: str) -> Any:  # noqa: ANN401 — any field
+        if isinstance(value, tuple):
+            return tuple(moved(one, name) for one in value)
+        if isinstance(value, BaseModel):
+            return renumbered(value, positions)
+        return positions.get(value, value) if name in fields_with(type(record), EVENT) else value
+
+    kept = getattr(record, "as_known", ())
+    return record.model_copy(update={n: moved(v, n) for n, v in record if n not in kept})
+
+
+def _own(step: AnyRecorded, made: Sequence[AnyRecorded]) -> AnyRecorded | None:
+    return next((r for r in made if (r.stream, r.topic) == (step.stream, step.topic)), None)
+
+
+def _beside(own: AnyRecorded, made: Sequence[AnyRecorded]) -> list[object]:
+    """Return what an act records beside a step; what it sets on a card is decided there."""
+    others = (r for r in made if r is not own and r.facts.nature != "DERIVED")
+    return [r.subject if running(r.facts) else (r.stream, r.facts) for r in others]
+
+
+def _run(action: Action, step: AnyRecorded, past: Past) -> Sequence[AnyRecorded]:
+    """Return what an act records with a step's request, in that step's place."""
+    desk, where, fields = _request(action, step, past)
+    return carry_out(action, desk, where, fields).events
+
+
+def _request(
+    action: Action, step: AnyRecorded, past: Past
+) -> tuple[Desk, dict[str, Any], dict[str, Any]]:
+    past.go_to(step)
+    ledger, known = past.ledger, request_of(past.stored, action, [step])
+    for name in fields_with(step.facts.__class__, STATED) if step.erased or step.corrects else ():
+        known.setdefault(name, "đã xóa theo luật")
+    known["seen"] = _seen(ledger, known)
+    for name, field in action.body.model_fields.items():
+        if (item := row_model(field.annotation)) and "seen" in item.model_fields:
+            known[name] = [row | {"seen": _seen(ledger, known | row)} for row in known[name]]
+    try:
+        body = action.body.model_validate(typed_into(action.body, known | dict.fromkeys(ENVELOPE)))
+    except ValidationError:
+        raise Refused("không đọc lại được nội dung đã ghi") from None
+    where = action.located({name: str(known.get(name)) for name in action.parameters})
+    fields = {name: value for name, value in body if name not in ENVELOPE}
+    mandate = Mandate(by=step.by, on=step.on, dated=step.dated, on_behalf_of=step.on_behalf_of)
+    if step.represented and not any(r.behalf for r in action.may if r.role is step.by.role):
+        mandate = replace(mandate, by=step.author, on_behalf_of=None)
+    scope = scope_named(action, ledger, where, fields, mandate)
+    return Desk(ledger, mandate, replace(scope, act=action.name)), where, fields
+
+
+def _seen(ledger: Ledger, known: Mapping[str, Any]) -> object:
+    """Return what the author of a change would have seen: a line's points, or a rating's level."""
+    if "criterion" in known:
+        card = ledger.state(Scorecard, known.get("season"), known.get("unit"))
+        return card.figure(known["criterion"], Layer.COUNCIL)
+    rating = ledger.state(PartyRating, known.get("season"), known.get("organisation")).rating
+    return rating and rating.level
+
+
+def _is_allowed(action: Action, step: AnyRecorded, past: Past) -> bool:
+    """Tell whether a step's author had the right to it."""
+    scope, author = _request(action, step, past)[0].scope, step.author
+    may = holders(scope, action.name)
+    try:
+        return bool(require(past.ledger, action.says, None, may, step.by, step.on, scope))
+    except NotAllowed:
+        theirs = rights_of(past.ledger, may, author.person, author.body, step.on, scope)
+        return step.represented in theirs

@@ -1,0 +1,141 @@
+"""The request that recorded some events, read back from them.
+
+Requests are not kept, since what was typed may have to be erased. Each event says what its act was
+`asked`, and its stream names the rest.
+"""
+
+from collections.abc import Iterable, Sequence
+from itertools import zip_longest
+from typing import Any, get_args, get_origin
+
+from pydantic import BaseModel
+
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.scope import named_by_stream, scope_of
+from ledger.aggregates.cluster import MemberLeft
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
+from ledger.aggregates.organisation import Dissolved, Divided
+from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.unit import Unit
+from ledger.kernel.events import STREAMS, AnyRecorded
+from ledger.kernel.fields import plain
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import directory
+
+Known = dict[str, Any]
+
+
+def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
+    """Return the acts that record the first of some events, the one that fits all best first."""
+    topics = [r.topic.rpartition(".")[0] for r in events]
+
+    def fit(act: Action) -> tuple[int, ...]:
+        is_on_many = not {"unit", "organisation"} & {*act.parameters}
+        is_its_kind = act.name.endswith(str(getattr(events[0].facts, "kind", "?")).lower())
+        shared = len({*act.records} & {*topics})
+        return shared, -len(act.records), is_its_kind, is_on_many == bool(events[1:])
+
+    return sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
+
+
+def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) -> Known:
+    """Return what an act's path and body had, among other values; rows are dictionaries too."""
+    first, known = events[0], [_known(recorded) for recorded in events]
+    of_topic = {r.topic: one for r, one in reversed([*zip(events, known, strict=True)])}
+    whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
+    by_weight = sorted(of_topic, key=lambda t: t.rpartition(".")[0] not in action.records)
+    for topic in reversed(by_weight):
+        whole |= {name: value for name, value in of_topic[topic].items() if value is not None}
+    fields = action.body.model_fields
+    whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
+    if "meeting" in known[0]:  # an act that named none must not get the one that a form proposes
+        whole.setdefault("meeting", None)
+    whole["continuing"] = tuple(_known(r)["code"] for r in events if isinstance(r.facts, Divided))
+    whole["end_memberships"] = any(isinstance(r.facts, MemberLeft) for r in events)
+    if "season" in action.parameters and "for_season" in fields:
+        whole["season"] = _recorded_in(ledger, first, whole.get("for_season")) or whole["season"]
+    if whole.get("guests") and "guests" not in fields:  # one list has both
+        whole["present"] = (*whole.get("present", ()), *whole["guests"])
+    whole |= {"on": first.on if first.dated else None} | _of_batches(events)
+    if any(_has_derived_outcome(ledger, recorded) for recorded in events):
+        whole["outcome"] = None
+    for name, field in fields.items():
+        if item := row_model(field.annotation):
+            tellers = known if "unit" in item.model_fields else [whole]
+            listed = [
+                {"unit": e.get("unit"), **dict(row)} for e in tellers for row in e.get(name) or ()
+            ]
+            has_list = name in whole or any(name in one for one in known)
+            whole[name] = [
+                {other: row[own] for own, other in first.facts.asked_as if own in row} | row
+                for row in (listed if has_list else _rows(item, known))
+            ]
+    return whole
+
+
+def typed_into(model: type[BaseModel], known: Known) -> Known:
+    """Return the fields of a model that are known; points that are computed were never typed."""
+    typed = {}
+    for name, field in model.model_fields.items():
+        is_computed = name == "points" and known.get("computed") and not field.is_required()
+        if (value := known.get(name)) is not None and not is_computed:
+            item = row_model(field.annotation)
+            typed[name] = [typed_into(item, dict(row)) for row in value] if item else value
+    return typed
+
+
+def row_model(annotation: Any) -> type[BaseModel] | None:  # noqa: ANN401 — any annotation
+    """Return the model of a list's rows; None for any other field."""
+    bare = plain(annotation)
+    item = plain(get_args(bare)[0]) if get_origin(bare) is tuple else None
+    return item if isinstance(item, type) and issubclass(item, BaseModel) else None
+
+
+def _known(recorded: AnyRecorded) -> Known:
+    """Return what an event and its stream say, under the names that acts have for it."""
+    e, (kind, *codes) = recorded.facts, recorded.stream.split("/")
+    asked: Known = e.asked()
+    if Unit.owns(recorded.stream) and not e.named_from:  # only a name that is given was typed
+        asked.pop("name", None)
+    if isinstance(e, Dissolved | Divided):
+        shares: Iterable[tuple[str, Any]] = [(share.code, share.part) for share in e.shares or ()]
+        asked["transfers"] = [
+            {"predecessor": codes[-1], "successor": code, "part": part}
+            for code, part in shares or zip_longest(asked["successors"], ())
+        ]
+    own = dict.fromkeys(("code", STREAMS[kind].stream_key[-1]), codes[-1])
+    return own | asked | named_by_stream(recorded.stream)
+
+
+def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
+    """Tell whether a decision's outcome follows from its points: it must change with them."""
+    e = recorded.facts
+    if not isinstance(e, CouncilDecisionIssued) or not e.effects:
+        return False
+    return ledger.state(Dispute, *recorded.stream.split("/")[1:]).outcome_of(e.effects) == e.outcome
+
+
+def _of_batches(events: Sequence[AnyRecorded]) -> Known:
+    """Return the one list of reprimands that went into a batch for each month, if it did."""
+    batches = [r.facts for r in events if isinstance(r.facts, ReprimandBatchForwarded)]
+    if not batches[1:]:
+        return {}
+    papers = tuple(paper for batch in batches for paper in batch.documents)
+    days = ("on", "sent_on") if len({batch.sent_on for batch in batches}) > 1 else ()
+    return {"documents": papers, **dict.fromkeys(("month", *days))}
+
+
+def _recorded_in(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> str | None:
+    """Return the season of an act whose events name the coming one."""
+    meeting = getattr(recorded.facts, "meeting", None) or ""
+    named = [named_by_stream(s).get("season") for s in (recorded.stream, meeting) if "/" in s]
+    begun = [one.season for one in directory(ledger).seasons if one.starts_on <= recorded.on]
+    return next(filter(None, [*named, *(code for code in begun if code != coming)]), None)
+
+
+def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
+    """Return as rows the events that say most of what a row has, and all that it needs."""
+    needed = {name for name, field in item.model_fields.items() if field.is_required()} - {"seen"}
+    fitting = [one for one in known if needed <= one.keys()]
+    shared = [len(item.model_fields.keys() & one.keys()) for one in fitting]
+    return [one for one, n in zip(fitting, shared, strict=True) if n == max(shared)]

@@ -1,0 +1,342 @@
+"""A slip of the hand is corrected where it stood, and what followed is decided again."""
+
+from contextlib import closing
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from ledger.aggregates.award import AwardReviewFlagged
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.working_year.calendar import findings_of_season
+from tests.acts.conftest import (
+    COUNCIL,
+    HEAD,
+    HEAD_UNIT,
+    INSPECTOR,
+    OFFICE,
+    PAPER,
+    PARTY,
+    STANDING,
+    UNITS,
+    A,
+    lines,
+)
+from tests.opening import open_ledger
+
+B = UNITS[3]
+C1 = {"season": "2024", "cluster": "C1"}
+MINUTES = {"printed": "Biên bản rà soát ngày 05/12/2024"}
+FOR_HEAD = {"on_behalf_of": HEAD_UNIT, "source": MINUTES}
+CUT = {"criterion": "I.2", "points": "8", "seen": "120", "reason": "thiếu", "documents": [PAPER]}
+DECLARE = "event.declare-error"
+
+
+def day(n):
+    return date(2024, 12, n)
+
+
+def mends(position, **more):
+    return {"corrects": {"position": position, "reason": "gõ nhầm", **more}}
+
+
+def sheet(office, unit, on=2, **more):
+    given = {"lines": lines(), "on_behalf_of": unit, "document": PAPER} | more
+    return office.put("scorecard.submit", STANDING, day(on), **office.of(unit), **given)
+
+
+def opened(office, unit):
+    sent = sheet(office, unit).position
+    office.put("scorecard.open-review", STANDING, day(5), **office.of(unit), **FOR_HEAD)
+    return sent
+
+
+def cut(office, unit=A, **other):
+    return office.put(
+        "scorecard.adjust", STANDING, day(5), **office.of(unit), **FOR_HEAD | CUT | other
+    )
+
+
+def locked(office, unit=A, *, by_the_head=False):
+    office.put("scorecard.complete-review", STANDING, day(6), **office.of(unit), **FOR_HEAD)
+    given = {"meeting": office.prepared(code=f"TB-{unit}"), "cards": [{"unit": unit}], **C1}
+    by, entered = (HEAD, {}) if by_the_head else (STANDING, FOR_HEAD)
+    office.put("cluster.agree-scores", by, day(21), **given, **entered)
+    office.put("scorecard.verify", STANDING, day(22), **office.of(unit))
+
+
+def steps(office, unit=A):
+    return [(r.topic, r.by, r.author, r.on, r.source) for r in office.card(unit).past]
+
+
+def flags(receipt):
+    return [r.facts for r in receipt.events if isinstance(r.facts, AwardReviewFlagged)]
+
+
+def take_back(office, position, along="ACT"):
+    return office.put(DECLARE, STANDING, position=position, reason="nhầm", along=along).events[0]
+
+
+def refusal(kind, work, office):
+    head = office.stand.journal.head()
+    with pytest.raises(kind) as answer:
+        work()
+    assert office.stand.journal.head() == head
+    return answer.value.says
+
+
+def test_a_cut_is_mended_after_verification_and_every_step_keeps_its_author_day_and_paper(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    before = steps(office)
+    cut(office, points="8.5", command="sua-1", **mends(wrong))
+    _, _, right, *later = office.card(A).past
+    assert steps(office) == before
+    assert [r.facts.total for r in (right, *later)] == [Decimal(836)] * 4
+    assert (right.corrects.replaced, right.corrects.changes) == ((wrong,), ("8 thành 8,5",))
+    assert right.corrects.locked
+    assert [r.corrects.changes for r in later] == [()] * 3
+    assert cut(office, points="8.5", command="sua-1", **mends(wrong)).again
+    office.stand.check()
+
+
+def test_a_day_is_mended_under_a_heads_own_agreement_and_flags_no_award(office):
+    wrong = opened(office, A)
+    locked(office, by_the_head=True)
+    office.rated(A)
+    office.granted(A)
+    receipt = sheet(office, A, on=3, command="sua-2", **mends(wrong))
+    card = office.card(A)
+    assert (card.stage, card.submission, card.past[0].on) == ("VERIFIED", 1, day(3))
+    assert (card.past[3].by, card.past[3].corrects.by) == (HEAD, STANDING)
+    assert flags(receipt) == []
+    office.stand.check()
+
+
+def test_an_award_is_flagged_once_by_the_net_change(office):
+    wrong = opened(office, A)
+    locked(office)
+    office.rated(A)
+    office.granted(A)
+    (flag,) = flags(sheet(office, A, lines=lines(I_2="119"), **mends(wrong)))
+    assert (flag.before.points, flag.after.points) == (Decimal("947.5"), Decimal("946.5"))
+
+
+def test_a_step_that_would_be_refused_is_named_and_nothing_is_recorded(office):
+    wrong = opened(office, A)
+    says = refusal(Refused, lambda: sheet(office, A, on=9, **mends(wrong)), office)
+    assert f"(sự kiện số {wrong + 1}) không còn ghi được" in says
+    assert says.endswith("Hãy sửa hoặc bỏ việc đó trước")
+
+
+def test_a_total_that_the_head_agreed_itself_is_for_the_council(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office, by_the_head=True)
+    says = refusal(Refused, lambda: cut(office, points="9", **mends(wrong)), office)
+    assert "thống nhất tổng 835,50" in says
+    assert "Hội đồng TĐKT" in says
+
+
+def test_a_line_that_the_council_decided_is_not_changed_along(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    decided = {"lines": [{"criterion": "I.2", "points": "50", "seen": "8"}], "reason": "xét lại"}
+    office.put("scorecard.determine", COUNCIL, **decided, document=PAPER, **office.of(A))
+    assert "là quyết định" in refusal(
+        Refused, lambda: cut(office, points="9", **mends(wrong)), office
+    )
+
+
+def test_only_the_body_that_typed_it_corrects_it_and_a_head_not_after_the_lock(office):
+    opened(office, A)
+
+    def by_head(**other):
+        return office.put("scorecard.adjust", HEAD, day(5), **office.of(A), **CUT | other)
+
+    wrong = by_head().position
+    assert "chỉ nơi đó sửa được" in refusal(NotAllowed, lambda: cut(office, **mends(wrong)), office)
+    right = by_head(points="9", **mends(wrong)).position
+    locked(office)
+    assert "đã khóa" in refusal(NotAllowed, lambda: by_head(points="99", **mends(right)), office)
+
+
+@pytest.mark.parametrize(
+    ("other", "says"),
+    [
+        ({}, "không khác gì"),
+        ({"points": "126"}, "125"),
+        ({"points": "9", "source": {"printed": "Biên bản khác"}}, "đúng văn bản đã dẫn"),
+    ],
+)
+def test_it_changes_something_within_the_range_and_by_the_same_paper(office, other, says):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    assert says in refusal(Refused, lambda: cut(office, **other, **mends(wrong)), office)
+
+
+def test_it_needs_a_reason_and_an_entry_of_its_kind_that_still_counts(office):
+    sent, wrong = opened(office, A), cut(office).position
+    unreasoned = mends(wrong, reason=None)
+    assert "lý do" in refusal(Refused, lambda: cut(office, points="9", **unreasoned), office)
+    assert "không ghi việc" in refusal(Refused, lambda: cut(office, **mends(sent)), office)
+    cut(office, points="9", **mends(wrong))
+    assert "đã được sửa" in refusal(Refused, lambda: cut(office, **mends(wrong)), office)
+
+
+def test_a_cut_moves_to_the_right_unit_whose_card_was_entered_later(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    opened(office, B)
+    locked(office, B)
+    cut(office, B, **mends(wrong))
+    verified = [office.card(unit).past[-1].facts.total for unit in (A, B)]
+    assert verified == [Decimal("947.5"), Decimal("835.5")]
+
+
+def test_of_a_whole_table_only_the_card_with_the_slip_is_touched(office):
+    def table(points, **more):
+        rows = [CUT | {"unit": A}, CUT | {"unit": B, "points": points}]
+        return office.put("cluster.adjust", STANDING, day(5), lines=rows, **C1, **FOR_HEAD, **more)
+
+    opened(office, A)
+    opened(office, B)
+    receipt = table("9", **mends(table("8").position, whole=True))
+    assert [r.stream for r in receipt.events] == [office.card(B).stream] * 2
+    again = table("10", **mends(receipt.position, whole=True))
+    assert again.events[-1].corrects.changes == ("9 thành 10",)
+    assert len(office.card(A).past) == 3
+
+
+def test_a_correction_is_taken_back_with_its_act(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    before = office.card(A).past
+    take_back(office, cut(office, points="9", **mends(wrong)).events[0].position)
+    assert office.card(A).past == before
+
+
+def forwarded(office, printed="Công văn 7/UBND-VP", unit=A, **more):
+    document = {"printed": printed, "date": "2024-11-05"}
+    paper = {"code": "VB1", "kind": "PHE_BINH", "document": document, "units": [unit]}
+    given = {"season": "2024", "batch": "2024-11", "month": "2024-11", "documents": [paper]}
+    return office.put("reprimand.forward", OFFICE, day(1), **given, **more).position
+
+
+def applied(office, criterion="II.4", seen="20"):
+    given = {"batch": "2024-11", "document": "VB1", "criterion": criterion, "seen": seen}
+    return office.put(
+        "scorecard.apply-reprimand", HEAD, day(5), points="15", **given, **office.of(A)
+    )
+
+
+def test_a_reprimands_number_is_mended_on_the_card_too_but_it_does_not_leave_its_deduction(office):
+    wrong = forwarded(office)
+    opened(office, A)
+    applied(office)
+    locked(office)
+    assert "Áp dụng" in refusal(Refused, lambda: forwarded(office, unit=B, **mends(wrong)), office)
+    forwarded(office, "Công văn 17/UBND-VP", **mends(wrong))
+    assert office.card(A).past[2].facts.document.printed == "Công văn 17/UBND-VP"
+
+
+def test_a_rating_that_moves_to_its_unit_flags_that_units_award(office):
+    office.verified(B)
+    office.rated(A, "NOT_COMPLETED")
+    wrong = office.stand.journal.head()[0]
+    office.granted(B)
+    receipt = office.put(
+        "party-rating.record", PARTY, season="2024", organisation=f"DB-{B}", level="NOT_COMPLETED",
+        status="OFFICIAL", rated_by="Quận ủy", as_of="2024-11-30", document=PAPER, **mends(wrong),
+    )  # fmt: skip
+    assert [flag.cause for flag in flags(receipt)] == ["PARTY_RATING_MOVED"]
+
+
+def test_an_erasure_reaches_the_copies_of_a_text_and_a_correction_brings_none_back(office):
+    sent, first = opened(office, A), cut(office).position
+    sheet(office, A, on=3, **mends(sent))
+    order = {"council": "HD", "law": "Luật 91/2025", "document": PAPER, "approver": INSPECTOR}
+    office.put("erasure.order", STANDING, positions=[first], **order)
+    assert office.card(A).past[-1].erased
+    sheet(office, A, lines=lines(I_1="370"), **mends(office.card(A).past[0].position))
+    last = office.card(A).past[-1].facts
+    assert (last.reason, last.total) == (None, Decimal("825.5"))
+
+
+# Restoring
+
+
+def test_an_agreement_is_not_restored_over_a_later_adjustment(office):
+    office.agreed(A)
+    void = take_back(office, office.card(A).past[-1].position)
+    office.put("scorecard.adjust", HEAD, **CUT, **office.of(A))
+    assert "chỉ Hội đồng còn" in refusal(Refused, lambda: take_back(office, void.position), office)
+
+
+def test_a_deduction_is_not_restored_once_its_paper_cost_another_line(office):
+    forwarded(office)
+    opened(office, A)
+    void = take_back(office, applied(office).position)
+    again = applied(office, "I.2", "120").position
+    assert f"số {again}" in refusal(Refused, lambda: take_back(office, void.position), office)
+
+
+def test_a_cut_is_not_restored_under_a_total_that_was_agreed_without_it(office):
+    opened(office, A)
+    void = take_back(office, cut(office).position)
+    locked(office)
+    assert "tổng 835,50" in refusal(Refused, lambda: take_back(office, void.position), office)
+
+
+def test_an_activity_is_restored_beside_an_unrelated_one(office):
+    def held(title):
+        return office.put("year.hold-activity", HEAD, title=title, took_part=[A], **C1).position
+
+    void = take_back(office, held("Hội thao"))
+    held("Hội diễn")
+    assert take_back(office, void.position).facts.position == void.position
+
+
+def impossible(office):
+    found = findings_of_season(office.stand.ledger, "2024", valid_on=day(31)).findings
+    return [f.says for f in found if f.finding == "IMPOSSIBLE_STREAM"]
+
+
+def test_the_narrow_declaration_restores_all_the_same_and_that_is_a_finding(office):
+    office.agreed(A)
+    void = take_back(office, office.card(A).past[-1].position)
+    office.put("scorecard.adjust", HEAD, **CUT, **office.of(A))
+    assert impossible(office) == []
+    take_back(office, void.position, "NOTHING")
+    (says,) = impossible(office)
+    assert "chỉ Hội đồng còn điều chỉnh được" in says
+
+
+def test_a_card_that_is_locked_at_another_total_is_a_finding_but_not_a_corrected_one(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    cut(office, points="9", **mends(wrong))
+    assert impossible(office) == []
+    take_back(office, office.card(A).past[2].position, "DEPENDENT")
+    (says,) = impossible(office)
+    assert "cộng lại được 947,50" in says
+
+
+def test_commands_without_a_key_are_three_acts_though_they_have_one_time(office):
+    at = office.stand.journal.head()[1]
+    with closing(open_ledger(office.stand.owner)) as owners:
+        owners.today = office.stand.ledger.today
+        stopped = replace(
+            office, stand=replace(office.stand, ledger=owners.at_given_times(lambda: at))
+        )
+        sent = [sheet(stopped, unit).events[0] for unit in UNITS[:3]]
+    assert {r.recorded_at for r in sent} == {at}
+    take_back(office, sent[-1].position)
+    assert [office.card(unit).stage for unit in UNITS[:3]] == ["SUBMITTED", "SUBMITTED", "EMPTY"]

@@ -1,0 +1,22 @@
+"""Each event's class says what it is about and what it rests on."""
+
+import pytest
+
+import ledger.aggregates  # noqa: F401 — it fills TOPICS
+from ledger.kernel.events import TOPICS
+
+KINDS = {t.rpartition(".")[0]: k for t, k in TOPICS.items() if k.__module__.startswith("ledger.")}
+
+
+@pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
+def test_an_event_says_what_it_is_about_and_what_it_rests_on(kind):
+    assert {"identity", "rests_on"} <= vars(kind).keys()
+    assert {*kind.identity, *kind.as_known} <= kind.model_fields.keys() - {*kind.erasable}
+    for on in kind.rests_on:
+        assert "{}" in on.why
+        assert not on.within or on.within.partition(".")[0] in kind.model_fields
+        for earlier in (KINDS[topic] for topic in on.topics):
+            assert on.within or earlier.topic.split(".")[0] == kind.topic.split(".")[0]
+            for own, theirs in on.same or ():
+                assert own in kind.model_fields
+                assert theirs in earlier.model_fields
