@@ -11,7 +11,6 @@ from ledger.aggregates.award import (
     AwardDecided,
     AwardNominated,
     AwardProposed,
-    AwardReviewFlagged,
     FileFoundIncomplete,
     FileReceived,
     FileReturned,
@@ -83,9 +82,7 @@ class AwardDraft(StateDraft[Award]):
             self._put(facts, proposed_on=recorded.on)
         elif isinstance(facts, AwardDecided):
             self._put(facts, authority=facts.authority, decided_on=recorded.on)
-            self.levels[facts.level].update(review_flagged=False, cancelled_on=None)
-        elif isinstance(facts, AwardReviewFlagged) and facts.level in self.state.decisions:
-            self.levels[facts.level]["review_flagged"] = True
+            self.levels[facts.level].update(cancelled_on=None)
         elif isinstance(facts, AwardCancelled) and facts.level in self.state.decisions:
             self.levels[facts.level].update(
                 cancelled_on=recorded.on, document=facts.document.printed
@@ -94,6 +91,8 @@ class AwardDraft(StateDraft[Award]):
             self._row(facts.level)["returned_on"] = recorded.on
         elif step := _step(facts):
             self._row(facts.level).update(step)
+        for level, decision in self.state.decisions.items():
+            self.levels[level]["review_flagged"] = bool(decision.flags)
         for level, row in self.levels.items():
             status = self.state.status(level)
             row["status"] = "REPLACED" if status == "PREPARED" and "nominated_on" in row else status

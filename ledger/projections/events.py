@@ -36,6 +36,7 @@ EVENT = Table(
         ("voids", "int8"),
         ("behalf", "text"),
         ("represented", "text"),
+        ("stands_at", "int8"),
         ("position", "int8"),
     ),
     key=1,
@@ -45,7 +46,8 @@ EVENT = Table(
 each on a line, and `words` the words of all of them, with their codes. `lowered` and `raised` are
 the sums of the points that its lines lost and gained; both are None unless the event changed a
 figure. `voids` is what it declares entered in error. `behalf` is the body for which it was
-recorded, and `represented` that body's role."""
+recorded, and `represented` that body's role. `stands_at` is set if a correction put it in another
+event's place; `recorded_on` is then the day of the first entry."""
 
 _SEASONED = 3
 """Streams with a season have three parts or more, kind, season, code; but for its own."""
@@ -89,13 +91,15 @@ class EventDraft(RowBuilder):
             else:
                 criteria = fields.get("criterion")
             papers, words = cited(facts, envelope["source"])
+            corrects = envelope["corrects"]
+            entered = corrects.first_recorded_at if corrects else envelope["recorded_at"]
             rows[(position,)] = [
                 season,
                 cluster or fields.get("cluster"),
                 stream,
                 envelope["topic"],
                 envelope["on"],
-                (envelope["recorded_at"] + _AHEAD).date(),
+                (entered + _AHEAD).date(),
                 by["person"],
                 by["body"],
                 by["role"]._value_,
@@ -107,6 +111,7 @@ class EventDraft(RowBuilder):
                 facts.position if type(facts) is EnteredInError else None,
                 envelope["on_behalf_of"],
                 envelope["represented"] and envelope["represented"]._value_,
+                corrects and corrects.stands_at,
                 position,
             ]
 

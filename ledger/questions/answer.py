@@ -77,6 +77,16 @@ class EventView:
     """Given if a correction recorded it in the place of another event."""
 
     @property
+    def order(self) -> tuple[int, int]:
+        """Return the key by which events are sorted as they happened."""
+        return self.corrects.stands_at if self.corrects else self.position, self.position
+
+    @property
+    def first_recorded_at(self) -> datetime:
+        """Return when the step was first entered, rightly or not."""
+        return self.corrects.first_recorded_at if self.corrects else self.recorded_at
+
+    @property
     def author(self) -> By:
         """Return the body and role whose act it is, with the person who recorded it."""
         if not (self.on_behalf_of and self.represented and self.represented_name):

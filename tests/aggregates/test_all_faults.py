@@ -148,6 +148,10 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         award.award(*award.GRANTED), award.decide(document=None),
         "document B.II.3; level B.II.3",
     )],
+    "Award.close_review": [(
+        award.award(*award.GRANTED), lambda a: a.close_review("CITY_FLAG", reason=None),
+        "level B.III.1.1; reason B.III.1.1",
+    )],
     "Award.cancel": [(
         award.award(*award.GRANTED), award.cancel(**NOTHING),
         "document B.III.1.1; reason B.III.1.1",

@@ -29,6 +29,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "report-sharing.withdraw": (("ADMIN",), SHARES),
     "app-key.recover": (("ADMIN",), PROVES),
     "app-key.replace": (("ADMIN",), PROVES),
+    "award.close-review": (
+        ("COUNCIL", "STANDING_BODY"),
+        "moves no figure and no verdict; tests/acts/test_closed_flags.py",
+    ),
     "award.decide-all": (("CITY", "DISTRICT", "STANDING_BODY"), BY_ONE_PAPER),
     "award.propose-all": (("COUNCIL", "DISTRICT", "STANDING_BODY"), BY_ONE_PAPER),
     "event.correct-name": (

@@ -202,13 +202,9 @@ def _flags(
     flags = []
     for level in (level for level in award.decisions if level in rules.rank):
         verdict = relied(now, level, award, rules)
-        if award.granted(level) and _moved(relied(was, level, award, rules), verdict):
+        if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
             flags.append(_flag(award.stream, level, cause, verdict, because, rules))
     return flags
-
-
-def _moved(was: Relied, now: Relied) -> bool:
-    return (was.headline, was.award, was.points) != (now.headline, now.award, now.points)
 
 
 def _flag(

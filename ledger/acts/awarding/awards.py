@@ -52,6 +52,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
+from ledger.questions.inspecting.corrected import carried_from
 from ledger.rulebook.regulation import AwardLevel, Regulation
 
 AWARD = Award.stream_template
@@ -364,7 +365,7 @@ def flag_review(
     """Flag a granted award because of a later event about the unit; the award stays granted."""
     must_be_award(desk, level)
     about = {
-        event.position
+        event.position: event.stands_at if carried_from(event) else event.position
         for stream, history in histories_about(desk, season, unit).items()
         if not PartyRating.owns(stream)
         or any(unit in recorded.facts.concerns() for recorded in history)
@@ -373,8 +374,9 @@ def flag_review(
     verdict, relies_on = verdict_now(desk, season, unit, level)
 
     def decision(award: Award) -> AwardReviewFlagged:
+        places = {r.position: r.stands_at for r in award.past}
         if award.granted(level) and (
-            because_of not in about or because_of < award.decisions[level].position
+            about.get(because_of, 0) < places[award.decisions[level].position]
         ):
             raise Refused(
                 f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
@@ -386,3 +388,29 @@ def flag_review(
         )
 
     return desk.on(Award, season, unit).decide(decision, relies_on=relies_on)
+
+
+@act(
+    "award.close-review",
+    OF_UNIT + "/review-closings",
+    says="Kết thúc xem xét lại khen thưởng",
+    records="award.review-closed",
+    about="award.decide",
+    may=(COUNCIL, STANDING_BODY),
+    stream=AWARD,
+    offer=Offering(levels=Award.is_flagged, takes_back=True),
+)
+def close_review(
+    desk: Desk,
+    season: SeasonCode,
+    unit: UnitCode,
+    *,
+    level: AwardLevel,
+    reason: Reason = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Record that a flagged award was looked into and stays; a later change flags it again."""
+    rules = rules_of_recorded(desk, season, unit, level)
+    return desk.on(Award, season, unit).decide(
+        lambda a: a.close_review(level, reason=reason, document=document, rules=rules)
+    )

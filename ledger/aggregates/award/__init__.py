@@ -7,6 +7,7 @@ from ledger.aggregates.award.events import (
     AwardDecided,
     AwardNominated,
     AwardProposed,
+    AwardReviewClosed,
     AwardReviewFlagged,
     Verdict,
 )
@@ -47,6 +48,7 @@ __all__ = [
     "AwardDecided",
     "AwardNominated",
     "AwardProposed",
+    "AwardReviewClosed",
     "AwardReviewFlagged",
     "Cancellation",
     "Conflicted",

@@ -2,7 +2,7 @@
 
     AwardNominated -> AwardProposed*, ProposalReturned* -> AwardDecided DEFERRED*
       -> AwardDecided GRANTED | REFUSED
-      GRANTED -> AwardReviewFlagged*, AwardCancelled
+      GRANTED -> AwardReviewFlagged*, AwardReviewClosed*, AwardCancelled
     at any time: BallotRecorded*, NominationPublished*, StandardsFound*, FileReceived* …
 
 Nominations, proposals and decisions are recorded even if they break the rules: the event contains
@@ -22,6 +22,7 @@ from ledger.aggregates.award.events import (
     AwardDecided,
     AwardNominated,
     AwardProposed,
+    AwardReviewClosed,
     AwardReviewFlagged,
     Verdict,
     only_lowered,
@@ -87,6 +88,18 @@ class Decision:
     position: int
     cancelled: int = 0
     flags: tuple[int, ...] = ()
+    """The events because of which it is still to be reviewed."""
+    moved: tuple[int, ...] = ()
+    """The causes of the flags since the verdict last was that of the grant."""
+
+    def flagged(self, flag: AwardReviewFlagged) -> Self:
+        """Return it after a flag; one that brings the verdict back closes those that moved it."""
+        flags = (*self.flags, flag.because_of)
+        if flag.after.differs(flag.before):
+            return replace(self, flags=flags, moved=(*self.moved, flag.because_of))
+        if self.moved:
+            flags = tuple(cause for cause in self.flags if cause not in self.moved)
+        return replace(self, flags=flags, moved=())
 
     @property
     def stands(self) -> bool:
@@ -147,6 +160,23 @@ class Award(
     def granted(self, level: Level) -> bool:
         """Tell whether this level is granted and not cancelled."""
         return level in self.decisions and self.decisions[level].stands
+
+    def is_flagged(self, level: Level) -> bool:
+        """Tell whether a granted award is still to be reviewed."""
+        return self.granted(level) and bool(self.decisions[level].flags)
+
+    @property
+    def closed_flags(self) -> dict[int, AnyRecorded]:
+        """Return by the position of each flag that is no longer open the event that closed it."""
+        flags = [r for r in self.past if isinstance(r.facts, AwardReviewFlagged)]
+        state, closed = Award(stream=self.stream), dict[int, AnyRecorded]()
+        for recorded in self.past if flags else ():
+            state = state.after(recorded)
+            for flag in (r for r in flags if r.position <= recorded.position):
+                decision = state.decisions.get(flag.facts.level)
+                if decision and flag.facts.because_of not in decision.flags:
+                    closed.setdefault(flag.position, recorded)
+        return closed
 
     def against_rules(self, level: Level) -> tuple[int, ...]:
         """Return the valid acts on a level that the verdict contradicted (R-26)."""
@@ -325,6 +355,24 @@ class Award(
             wording=said.stored(level, *decision.verdict.awards, *now.awards),
         )
 
+    def close_review(
+        self,
+        level: Level,
+        *,
+        reason: str | None,
+        document: DocumentRef | None = None,
+        rules: Regulation | None = None,
+    ) -> AwardReviewClosed:
+        """Close the open flags on a granted award, with a reason."""
+        said, faults = Wording.of(rules), Faults(LAW)
+        says = f"{said.award(level)} không có gì cần xem xét lại"
+        faults.check(self.is_flagged(level), says, field="level")
+        faults.reason(reason, "kết thúc xem xét lại")
+        faults.refuse()
+        return AwardReviewClosed(
+            level=level, document=document, reason=reason, wording=said.stored(level)
+        )
+
     def cancel(
         self,
         level: Level,
@@ -450,9 +498,11 @@ class Award(
                 decisions = {**self.decisions, e.level: decision}
                 lowered_to = self._lowered_to(e.verdict)
                 return replace(self, decisions=decisions, lowered_to=lowered_to, against=against)
-            case AwardReviewFlagged(level=level, because_of=cause) if level in self.decisions:
-                flags = (*self.decisions[level].flags, cause)
-                flagged = replace(self.decisions[level], flags=flags)
+            case AwardReviewClosed(level=level) if level in self.decisions:
+                closed = replace(self.decisions[level], flags=())
+                return replace(self, decisions={**self.decisions, level: closed})
+            case AwardReviewFlagged(level=level) as e if level in self.decisions:
+                flagged = self.decisions[level].flagged(e)
                 return replace(self, decisions={**self.decisions, level: flagged})
             case AwardCancelled(level=level) if level in self.decisions:
                 cancelled = replace(self.decisions[level], cancelled=at)

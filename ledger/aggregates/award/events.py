@@ -57,6 +57,14 @@ class Verdict(Value):
             award = f", chỉ được xét {said.award(self.award)}"
         return f"{viet(self.points)} điểm, {headline}{award}"
 
+    def differs(self, other: "Verdict") -> bool:
+        """Tell whether another verdict has another conclusion, award or total."""
+        return (self.headline, self.award, self.points) != (
+            other.headline,
+            other.award,
+            other.points,
+        )
+
     @property
     def awards(self) -> tuple[Level | None, ...]:
         """Return the awards that it names."""
@@ -233,6 +241,28 @@ class AwardReviewFlagged(
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
             f"{self.before.words(self.said)}; nay {self.after.words(self.said)}"
         )
+
+
+class AwardReviewClosed(
+    EventOnAwards,
+    topic="award.review-closed.v1",
+    about="award.decide",
+    called="đã xem xét lại, giữ nguyên khen thưởng",
+):
+    """The open flags on a granted award were looked into, and the award stays."""
+
+    follows = (AwardDecided,)
+    identity = ("level",)
+    rests_on = (*steps(AwardDecided, AwardReviewFlagged),)
+
+    level: AwardLevel
+    document: Document | None = None
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        paper = f", theo {self.document.printed}" if self.document else ""
+        return f"Đã xem xét lại và giữ nguyên {self.said.award(self.level)}{paper}"
 
 
 class AwardCancelled(

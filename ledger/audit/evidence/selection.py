@@ -103,6 +103,7 @@ def positions_referred_to(shown: Iterable[SealedEvent]) -> list[int]:
 
 
 def _references(envelope: dict[str, Any]) -> Iterator[int]:
+    yield from envelope.get("corrects", {}).get("replaced", ())
     for fields in (envelope, envelope["facts"]):
         for name in _REFERENCES:
             value = fields.get(name)

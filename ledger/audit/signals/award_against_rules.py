@@ -69,7 +69,7 @@ def _nominated(record: SeasonRecord, cluster: ClusterRecord) -> Iterator[SignalV
     for r, unit, award in standing:
         level, rule = r.facts.level, record.rules.award(r.facts.level)
         number = cluster.stakes.number_of(rule) if rule else None
-        before = sum(o.facts.level == level and o.position < r.position for o, _, _ in standing)
+        before = sum(o.facts.level == level and o.order < r.order for o, _, _ in standing)
         why = []
         if r.facts.against_rules:
             why.append(f"xét theo quy định khi đó: {r.facts.verdict.words(r.facts.said)}")

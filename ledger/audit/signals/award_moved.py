@@ -33,7 +33,7 @@ def award_moved(record: SeasonRecord) -> Iterator[SignalView]:
         ]
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
-        changes = [change for change in unit.changes if change.position > at] if unit else []
+        changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
         gained = unit.total - then.points if unit and then.points is not None else NO_POINTS
         if last and (last.after.headline, last.after.award) != (then.headline, then.award):
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after

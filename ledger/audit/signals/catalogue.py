@@ -51,6 +51,8 @@ _STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}
 def signals_in(record: SeasonRecord) -> tuple[SignalView, ...]:
     """Return the signals of a season, the most important first."""
     late = {c.position for unit in record.units.values() for c in unit.changes if c.late}
+    steps = (step for history in record.outcomes.values() for step in history.steps)
+    late |= {record.present(r) for step in steps if step.corrector for r in step.events}
     return by_importance((signal for find in FINDERS for signal in find(record)), late)
 
 

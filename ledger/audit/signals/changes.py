@@ -25,6 +25,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
 from ledger.questions.answer import documents_of
+from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.questions.scoring.reprimand_deductions import DeductedBy, deductions, given_back
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.case import Facts
@@ -140,17 +141,18 @@ class UnitRecord:
         net = self.net_of(changes)
         return [c for c in changes if c.criterion in net], sum(net.values(), NO_POINTS)
 
-    def total_at(self, position: int) -> Decimal:
-        """Return the total that its lines had at a position, from the self-score on."""
+    def total_at(self, order: tuple[int, int]) -> Decimal:
+        """Return the total that its lines had at a place in the order, from the self-score on."""
         lines = {line.criterion: line.points for line in self.self_score.facts.lines}
         for r in self.card.past:
-            if self.self_score.position < r.position <= position:
+            if self.self_score.order < r.order <= order:
                 lines |= {criterion: after for _, criterion, _, after, _ in lines_set(r.facts)}
         return self.card.summing.total(lines)
 
     def around(self, changes: Sequence[ScoreChange]) -> tuple[Decimal, Decimal]:
         """Return its totals before the first and after the last of some changes."""
-        return self.total_at(changes[0].position - 1), self.total_at(changes[-1].position)
+        place, position = changes[0].event.order
+        return self.total_at((place, position - 1)), self.total_at(changes[-1].event.order)
 
     def scaled(self, points: int) -> Decimal:
         """Return on this card's scale what so many points are of 1000."""
@@ -201,7 +203,7 @@ def unit_record(  # noqa: PLR0913 — each comes from another stream
     papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
     disputed: Mapping[str, int],
     facts: Facts,
-    reasoned: Collection[str | None] = (),
+    reasoned: Collection[object] = (),
 ) -> UnitRecord:
     """Return the record of a card that has a self-score.
 
@@ -218,7 +220,7 @@ def unit_record(  # noqa: PLR0913 — each comes from another stream
     spoke = dict(disputed)
     for r in since:
         if type(r.facts) is ExplanationGiven:
-            spoke[r.facts.criterion] = min(r.position, spoke.get(r.facts.criterion, r.position))
+            spoke[r.facts.criterion] = min(r.stands_at, spoke.get(r.facts.criterion, r.stands_at))
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for r, criterion, before, after in moves:
@@ -229,11 +231,11 @@ def unit_record(  # noqa: PLR0913 — each comes from another stream
         prompted = (
             (type(event) is CriterionAdjusted and event.layer == "AGREED")
             or (type(event) is CouncilScoreDetermined and event.dispute is not None)
-            or spoke.get(criterion, r.position) < r.position
+            or spoke.get(criterion, r.stands_at) < r.stands_at
         )
         late = judged and not prompted and notice is not None and r.position > notice.position
         explained = bool(
-            r.commitment or event.reason or documents_of(event) or r.command in reasoned
+            r.commitment or event.reason or documents_of(event) or is_reasoned(r, reasoned)
         )
         changes.append(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)

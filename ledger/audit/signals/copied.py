@@ -68,7 +68,7 @@ def _alike(
     most = len(leaves) // 5
     numbers: dict[tuple[str, Decimal | None], int] = {}
     forms: list[tuple[UnitRecord, _Marks, _Marks]] = []
-    for unit in sorted(units, key=lambda unit: unit.self_score.position):
+    for unit in sorted(units, key=lambda unit: unit.self_score.order):
         marks, partial = set(), set()
         for leaf in leaves:
             points = unit.card.own.get(leaf.code)

@@ -123,8 +123,11 @@ def _caused(
     events = [r for step in steps for r in _events_on(record, code, step)]
     before, after = steps[0].total_before, steps[-1].total_after
     totals = None if before is None or after is None or before == after else (before, after)
-    when, last = _WHEN[weight], _events_on(record, code, (own or steps)[-1])[-1]
-    if type(last.facts) is EnteredInError:
+    cause = max(reversed(own or steps), key=lambda step: step.moved or not step.corrector)
+    when, last = _WHEN[weight], _events_on(record, code, cause)[-1]
+    if cause.corrector:
+        when += f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
+    elif type(last.facts) is EnteredInError:
         when += ", do một việc bị tuyên bố ghi nhầm"
     elif type(last.facts) not in {CriterionScored, CriterionAdjusted}:
         when += f", qua việc «{last.facts.viet_name}»"
@@ -132,7 +135,7 @@ def _caused(
         when += f", do đổi điểm của {record.name(unit_of(last) or code)}"
     leaders = {record.clusters[history.cluster].head, *(step.author.body for step in steps)}
     gains = gains or points > 0
-    positions = {r.position for r in events}
+    positions = {*map(record.present, events)}
     changes = [c for c in unit.changes if c.position in positions] if unit else []
     return CROSSED.seen(
         _sentence(record.name(code), points if totals else NO_POINTS, when, totals, stake),

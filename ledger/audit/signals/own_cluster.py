@@ -25,7 +25,7 @@ def own_cluster(record: SeasonRecord) -> Iterator[SignalView]:
         cluster, of = record.clusters[unit.cluster], record.dossier(unit.cluster)
         ours = {cluster.code, *(member.unit for member in of.members)}
         entered = {
-            r.position: r.recorded_at
+            r.position: r.first_recorded_at
             for stream, events in of.streams.items()
             for r in events
             if r.entered_for and r.by.body == unit.code

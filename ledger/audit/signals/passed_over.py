@@ -17,6 +17,7 @@ from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView, Stak
 from ledger.kernel.events import Recorded
 from ledger.kernel.values import viet
 from ledger.questions.awarding.entrants import votes_in
+from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import Regulation
 
@@ -45,9 +46,9 @@ def passed_over(record: SeasonRecord) -> Iterator[SignalView]:
         for one in _passings(record, [unit for unit in cluster.units if not unit.left]):
             by_level[one.nomination.facts.level].append(one)
         for level, passings in by_level.items():
-            bare = [one for one in passings if one.nomination.command not in record.reasoned]
+            bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
             nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
-            totals = {one.code: one.total_at(nomination.position) for one in (unit, *passed)}
+            totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
             award, best = record.rules.award_name(level), passed[0]
             who = f"{len(passed)} đơn vị đủ điều kiện, cao nhất là " if len(passed) > 1 else ""
             yield PASSED_OVER.seen(
@@ -78,14 +79,14 @@ def _passings(record: SeasonRecord, units: Sequence[UnitRecord]) -> Iterator[_Pa
         for r in nominations(award, histories[award.stream]):
             level = r.facts.level
             then, won = (
-                unit.per_cent(unit.total_at(r.position)),
+                unit.per_cent(unit.total_at(r.order)),
                 votes.get(unit.code, {}).get(level),
             )
             passed = [
                 other
                 for other in sorted(units, key=_share, reverse=True)
-                if _share(other) > _share(unit) and other.self_score.position < r.position
-                if other.per_cent(other.total_at(r.position)) > then
+                if _share(other) > _share(unit) and other.self_score.order < r.order
+                if other.per_cent(other.total_at(r.order)) > then
                 if level in rules.rank and _is_left_out(other, awards[other.code], level, rules)
                 if won is None or votes.get(other.code, {}).get(level, won) >= won
             ]

@@ -37,7 +37,7 @@ def postdated(record: SeasonRecord) -> Iterator[SignalView]:
                 if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
                     citing[unit.cluster, paper.printed, dated].append((r, unit))
     for (cluster, printed, day), cited in citing.items():
-        cited.sort(key=lambda one: one[0].position)
+        cited.sort(key=lambda one: one[0].order)
         first, positions = cited[0][0], {r.position for r, _ in cited}
         units = {unit.code: unit for _, unit in cited}
         moved = {
@@ -56,7 +56,7 @@ def postdated(record: SeasonRecord) -> Iterator[SignalView]:
             f"{(day - first.on).days} ngày sau mới ban hành: {printed}.",
             cluster=cluster,
             units=[*dict.fromkeys((main.code, *units))],
-            about=[cluster, str(first.position), f"{day:%Y%m%d}"],
+            about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],
             positions=positions,
             strong=stakes[main.code].is_award,
             points=points,

@@ -13,7 +13,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import DisagreementRaised, Dispute
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
+from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
@@ -23,10 +23,11 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.signals.changes import UnitRecord, unit_record
 from ledger.audit.signals.stake import Stakes
 from ledger.journal.regulations import Regulations
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.projections.eligibility import DRAFTS, FACT, NOTHING_KNOWN, case
 from ledger.projections.projection import in_memory, kind_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, outcome_histories
+from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.signatures import CitedPdf
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
 from ledger.questions.scoring.standings import places
@@ -68,7 +69,7 @@ class SeasonRecord:
     clusters: Mapping[str, ClusterRecord]
     read: DossierSources
     regulations: Regulations
-    reasoned: Collection[str | None]
+    reasoned: Collection[object]
     only: Collection[str] | None
     pdfs: Sequence[CitedPdf] = ()
 
@@ -85,6 +86,11 @@ class SeasonRecord:
             self.read, season, self.on, regulations=self.regulations, only=only, reviews=False
         )
         return {unit: one for unit, one in every.items() if one.cluster in self.clusters}
+
+    def present(self, event: AnyRecorded) -> int:
+        """Return the position that an event of `outcomes` has since the last correction."""
+        history = self.read.histories([event.stream])[event.stream]
+        return successors(standing(history)).get(event.position, event).position
 
     def name(self, unit: str) -> str:
         """Return the name of any unit, also of one without a self-score."""
@@ -158,7 +164,7 @@ def season_record(
     quotas = Guidance.folded(guidance, histories[guidance]).quotas
     papers, disputed = _papers(read, season, seasons), _disputed(read, season)
     said = (r for unit in homes for r in standing(histories[Inquiries.stream_id(season, unit)]))
-    reasoned = {r.command for r in said if type(r.facts) is ReasonVolunteered} - {None}
+    reasoned = reasoned_acts(said)
     grounds = _grounds(read, season)
     units: dict[str, list[UnitRecord]] = {code: [] for code in sorted(wanted)}
     members: dict[str, int] = defaultdict(int)
@@ -243,4 +249,4 @@ def _disagreements(read: DossierSources, season: str) -> Iterator[tuple[int, str
             if isinstance(recorded.facts, DisagreementRaised):
                 matter = recorded.facts.matter
                 if matter.criterion and matter.unit in {None, matter.raised_by}:
-                    yield recorded.position, matter.raised_by, matter.criterion
+                    yield recorded.stands_at, matter.raised_by, matter.criterion

@@ -24,7 +24,7 @@ def same_file(record: SeasonRecord) -> Iterator[SignalView]:
     The unit that sent it last comes first.
     """
     citing: dict[str, dict[str, list[DocumentRef]]] = defaultdict(dict)
-    for unit in sorted(record.units.values(), key=lambda unit: -unit.self_score.position):
+    for unit in sorted(record.units.values(), key=lambda u: u.self_score.order, reverse=True):
         reprimands = {paper.document.file for paper in unit.papers}
         for line in unit.self_score.facts.lines:
             for document in line.evidence:

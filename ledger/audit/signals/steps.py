@@ -23,7 +23,7 @@ from ledger.questions.awarding.outcomes import Baseline, OutcomeHistory, Outcome
 Weight = Literal["INTERESTED", "MEETING", "OTHER", "SENT_AGAIN"]
 """Why an act may raise a signal. All but the last came after the notice.
 
-INTERESTED: by a reviewer or a unit, or the standing body declared an error on a card.
+INTERESTED: by a reviewer or a unit, or the standing body corrected a card.
 MEETING: recorded for a cluster's meeting. OTHER: by anybody else, and not an ordinary act.
 SENT_AGAIN: a self-score was replaced before any notice.
 """
@@ -56,7 +56,7 @@ def weighed(
             if any(step.position > known.position for known in history.baselines[1:2]):
                 if weight := _weight(record, step, ordinary):
                     groups[weight].append(step)
-            elif _replaces_card(step):
+            elif _replaces_card(step) and not step.corrector:
                 late = any(step.position > at for at in notified[history.cluster])
                 groups["INTERESTED" if late else "SENT_AGAIN"].append(step)
         if groups:
@@ -81,11 +81,13 @@ def _replaces_card(step: OutcomeStep) -> bool:
 def _weight(record: SeasonRecord, step: OutcomeStep, ordinary: Collection[int]) -> Weight | None:
     """Return the weight of an act after the notice; None if it raises no signal."""
     role, facts = step.author.role, [r.facts for r in step.events]
-    voids = any(type(one) is EnteredInError for one in facts)
+    voids = step.corrector or any(type(one) is EnteredInError for one in facts)
     if role in _DECIDING:
         return None
     if not voids:
-        if all(r.position in ordinary or type(r.facts) is ReprimandReversed for r in step.events):
+        if all(
+            record.present(r) in ordinary or type(r.facts) is ReprimandReversed for r in step.events
+        ):
             return None
         if all(kind_of(r.stream) in _OF_FACTS for r in step.events) and role not in _INTERESTED:
             return None

@@ -13,7 +13,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.mapper import decode
 from ledger.journal.signed_events import wrong_ends
 from ledger.kernel.events import AnyRecorded
-from ledger.questions.disagreements.hearing import digest, reproduced
+from ledger.questions.disagreements.hearing import as_frozen, digest, reproduced
 
 
 def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
@@ -32,7 +32,7 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
             yield Discrepancy(
                 "hearing files", where, "hồ sơ không gắn với lần báo cáo ngay trước đó"
             )
-        again = reproduced(frozen.stream, facts, partial(_JournalAt, connection))
+        again = reproduced(frozen.stream, as_frozen(frozen), partial(_JournalAt, connection))
         if again is None or again.sha256 != facts.sha256:
             says = f"khác với hồ sơ dựng lại từ các sự kiện đến vị trí {facts.escalated - 1}"
             yield Discrepancy("hearing files", where, says)

@@ -103,7 +103,7 @@ def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
     """Return each event by which a side set the figure or asked for another, in order."""
     said = sorted(
         ((side, one) for side in sheet.sides for one in side.statements if one.points is not None),
-        key=lambda pair: pair[1].event.position,
+        key=lambda pair: pair[1].event.order,
     )
     return PrintedTable(
         widths=(22, 38, 15, None),

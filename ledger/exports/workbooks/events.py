@@ -49,7 +49,7 @@ def _rows(
             "; ".join(papers),
             event.clause if clauses is None else clauses.get(event.position),
             event.reason,
-            event.recorded_at,
+            event.first_recorded_at,
             event.days_late,
             event.voided_by,
             event.on_behalf_of and names.on(event.on_behalf_of, event.on),

@@ -221,7 +221,7 @@ class _Found(NamedTuple):
             if unit in self.cards
             for change in self.cards[unit].changes
         ]
-        found.sort(key=lambda one: (one[0].event.on, one[0].event.position))
+        found.sort(key=lambda one: (one[0].event.on, one[0].event.order))
         clauses = event_clauses(ledger, [change.event for change, _, _ in found])
         rows = (self._change(*one, clauses) for one in found)
         return self._sheet("Điều chỉnh", "ĐIỂM THAY ĐỔI SAU KHI TỰ CHẤM", CHANGES, rows)

@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
+from functools import partial
 from typing import NamedTuple
 
 from ledger.audit.signals.view import SignalView
@@ -24,6 +25,7 @@ from ledger.office.case_files.contents import (
 )
 from ledger.office.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
 from ledger.questions.answer import EventView, cut_view, event_view, voiders
+from ledger.questions.inspecting.corrected import as_typed
 from ledger.questions.inspecting.inquiries import inquiries
 from ledger.questions.organising.directory import names_now
 
@@ -102,7 +104,11 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
             volunteered=tuple(v.event for v in asked.volunteered if v.signal == one.subject),
         )
         if matter.signal and matter.signal_now:
-            gained = {*matter.signal_now.positions} - {*matter.signal.positions}
+            pinned = matter.signal
+            follow = partial(_followed, ledger, now=matter.signal_now.positions)
+            closed = (replace(c, positions=follow(c.positions)) for c in matter.closings)
+            matter = replace(matter, closings=(*closed,))
+            gained = {*present[one.subject].positions} - {*follow(pinned.positions)}
             matter = replace(matter, added=_as_counted(ledger, gained, Cut(now.position, None)))
         if one.kind == "FIGURE":
             with suppress(Unknown):  # its self-score was entered in error
@@ -125,14 +131,27 @@ def concluded_signals(
     own = [case.id for case in cases_of(ledger, person) if case.season == season]
     if not own:
         return {}
-    now = {signal.key: [*signal.positions] for signal in present}
+    now = {signal.key: signal.positions for signal in present}
     with ledger.glancing() as connection:
         rows = connection.execute(_LAST_CLOSINGS, (own,)).fetchall()
     return {
-        key: ConcludedSignal(case=case, matter=pin, outcome=outcome if then == now[key] else None)
+        key: ConcludedSignal(
+            case=case,
+            matter=pin,
+            outcome=outcome if _followed(ledger, then, now[key]) == now[key] else None,
+        )
         for key, case, pin, outcome, then in rows
         if key in now
     }
+
+
+def _followed(ledger: Ledger, then: Collection[int], now: Collection[int]) -> tuple[int, ...]:
+    """Return a signal's earlier positions, those of carried events as they are numbered now."""
+    typed = as_typed(ledger.journal, ledger.journal.chosen([*then, *now]))
+    copies = {entry.position: at for at, entry in typed.items() if at in now}
+    return tuple(
+        sorted(copies.get(entry.position, at) for at, entry in typed.items() if at in then)
+    )
 
 
 def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventView, ...]:

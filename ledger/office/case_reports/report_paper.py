@@ -164,7 +164,7 @@ class _Wording:
         return PrintedTable((14, 42, None, 44), columns, rows, size=11)
 
     def _event(self, event: EventView, units: tuple[str, ...]) -> PrintedRow:
-        written = _day(event.recorded_at)
+        written = _day(event.first_recorded_at)
         when = f"Ngày {viet_day(event.on)}"
         when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
         papers = [*dict.fromkeys(paper.printed for paper in event.documents)]

@@ -32,7 +32,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, standing, voided
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
@@ -45,6 +45,7 @@ from ledger.questions.answer import (
 from ledger.questions.awarding.entrants import Histories, Votes, facts_at, tie_points, votes_in
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.placing import Placings
+from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 from ledger.questions.scoring.standings import NO_SCORE, Score, scores_of
 from ledger.questions.scoring.standings import places as members_of
@@ -389,7 +390,7 @@ def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
             for r in history
             if r.position == scores.get(stream.split("/")[2], NO_SCORE).position
         },
-        flagged=_flagged(histories),
+        flagged=_flagged(awards),
         decided={
             (stream.split("/")[2], r.facts.level): _Decided(r.facts.document, r.on, r.position)
             for stream, history in histories.items()
@@ -403,15 +404,14 @@ def _reason(recorded: AnyRecorded) -> AwardReason:
     return AwardReason(position=recorded.position, on=recorded.on, says=recorded.facts.words())
 
 
-def _flagged(
-    histories: Mapping[str, Sequence[AnyRecorded]],
-) -> Mapping[tuple[str, str], tuple[AwardReason, ...]]:
+def _flagged(awards: Mapping[str, Award]) -> Mapping[tuple[str, str], tuple[AwardReason, ...]]:
     """Return the events that ask for another look at an award, by unit and level."""
     found: dict[tuple[str, str], tuple[AwardReason, ...]] = {}
-    for stream, history in histories.items():
-        for recorded in standing(history):
-            if isinstance(recorded.facts, AwardReviewFlagged):
-                key = (stream.split("/")[2], recorded.facts.level)
+    for unit, award in awards.items():
+        closed = award.closed_flags
+        for recorded in award.past:
+            if isinstance(recorded.facts, AwardReviewFlagged) and recorded.position not in closed:
+                key = (unit, recorded.facts.level)
                 reason = replace(_reason(recorded), says=recorded.facts.why())
                 found[key] = (*found.get(key, ()), reason)
     return found
@@ -430,7 +430,7 @@ def _void(
     }
     named = sorted({position for positions in rested.values() for position in positions})
     streams = sorted({r.stream for r in journal.chosen(named)}) if named else []
-    gone = frozenset[int]().union(*map(voided, journal.histories(streams, cut).values()))
+    gone = frozenset[int]().union(*map(mistaken, journal.histories(streams, cut).values()))
     return {act: tuple(p for p in positions if p in gone) for act, positions in rested.items()}
 
 
@@ -546,7 +546,7 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
     now = _verdict_now(known, unit, level) if judged and level in known.rules.rank else None
     decided = known.decided.get((unit, level))
     points = known.scores.get(unit, NO_SCORE).figure
-    flagged = decision is not None and decision.stands and bool(decision.flags)
+    flagged = award.is_flagged(level)
     has_quota = of_quota is not None and of_quota[0].quota is not None
     is_unmet = now and now.against_rules and not (case.against_rules or flagged)
     return AwardProgress(

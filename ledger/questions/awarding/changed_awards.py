@@ -8,6 +8,7 @@ from ledger.kernel.events import standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, event_view
 from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.inspecting.corrected import as_typed
 from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
 
 
@@ -57,7 +58,10 @@ def changed_awards(
             as_of=position,
             valid_on=valid_on,
         )
-        since = tuple(event for event in changed.events if event.position > act.position)
+        typed = as_typed(
+            ledger.journal, ledger.journal.chosen([e.position for e in changed.events])
+        )
+        since = tuple(e for e in changed.events if typed[e.position].position > act.stands_at)
         found.append(ChangedAward(award=award, act=event_view(act), changes=since))
     return ChangedAwards(
         as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)

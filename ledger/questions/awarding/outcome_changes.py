@@ -1,6 +1,7 @@
 """Query: who gained and who lost in a season, and by which acts (ai được, ai mất, do việc nào)."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import date
 
 from ledger.aggregates.cluster import Cluster
@@ -10,7 +11,7 @@ from ledger.aggregates.unit import Unit
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Points, Value, viet
+from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
     Answer,
@@ -28,6 +29,7 @@ from ledger.questions.awarding.outcomes import (
     OutcomeHistory,
     outcome_histories,
 )
+from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.working_year.dossier import AtOnce
 from ledger.rulebook.regulation import Regulation
 
@@ -174,11 +176,11 @@ def outcome_changes(
     changed.sort(key=_rank)
     cited = {r.position: r.stream for h in changed for step in h.steps for r in step.events}
     streams = read.histories([*{*cited.values()}]).values()
-    void = {position: by for history in streams for position, by in voiders(history).items()}
+    wrong = set[int]().union(*map(mistaken, streams))
+    void = {at: by for history in streams for at, by in voiders(history).items() if at in wrong}
     # Read again, now with their reasons.
     events = {
-        r.position: event_view(r, void.get(r.position))
-        for r in ledger.journal.chosen(sorted(cited))
+        r.position: _view(r, void.get(r.position)) for r in ledger.journal.chosen(sorted(cited))
     }
     units = read.histories([Unit.stream_id(history.unit) for history in changed])
     names = (Unit.folded(*unit).names.on(year.within(on)) for unit in units.items())
@@ -186,6 +188,16 @@ def outcome_changes(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster,
         units=tuple(_unit(*one, events, rules) for one in zip(changed, names, strict=True)),
     )  # fmt: skip
+
+
+def _view(recorded: AnyRecorded, voided_by: int | None) -> EventView:
+    """Return the view of an event; a corrected one is the act of its corrector, on that day."""
+    if not ((corrects := recorded.corrects) and corrects.changes):
+        return event_view(recorded, voided_by)
+    day = recorded.recorded_at.astimezone(VIETNAM).date()
+    own = {"by": corrects.by, "on": day, "on_behalf_of": None, "represented": None}
+    view = event_view(recorded.model_copy(update=own), voided_by)
+    return replace(view, says=f"Sửa sai ({'; '.join(corrects.changes)}): {view.says}")
 
 
 def differences(

@@ -2,7 +2,8 @@
 
 The season is replayed in the order of the journal, so each outcome is the one that was known then:
 a later declaration of error is an act like any other. After each act, of whatever kind, the rules
-are asked again about the units whose facts it changed, and about their clusters.
+are asked again about the units whose facts it changed, and about their clusters. A correction
+in place is one act of whoever made it, with its net effect.
 While a layer of a card is incomplete, the last complete one counts, as in the standings.
 """
 
@@ -108,6 +109,7 @@ class OutcomeStep(NamedTuple):
     total_after: Decimal | None
     lines: Mapping[str, Decimal]
     late: bool
+    corrector: Actor | None = None
 
     @property
     def position(self) -> int:
@@ -117,7 +119,7 @@ class OutcomeStep(NamedTuple):
     @property
     def author(self) -> Actor:
         """The body and role whose act it is."""
-        return self.events[0].author
+        return self.corrector or self.events[0].author
 
     @property
     def moved(self) -> bool:
@@ -196,7 +198,9 @@ def outcome_histories(
         early += (r for r in later if r.position < end[r.stream])
         later = [r for r in later if r.position >= end[r.stream]]
     replay.take(tuple(early))
-    for _, act in groupby(later, _act_of):
+    # What a command recorded for several bodies is an act of each, unless it is a correction.
+    corrections = {r.act for r in later if r.corrects}
+    for _, act in groupby(later, lambda r: (r.act, r.act in corrections or r.on_behalf_of)):
         replay.take(tuple(act))
     return {
         unit: history
@@ -215,7 +219,9 @@ def _ends_of_reviews(
         kind, unit = type(r.facts), r.stream.rpartition("/")[2]
         again = kind is SelfScoreSubmitted and sent.setdefault(unit, r.position) != r.position
         void = kind is EnteredInError and r.facts.position == sent.get(unit)
-        if again or void or kind is ScorecardReturned or kind in _BASELINES:
+        if void and r.corrects:
+            del sent[unit]
+        elif again or void or kind is ScorecardReturned or kind in _BASELINES:
             own.setdefault(unit, r.position)
     ends: dict[str, float] = {}
     for units in clusters:
@@ -224,9 +230,11 @@ def _ends_of_reviews(
     return ends
 
 
-def _act_of(recorded: AnyRecorded) -> tuple[object, ...]:
-    """Return the part of an event's act that was recorded for one body."""
-    return recorded.act, recorded.on_behalf_of
+def _telling(act: tuple[AnyRecorded, ...]) -> tuple[AnyRecorded, ...]:
+    """Return an act's events; of a correction, those that it changed, or else its first."""
+    if not any(r.corrects for r in act):
+        return act
+    return tuple(r for r in act if r.corrects and r.corrects.changes) or act[:1]
 
 
 @dataclass
@@ -275,7 +283,11 @@ class _Replay:
             changed.update(self._fold(stream, new, lines))
         changed.discard(SEASON_ITSELF)
         self.applied[self.rules.id] = self.rules
-        returned = {r.stream.rpartition("/")[2] for r in act if type(r.facts) is ScorecardReturned}
+        returned = {
+            r.stream.rpartition("/")[2]
+            for r in act
+            if type(r.facts) is ScorecardReturned and not r.corrects
+        }
 
         for unit in changed:
             self._judge(unit)
@@ -288,6 +300,8 @@ class _Replay:
         for recorded in act:
             kind = _BASELINES.get(type(recorded.facts))
             if kind and (history := self.histories.get(recorded.stream.rpartition("/")[2])):
+                if recorded.corrects and history.baseline(kind):
+                    continue
                 known = history.outcome, history.total
                 history.baselines.append(Baseline(kind, act[-1].position, recorded.on, *known))
 
@@ -322,11 +336,13 @@ class _Replay:
             untouched = not (lines or history.steps) and all(
                 b.kind == "FIRST_SCORE" for b in history.baselines
             )
-            if history.baselines and not (first and untouched):
+            corrector = next((r.corrects.by for r in act if r.corrects), None)
+            if corrector and total is None and not history.baselines[1:]:
+                history.baselines, history.steps = [], []  # the card was another unit's
+            elif history.baselines and not (first and untouched):
                 late = history.baseline("NOTICE") is not None
-                history.steps.append(
-                    OutcomeStep(act, history.outcome, outcome, history.total, total, lines, late)
-                )
+                change = history.outcome, outcome, history.total, total
+                history.steps.append(OutcomeStep(_telling(act), *change, lines, late, corrector))
             elif total is not None:
                 last = act[-1]
                 history.baselines = [

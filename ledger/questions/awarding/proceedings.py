@@ -40,7 +40,7 @@ class Proceedings:
             s for kind in kinds for s in journal.streams(kind.stream_prefix(self._season), cut)
         ]
         histories = journal.histories(streams, cut, whole=True).values()
-        return sorted((r for one in histories for r in standing(one)), key=lambda r: r.position)
+        return sorted((r for one in histories for r in standing(one)), key=lambda r: r.order)
 
     def of(
         self, kind: type[E], chosen: Callable[[E], object] = lambda _: True
@@ -85,7 +85,7 @@ def _last_cited(events: Sequence[Recorded[Any]]) -> list[Recorded[Any]]:
     """Return the events that cite the last one's document; of a unit and award only the last."""
     cited = [r for r in events if _document(r) == _document(events[-1])]
     last = {(r.stream, getattr(r.facts, "level", None)): r for r in cited}
-    return sorted(last.values(), key=lambda r: r.position)
+    return sorted(last.values(), key=lambda r: r.order)
 
 
 def _document(recorded: AnyRecorded) -> tuple[str, str | None]:

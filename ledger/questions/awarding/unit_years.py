@@ -202,7 +202,7 @@ def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
         if rating.status == "OFFICIAL" and unit in rating.covers
     ]
     if official:
-        last, level = max(official, key=lambda one: one[0].position)
+        last, level = max(official, key=lambda one: one[0].order)
         yield YearResult(
             kind="PARTY_RATING", name=PARTY_LEVELS[level], code=level,
             document=documents_of(last.facts)[0], position=last.position,

@@ -7,6 +7,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 
@@ -55,7 +56,7 @@ def complaint(
     """
     stream = Complaint.stream_id(season, code)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
-    history = histories[stream]
+    history = as_corrected(histories[stream])
     state = Complaint.folded(stream, history)
     if state.matter is None:
         raise Unknown(f"không có khiếu nại {code} trong năm thi đua {season}")

@@ -22,7 +22,8 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
-from ledger.questions.disagreements.hearing import papers, prepared, reproduced
+from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
@@ -112,7 +113,7 @@ def dispute(
         claimed=state.claimed,
         stage=state.stage.value,
         stage_name=state.stage.viet,
-        rounds=_rounds(ledger, stream, history),
+        rounds=_rounds(ledger, stream, as_corrected(history)),
     )
 
 
@@ -188,9 +189,9 @@ def hearing_file(
         return _answer(at, valid_on, season, code, which, NOT_REPORTED)
     readings = partial(Upto, ledger.journal)
     again = (
-        reproduced(stream, frozen.facts, readings)
+        reproduced(stream, as_frozen(frozen), readings)
         if frozen
-        else prepared(stream, readings(Cut(report.position - 1)).histories)
+        else prepared(stream, readings(Cut(report.stands_at - 1)).histories)
     )
     file = frozen.facts.file if frozen else again.file if again else None
     same = frozen is not None and again is not None and again.sha256 == frozen.facts.sha256
@@ -209,7 +210,7 @@ def hearing_file(
             "reproduced": same if frozen else None,
             "referred": _referred(ledger, file, cut),
             "papers": _papers(ledger, file, state.matter.criterion),
-            "criteria": _criteria(ledger, file, report.position),
+            "criteria": _criteria(ledger, file, report.stands_at),
         }
     )
 

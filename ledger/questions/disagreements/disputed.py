@@ -10,8 +10,9 @@ from ledger.aggregates.dispute import DisagreementRaised, Dispute
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.ledger import Ledger
+from ledger.questions.inspecting.corrected import as_corrected
 
 
 def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
@@ -20,8 +21,9 @@ def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | No
     if not isinstance(facts, DisagreementRaised) or facts.matter.criterion is None:
         return None
     if facts.disputed is not None:
-        return facts.disputed
-    before = [r for r in standing(card) if r.position < raised.position]
+        successor = successors(standing(card)).get(facts.disputed)
+        return successor.position if successor else facts.disputed
+    before = [r for r in standing(card) if r.order < raised.order]
     stream = before[0].stream if before else ""
     moved = (
         recorded.position
@@ -38,7 +40,7 @@ def disagreements_about(
     _, season, unit = card[0].stream.split("/")
     streams = ledger.journal.streams(Dispute.stream_prefix(season))
     for history in ledger.journal.histories(streams).values():
-        for recorded in history:
+        for recorded in as_corrected(history):
             matter = getattr(recorded.facts, "matter", None)
             of_unit = matter is not None and matter.unit == unit
             if of_unit and disputed_event(recorded, card) == position:

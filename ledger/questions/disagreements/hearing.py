@@ -12,7 +12,7 @@ from datetime import date
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.aggregates.award import Award, AwardReviewFlagged
+from ledger.aggregates.award import Award, AwardReviewClosed, AwardReviewFlagged
 from ledger.aggregates.dispute import (
     CardHeard,
     DisagreementRaised,
@@ -50,7 +50,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import canonical
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
@@ -126,6 +126,13 @@ def procedure_heard(
     )
 
 
+def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
+    """Return a frozen file with the position that its report had before any correction."""
+    if recorded.corrects is None:
+        return recorded.facts
+    return recorded.facts.model_copy(update={"escalated": recorded.stands_at - 1})
+
+
 def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Prepared | None:
     """Return a frozen file as computed again from the journal; None if that is impossible.
 
@@ -137,7 +144,7 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
         return None  # nothing of a file may be known from after its report
     if part is not None and part.reading == READING:
         found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
-        part = found and _with_frozen_names(found, part)
+        part = found and _with_frozen_flags(_with_frozen_names(found, part), part)
     again = prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
     return again and _with_frozen_stage(again, frozen.file.card)
 
@@ -153,6 +160,18 @@ def _with_frozen_names(again: ProcedureHeard, frozen: ProcedureHeard) -> Procedu
         for one in again.findings
     )
     return again.model_copy(update={"findings": tuple(named)})
+
+
+def _with_frozen_flags(again: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
+    """Accept a flag on an award as not yet closed: earlier versions closed none."""
+    flags = {one.positions: one for one in frozen.findings if one.code == "MOVED_AFTER_AWARD"}
+    kept = (
+        one.model_copy(update={"cured_on": was.cured_on, "cured_by": was.cured_by})
+        if one.cured_by and (was := flags.get(one.positions))
+        else one
+        for one in again.findings
+    )
+    return again.model_copy(update={"findings": tuple(kept)})
 
 
 def _with_frozen_stage(again: Prepared, frozen: CardHeard | None) -> Prepared:
@@ -335,8 +354,9 @@ def _open(
             yield OpenHeard(position=position, topic=ExplanationRequested.topic)
     if flag := _waiting(stream, card, criterion):
         yield OpenHeard(position=flag.position, topic=flag.topic)
+    closed = {r.facts.level: r.position for r in award if isinstance(r.facts, AwardReviewClosed)}
     for r in award:
-        if isinstance(r.facts, AwardReviewFlagged):
+        if isinstance(r.facts, AwardReviewFlagged) and r.position > closed.get(r.facts.level, 0):
             yield OpenHeard(position=r.position, topic=r.topic)
 
 

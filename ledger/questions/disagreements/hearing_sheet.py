@@ -239,12 +239,12 @@ def _sides(
     A side has spoken to the disagreement, or set the disputed line before it was raised. If
     nobody else has, the other side is the head of the cluster.
     """
-    raised = next(r.position for r in events if isinstance(r.facts, DisagreementRaised))
+    raised = next(r.order for r in events if isinstance(r.facts, DisagreementRaised))
     said: list[tuple[AnyRecorded, Decimal | None]] = [
         (recorded, move.after)
         for recorded, moves in movements(stream, standing(card))
         for move in moves
-        if recorded.position < raised and move.criterion == row.criterion
+        if recorded.order < raised and move.criterion == row.criterion
     ]
     said += [
         (r, r.facts.claimed if isinstance(r.facts, DisagreementRaised) else None)

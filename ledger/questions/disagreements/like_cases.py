@@ -50,7 +50,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
         matter = state.matter
         if matter is None or matter.kind != mine.matter.kind or matter.criterion is None:
             continue
-        if not mine.positions or not state.positions or state.positions[0] >= mine.positions[0]:
+        if not mine.positions or not state.positions or state.past[0].order >= mine.past[0].order:
             continue
         if _criterion(ledger, other, matter, cut) != name:
             continue
@@ -80,7 +80,8 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 position=state.positions[0],
             )
         )
-    return tuple(sorted(found, key=lambda case: -case.position))
+    place = {r.position: r.stands_at for history in histories.values() for r in history}
+    return tuple(sorted(found, key=lambda case: -place[case.position]))
 
 
 def _criterion(ledger: Ledger, dispute: str, matter: Matter, cut: Cut) -> str:

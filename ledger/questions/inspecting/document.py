@@ -12,6 +12,7 @@ from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.papers import papers_of
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.questions.inspecting.corrected import superseded
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 
 EVENTS_SHOWN = 100
@@ -70,13 +71,16 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
         for e in events
         for paper in [papers_of(e.facts, e.source)[code].document]
     }
-    by = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
+    errors = ledger.journal.errors(sorted({event.stream for event in events}), cut)
+    by, hidden = voiders(errors), superseded([*events, *errors])
+    # A paper that only a replaced entry names is still shown with that entry.
+    shown = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order) or events
     return DocumentView(
         as_of=cut_view(at),
         code=code,
         written=tuple(written.values()),
-        total=len(found),
-        events=tuple(event_view(event, by.get(event.position)) for event in events),
+        total=len(found) - len(events) + len(shown),
+        events=tuple(event_view(event, by.get(event.position)) for event in shown),
         units={event.position: units_of(event) for event in events},
         fates=fates(written.values(), noted(ledger, cut)),
         file_cited=file_citations(

@@ -1,15 +1,14 @@
 """Query: what did the standing body enter for a body (việc ghi thay), and who has objected?"""
 
 from collections.abc import Sequence
-from itertools import groupby
-from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates.objection import Objections
-from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded
+from ledger.journal.journal import Cut, Journal
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view, voiders
+from ledger.questions.inspecting.corrected import as_typed, carried_from
 from ledger.questions.supposing.foreseen import unit_of
 
 _BODIES = (
@@ -45,15 +44,26 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     if not found:
         return []
     events, objected = ledger.journal.chosen(found), ledger.state(Objections, body).entries
-    void = _void(ledger, events)
-    acts = ([*act] for _, act in groupby(events, key=attrgetter("recorded_at")))
+    void, typed = _void(ledger, events), as_typed(ledger.journal, events)
+    contested_acts = {r.act for r in typed.values() if r.position in objected}
+    acts: dict[object, list[AnyRecorded]] = {}
+    for r in sorted(events, key=lambda r: typed[r.position].position):
+        entry = typed[r.position]
+        if r.position not in void and (not entry.corrects or entry.corrects.changes):
+            shown = r.model_copy(update={"corrects": entry.corrects or r.corrects})
+            acts.setdefault(entry.act, []).append(shown)
     return [
-        EnteredAct(
-            event_view(valid[0]), len(valid) - 1, act[0].position in objected, unit_of(valid[0])
-        )
-        for act in acts
-        if (valid := [r for r in act if r.position not in void])
-    ][::-1]
+        EnteredAct(event_view(first), len(more), act in contested_acts, unit_of(first))
+        for act, (first, *more) in reversed(acts.items())
+    ]
+
+
+def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
+    """Return the position by which an objection names an event's entry; a correction is one too."""
+    act = journal.with_its_act(as_typed(journal, [recorded])[recorded.position])
+    return next(
+        r.position for r in act if r.entered_for == recorded.entered_for and not carried_from(r)
+    )
 
 
 def objections_to(ledger: Ledger, position: int, cut: Cut) -> list[EventView]:
@@ -62,17 +72,20 @@ def objections_to(ledger: Ledger, position: int, cut: Cut) -> list[EventView]:
     if (body := recorded.entered_for) is None:
         return []
     past = ledger.state(Objections, body, until=cut).past
-    act = {r.position for r in ledger.journal.with_its_act(recorded)} if past else ()
-    raised = ledger.journal.chosen([r.position for r in past if r.facts.entry in act])
+    entry = first_of_entry(ledger.journal, recorded) if past else None
+    raised = ledger.journal.chosen([r.position for r in past if r.facts.entry == entry])
     return [*map(event_view, raised)]
 
 
 def contested(ledger: Ledger) -> list[AnyRecorded]:
     """Return the entries that still count though their body has objected."""
     named = [entry for of_body in ledger.states(Objections).values() for entry in of_body.entries]
-    events = ledger.journal.chosen(named) if named else []
-    void = _void(ledger, events) if events else ()
-    return [recorded for recorded in events if recorded.position not in void]
+    if not named:
+        return []
+    streams = sorted({recorded.stream for recorded in ledger.journal.chosen(named)})
+    valid = [r for history in ledger.journal.histories(streams).values() for r in standing(history)]
+    typed = as_typed(ledger.journal, valid)
+    return ledger.journal.chosen([at for at, entry in typed.items() if entry.position in named])
 
 
 def _void(ledger: Ledger, events: Sequence[AnyRecorded]) -> frozenset[int]:

@@ -12,7 +12,7 @@ from typing import Any, Literal, NamedTuple
 
 from psycopg import Connection
 
-from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
+from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
@@ -32,6 +32,7 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.inspecting.corrected import is_reasoned, reasoned_acts, superseded
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000
@@ -100,7 +101,7 @@ ORDERS: dict[str, str] = {
 }
 name_codes(Order, ORDERS)
 _ORDER_BY: dict[Order, str] = {
-    "RECORDED": "e.at_position",
+    "RECORDED": "{place}",
     "DAY": "e.on_day",
     "PERSON": "e.person",
     "KIND": "e.topic",
@@ -193,8 +194,11 @@ def event_list(
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     among = _unexplained(ledger, season, cut) if wanted.unexplained else []
+    hidden = _replaced(ledger, season, cut)
     with ledger.reading() as connection:
-        found = partial(_found, connection, season, wanted, sorting, cut, among=among, size=size)
+        found = partial(
+            _found, connection, season, wanted, sorting, cut, among=among, hidden=hidden, size=size
+        )
         total, positions = found(skipped=(page - 1) * size)
         pages = max(-(-total // size), 1)
         if page > pages:
@@ -243,10 +247,11 @@ _NOTICES = (
 )
 """Joins to each event the first valid notice of its scorecard's result."""
 _FOUND = (
-    "with found as {once} (select e.at_position, {order} as by from reading.event e {notices}"
-    " where {where})"
+    "with found as {once} (select e.at_position, {place} as place, {order} as by"
+    " from reading.event e {notices} where {where})"
     " select (select count(*) from found), array(select at_position from found"
-    " order by by {direction}, at_position desc limit %(size)s offset %(skipped)s)"
+    " order by by {direction}, place desc, at_position desc"
+    " limit %(size)s offset %(skipped)s)"
 )
 _OF_SEASON = (
     "(e.season = %(season)s or e.season = '' and e.on_day between"
@@ -297,6 +302,18 @@ _CONDITIONS = {
 _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP": "e.raised > 0"}
 
 
+def _replaced(ledger: Ledger, season: str, cut: Cut) -> list[int]:
+    """Return the positions that corrections in place took out of the list."""
+    query = (
+        "select distinct stream from reading.event"
+        " where voids is not null and stands_at is not null and season in (%s, '')"
+    )
+    with ledger.glancing() as connection:
+        streams = [stream for (stream,) in connection.execute(query, (season,))]
+    histories = ledger.journal.histories(streams, cut).values() if streams else ()
+    return [position for history in histories for position in superseded(history)]
+
+
 def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     """Return the positions of changes with neither reason nor document.
 
@@ -311,15 +328,15 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
         rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
     scored = ledger.journal.chosen([at for (at,) in rows])
     said = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
-    reasoned = {
-        r.command for of in said for r in standing(of) if type(r.facts) is ReasonVolunteered
-    } - {None}
-    return [r.position for r in scored if not (r.facts.reason or r.erased or r.command in reasoned)]
+    reasoned = reasoned_acts(r for of in said for r in standing(of))
+    return [
+        r.position for r in scored if not (r.facts.reason or r.erased or is_reasoned(r, reasoned))
+    ]
 
 
-def _found(
+def _found(  # noqa: PLR0913 — the parts of one statement
     connection: Connection[Any], season: str, wanted: Wanted, sorting: Sorting, cut: Cut,
-    *, among: list[int], skipped: int, size: int,
+    *, among: list[int], hidden: list[int], skipped: int, size: int,
 ) -> tuple[int, list[int]]:  # fmt: skip
     """Return how many events are found, and the positions of those on one page."""
     asked = {name: value for name, value in wanted if value}
@@ -327,13 +344,17 @@ def _found(
     clauses += [clause for name, clause in _CONDITIONS.items() if name in asked]
     if wanted.change:
         clauses.append(_OF_CHANGE[wanted.change])
+    if hidden:
+        clauses.append("e.at_position <> all(%(hidden)s::int8[])")
     if cut.valid_on:
         clauses.append("e.on_day <= %(valid_on)s")
     # What excludes little is quicker counted apart: one page of it is found by the key alone.
     few = asked.keys() - {"late", "without_setup", "since", "until"}
+    place = "coalesce(e.stands_at, e.at_position)" if hidden else "e.at_position"
     query = _FOUND.format(
+        place=place,
         once="materialized" if few else "not materialized",
-        order=_ORDER_BY[sorting.by],
+        order=_ORDER_BY[sorting.by].format(place=place),
         direction="desc" if sorting.descending else "asc",
         notices=_NOTICES if wanted.after_notice else "",
         where=" and ".join(clauses),
@@ -347,6 +368,7 @@ def _found(
         "paper": fold_marks(" ".join((wanted.paper or "").split())),
         "criterion": f" {wanted.criterion} ",
         "among": among,
+        "hidden": hidden,
         "size": size,
         "skipped": skipped,
     }
@@ -366,7 +388,7 @@ def _view(
     recorded: AnyRecorded, voided_by: int | None, names: Mapping[tuple[str, str], str]
 ) -> ListedEvent:
     moved = [m for m in lines_set(recorded.facts) if m.layer != "SELF" and m.before != m.after]
-    day = recorded.recorded_at.astimezone(VIETNAM).date()
+    day = recorded.first_recorded_at.astimezone(VIETNAM).date()
     return ListedEvent(
         **view_fields(recorded, voided_by),
         units=units_of(recorded),

@@ -19,6 +19,7 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 from ledger.questions.inspecting.proof import ProofView, proof_view
 from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
@@ -107,7 +108,7 @@ def history_entries(
     figures = {row[0]: row[1:] for row in rows}
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
-    events = [known[p] for p in figures if p in known and cut.keeps(known[p])]
+    events = as_corrected([known[p] for p in figures if p in known and cut.keeps(known[p])])
     by, names = voiders(events), names_of(ledger, events, to)
     entries = []
     for recorded in events:

@@ -67,7 +67,7 @@ def inquiries(
     histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
     season_at(ledger, season, Cut(at.position))
     states = [Inquiries.folded(stream, history) for stream, history in histories.items()]
-    valid = dict(sorted((r.position, r) for state in states for r in state.past))
+    valid = {r.position: r for _, r in sorted((r.order, r) for s in states for r in s.past)}
     asked = {position: one for state in states for position, one in state.asked.items()}
     today = valid_on or (
         ledger.today() if as_of is None else at.recorded_at.astimezone(VIETNAM).date()

@@ -10,13 +10,14 @@ from psycopg import Connection
 
 from ledger.journal.journal import Cut
 from ledger.journal.names import persons_named
-from ledger.kernel.events import STREAMS, voided
+from ledger.kernel.events import STREAMS
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import fold_marks, position_written
 from ledger.ledger import Ledger
 from ledger.projections.papers import papers_of
 from ledger.projections.search import NAMED, shortened, words_of
 from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import NOBODY, Seer
 
@@ -219,7 +220,7 @@ def _completed(ledger: Ledger, hits: Sequence[Hits], cut: Cut) -> list[Hits]:
         codes = [hit.code for hit in shown if hit.season is None]
         seasons = dict(connection.execute(_SEASONS, {"codes": codes}).fetchall())
     histories = ledger.journal.histories([*{s for hit in shown if (s := _stream(hit))}], cut)
-    void = frozenset[int]().union(*map(voided, histories.values()))
+    void = frozenset[int]().union(*map(mistaken, histories.values()))
 
     def completed(hit: Hit) -> Hit:
         is_void = hit.at in void and hit.kind != "paper"

@@ -8,6 +8,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import code
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.questions.inspecting.corrected import superseded
 from ledger.questions.organising.directory import RoleListed
 from ledger.questions.organising.persons import NOBODY, Seer, names_of
 
@@ -37,7 +38,9 @@ def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY)
         raise Unknown(f"sổ cái không có người mang mã {who}")
     events = ledger.journal.chosen(naming)
     names = names_of(ledger, events, to).values()
-    by = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
+    errors = ledger.journal.errors(sorted({event.stream for event in events}), cut)
+    by, hidden = voiders(errors), superseded([*events, *errors])
+    events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return PersonView(
         as_of=cut_view(at),
         person=who,

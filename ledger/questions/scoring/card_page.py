@@ -194,6 +194,7 @@ def _disagreements(
 def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
     """Return a unit's awards by level, each with the last step that its status comes from."""
     found: dict[str, AwardOnCard] = {}
+    closed = award.closed_flags
     for recorded in award.past:
         facts, at, on = recorded.facts, recorded.position, recorded.on
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
@@ -202,7 +203,7 @@ def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
             found[level] = AwardOnCard(
                 level=level, status=status, position=at, on=on, points=points
             )
-        elif level in found and isinstance(facts, AwardReviewFlagged):
+        elif level in found and isinstance(facts, AwardReviewFlagged) and at not in closed:
             found[level] = replace(found[level], flagged=at, why=facts.why())
         elif level in found and isinstance(facts, AwardCancelled):
             found[level] = replace(found[level], position=at, on=on)

@@ -52,7 +52,8 @@ def _changed(
     now = Scorecard.folded(stream, history)
     then = Scorecard.folded(stream, [r for r in history if r.position <= after])
     # A self-score sent meanwhile is the unit's own change: others changed what it says.
-    own = then.submitted_at != now.submitted_at
+    place = {r.position: r.stands_at for r in history}
+    own = place.get(then.submitted_at) != place.get(now.submitted_at)
     before = now.figures(Layer.SELF) if own else then.figures(Layer.COUNCIL)
     figures = now.figures(Layer.COUNCIL)
     by_others = _touched_by_others(history, unit, after)

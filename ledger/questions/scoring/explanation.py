@@ -41,6 +41,7 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.proof import ProofView, proof_view
 from ledger.questions.scoring.scorecard import (
     CardHistory,
@@ -164,9 +165,10 @@ def explained(
     were read already. Unknown: the card has no such criterion.
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
+    of = of._replace(history=(*as_corrected(of.history),))
     by = voiders(of.history)
     causes = _causes(ledger, of, around or {})
-    handed = _evidence(of.evidence)
+    handed = _evidence(as_corrected(of.evidence))
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
@@ -261,6 +263,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     A declaration of error is a step too: to the total without the event, or with it again. It names
     the criterion if the event set only one. A void self-score's total stays until the next is sent.
     """
+    history = as_corrected(history)
     recorded = {r.position: r for r in history}
 
     def known(events: Sequence[AnyRecorded]) -> list[TotalStep]:
@@ -281,7 +284,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
         while isinstance(meant, EnteredInError):
             meant = recorded[meant.position].facts
         lines = lines_set(meant) if meant else ()
-        left = [step.total for step in way if step.position < since]
+        left = [step.total for step in way if recorded[step.position].stands_at < since]
         if steps and (lines or (left and left[-1] != steps[-1].total)):
             of = {"position": since, "says": recorded[since].facts.words()}
             of_one = len(lines) == 1 and not isinstance(meant, SelfScoreSubmitted)
@@ -289,7 +292,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
             criterion = lines[0].criterion if of_one else None
             steps.append(_step(of, criterion, layer, was, left[-1] if left else was))
         for step in way:
-            if step.position > since:
+            if recorded[step.position].stands_at > since:
                 steps.append(replace(step, delta=step.total - steps[-1].total) if steps else step)
     return steps
 
@@ -340,7 +343,7 @@ def _causes(
     streams = sorted(disputes | batches)
     unread = [stream for stream in streams if stream not in around]
     read = ledger.journal.histories(unread, Cut(of.cut.position)) if unread else {}
-    elsewhere = {**around, **read}
+    elsewhere = {s: as_corrected(read[s] if s in read else around[s]) for s in streams}
     here = {r.position: r for r in of.history}
     movers = [r.facts.because_of for r in moved if isinstance(r.facts, MOVED_BY_OTHERS)]
     moving = {r.position: r for r in ledger.journal.chosen(movers)} if movers else {}
@@ -359,7 +362,7 @@ def _causes(
             decided = [
                 r
                 for r in elsewhere[facts.dispute]
-                if isinstance(r.facts, CouncilDecisionIssued) and r.position < recorded.position
+                if isinstance(r.facts, CouncilDecisionIssued) and r.order < recorded.order
             ]
             caused += decided[-1:]
         if isinstance(facts, ReprimandApplied):

@@ -27,6 +27,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.scoring.reprimand_costs import batch_known
 from ledger.questions.scoring.reprimand_deductions import (
     DeductedBy,
@@ -168,7 +169,7 @@ def reprimand_states(
         for batch in (ReprimandBatch.folded(s, h) for s, h in batches.items())
         for paper in batch.documents.values()
     ]
-    papers.sort(key=lambda p: (p.batch.position, p.paper.code))
+    papers.sort(key=lambda p: (p.batch.past[0].order, p.paper.code))
     wanted = [p for p in papers if units is None or not units.isdisjoint(p.paper.units)]
     same: dict[tuple[object, ...], list[_Standing]] = {}
     for standing in papers:
@@ -333,7 +334,7 @@ def _turn(card: Scorecard | None) -> Turn | None:
 
 def _notified(history: Sequence[AnyRecorded], before: int | None) -> bool:
     """Return whether a card's result was made known, before a position if one is given."""
-    notices = (r.position for r in history if isinstance(r.facts, ResultNotified))
+    notices = (r.position for r in as_corrected(history) if isinstance(r.facts, ResultNotified))
     return any(before is None or position < before for position in notices)
 
 

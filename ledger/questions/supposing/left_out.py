@@ -10,9 +10,10 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.journal.journal import Cut, Journal
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
 from ledger.questions.supposing.resting import resting
@@ -63,6 +64,9 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     if later := sorted(p for p in there if p > cut.position):
         says = f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra"
         raise Refused(says, field="without")
+    histories = journal.histories(sorted({r.stream for r in named}), cut).values() if named else ()
+    now = successors(r for history in histories for r in standing(history))
+    there = {now.get(r.position, r).position for r in named}
     papers = _papers(journal, scenario, cut)
     citing = {*_citing(journal, scenario.season, papers, cut)} - there
     begins = [*there, *papers.values(), *citing]
@@ -71,7 +75,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
     clusters = journal.streams(Cluster.stream_prefix(), cut)
     streams = dict.fromkeys([*kinds, *clusters, *(r.stream for r in named)])
-    events = journal.later(list(streams), min(begins) - _ACT, Cut(cut.position))
+    first = min(r.stands_at for r in journal.chosen(begins))
+    events = journal.later(list(streams), first - _ACT, Cut(cut.position))
     outcome = consequences(events, there | citing, papers)
     left = {**dict.fromkeys(citing, ExclusionCause(None, WITHDRAWN)), **outcome.left}
     gone = there.union(left)
@@ -93,7 +98,8 @@ def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
         if not isinstance(decision, WithdrawReprimand):
             continue
         stream = ReprimandBatch.stream_id(scenario.season, decision.batch)
-        brought = [r for r in journal.history(stream, cut) if _brings(r, decision.document)]
+        batch = as_corrected(journal.history(stream, cut))
+        brought = [r for r in batch if _brings(r, decision.document)]
         if not brought:
             raise Unknown(f"không có văn bản {decision.document} trong đợt {decision.batch}")
         found[stream, decision.document] = brought[0].position
@@ -137,6 +143,5 @@ def _affected_events(
             because_of=causes[position].because_of,
             why=causes[position].why,
         )
-        for position in sorted(causes)
-        if position in counted
+        for position in sorted(causes.keys() & counted.keys(), key=lambda at: counted[at].order)
     )

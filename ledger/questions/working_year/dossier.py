@@ -34,6 +34,7 @@ from ledger.journal.regulations import Regulations
 from ledger.kernel.events import STREAMS, AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
+from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.scoring.standings import MemberPlace, places
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
@@ -174,7 +175,7 @@ class Dossier:
     streams: Mapping[str, Sequence[AnyRecorded]]
     elsewhere: Sequence[AnyRecorded] = ()
     void: frozenset[int] = frozenset()
-    """The positions of events that were declared entered in error."""
+    """The positions of events that were entered in error, and not merely carried."""
     with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
     """The whole histories of the streams that have such events."""
     by_class: ByClass = field(default_factory=dict)
@@ -298,9 +299,9 @@ class Dossier:
         of_kind = [s for s in self.sittings if s.kind is kind]
         if whole := [s for s in of_kind if s.valid]:
             of_kind = whole
-        elif failed := [s.held.position for s in of_kind if s.held]:
+        elif failed := [s.held.order for s in of_kind if s.held]:
             coming = [s for s in of_kind if not s.held and s.word]
-            of_kind = [s for s in coming if s.word and s.word.position > max(failed)] or of_kind
+            of_kind = [s for s in coming if s.word and s.word.order > max(failed)] or of_kind
         return _leading(of_kind)
 
     @cached_property
@@ -412,7 +413,7 @@ def dossier(
     elsewhere = [r for s in others for r in standing(found[s])]
     regulations = regulations or regulations_in(read)
     texts = read.histories(read.streams(REGULATIONS)) if issued else {}
-    void = {stream: voided(history) for stream, history in found.items()}
+    void = {stream: mistaken(history) for stream, history in found.items()}
     return Dossier(
         season=year,
         seasons=seasons,
@@ -422,7 +423,7 @@ def dossier(
         streams={s: standing(h) for s, h in found.items() if h and s not in others},
         elsewhere=elsewhere,
         void=frozenset().union(*void.values()),
-        with_errors={stream: history for stream, history in found.items() if void[stream]},
+        with_errors={stream: history for stream, history in found.items() if voided(history)},
         by_class={} if by_class is None else by_class,
         by_id=regulations.by_id,
         successors=regulations.successors(texts, year.council),
@@ -439,7 +440,7 @@ def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
     """Return the first of these meetings that was held, or else the one mentioned last."""
     if held := [s for s in of_kind if s.held]:
         return min(held, key=lambda s: (s.day or date.max, s.stream))
-    return max(of_kind, key=lambda s: s.word.position if s.word else 0, default=None)
+    return max(of_kind, key=lambda s: s.word.stands_at if s.word else 0, default=None)
 
 
 def _of_council(year: Season, known: Iterable[Season]) -> dict[str, Season]:

@@ -35,6 +35,7 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.scoring.standings import places
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.regulation import Regulation
@@ -180,14 +181,15 @@ def _in_season(day: date, season: Season) -> date | None:
 def _histories(
     ledger: Ledger, streams: Sequence[str], cut: Cut
 ) -> dict[str, tuple[AnyRecorded, ...]]:
-    return ledger.journal.histories(streams, cut, whole=True)
+    histories = ledger.journal.histories(streams, cut, whole=True)
+    return {stream: (*as_corrected(history),) for stream, history in histories.items()}
 
 
 def _lists(
     worked: ClusterYear, history: Iterable[AnyRecorded], by: Mapping[int, int]
 ) -> dict[str, tuple[YearEntry, ...]]:
     found: dict[str, list[YearEntry]] = {}
-    for recorded in sorted(history, key=lambda r: r.position):
+    for recorded in sorted(history, key=lambda r: r.order):
         if (name := LISTS.get(recorded.topic)) is None:
             continue
         paper = worked.papers.get(recorded.position)
@@ -240,7 +242,7 @@ def _meetings(
         if kind is not None:
             meeting = Meeting.folded(stream, history)
             shown = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
-            found.append((history[0].position, shown))
+            found.append((history[0].stands_at, shown))
     return tuple(shown for _, shown in sorted(found, key=lambda pair: pair[0]))
 
 
@@ -290,7 +292,7 @@ def _meeting(
         events=tuple(event_view(r, by.get(r.position)) for r in history),
         outcomes=tuple(
             event_view(o.recorded, o.voided_by)
-            for o in sorted(came_of, key=lambda o: o.recorded.position)
+            for o in sorted(came_of, key=lambda o: o.recorded.order)
         ),
     )
 

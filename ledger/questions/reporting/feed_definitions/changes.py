@@ -117,6 +117,7 @@ def _columns(ledger: Ledger, recorded: AnyRecorded, move: LineMovement) -> Selec
     numbers = (document_number(paper.printed, paper.number, paper.symbol) for paper in papers)
     rules = ledger.regulations.by_id(recorded.regulation)
     clause = rules.cite(recorded.clause)
+    corrects = recorded.corrects
     return {
         "from_points": move.before,
         "to_points": move.after,
@@ -128,6 +129,8 @@ def _columns(ledger: Ledger, recorded: AnyRecorded, move: LineMovement) -> Selec
         "document_number": "; ".join(filter(None, numbers)) or None,
         "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
         "reprimand_code": facts.get("reprimand_code"),
+        "replaces": corrects.replaced[-1] if corrects and corrects.replaced else None,
+        "corrected_by": corrects.by.body if corrects and corrects.changes else None,
     }
 
 
@@ -166,6 +169,10 @@ CHANGES = declare(
     text("on_behalf_of_name", "Tên nơi được ghi thay"),
     text("represented", "Mã vai trò của nơi được ghi thay, nếu sự kiện có ghi"),
     name_of("represented", "Tên vai trò đó", lambda rules, code: Role(code).called(rules.names)),
+    FeedColumn(
+        "replaces", "integer", "Sự kiện mà dòng này thay khi sửa sai; trống nếu là việc mới"
+    ),
+    text("corrected_by", "Mã nơi sửa sai; trống nếu việc chỉ được ghi lại theo một việc đã sửa"),
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
     select=f"""{sql.CARDS}, setting as materialized (

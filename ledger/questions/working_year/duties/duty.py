@@ -149,10 +149,10 @@ def done_by(
     events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
 ) -> Fulfilment | None:
     """Return the fulfilment by the earliest of these events, on its date or the date it names."""
-    when = [(day(e.facts) if day else e.on, e.position) for e in events]
+    when = [(day(e.facts) if day else e.on, e.order) for e in events]
     if not when:
         return None
-    first, position = min(when)
+    first, (_, position) = min(when)
     return Fulfilment(first, (position,))
 
 

@@ -237,7 +237,7 @@ def criteria(of: Dossier) -> Iterator[Duty]:
         group = version.stream.split("/")[3]
         reports = [
             r for r in of.of(CriteriaSetReported, version.stream)
-            if r.facts.version == version.facts.version and r.position > version.position
+            if r.facts.version == version.facts.version and r.order > version.order
         ]  # fmt: skip
         done = done_by_all(
             done_by(r for r in reports if to in r.facts.to) for to in ("DISTRICT", "COUNCIL")

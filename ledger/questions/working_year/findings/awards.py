@@ -54,12 +54,14 @@ def awards(of: Dossier) -> Iterator[Finding]:
                 arose_on=recorded.on, **cured(_cancelled(of, recorded)),
             )  # fmt: skip
     for flagged in of.of(AwardReviewFlagged, "award"):
+        closed = Award.folded(flagged.stream, of.streams[flagged.stream]).closed_flags
+        cures = filter(None, (closed.get(flagged.position), *_cancelled(of, flagged)))
         yield Finding(
             code="MOVED_AFTER_AWARD",
             clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
             rule="R-27", says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
-            arose_on=flagged.on, **cured(_cancelled(of, flagged)),
+            arose_on=flagged.on, **cured(cures),
         )  # fmt: skip
 
 
@@ -108,7 +110,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         yield from _outside(of, placing)
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
-    for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.position):
+    for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
         unit = recorded.stream.split("/")[2]
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
@@ -170,7 +172,7 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
 def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
     """Return a unit's card as it was when something was decided."""
     stream = Scorecard.stream_id(of.code, unit)
-    known = [r for r in of.streams.get(stream, ()) if r.position < decided.position]
+    known = [r for r in of.streams.get(stream, ()) if r.order < decided.order]
     return Scorecard.folded(stream, known)
 
 

@@ -39,7 +39,7 @@ class Cure(TypedDict, total=False):
 
 def cured(by: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda r: r.on) -> Cure:
     """Return when and by which event a finding was cured: the first of these, if any."""
-    first = min(by, key=lambda r: r.position, default=None)
+    first = min(by, key=lambda r: r.order, default=None)
     return {"cured_on": day(first), "cured_by": (first.position,)} if first else {}
 
 

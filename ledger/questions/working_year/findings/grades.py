@@ -17,7 +17,7 @@ def grades(of: Dossier) -> Iterator[Finding]:
     """
     decided = [*of.of(GradeDecided, "grade")]
     for recorded in (r for r in decided if r.facts.contradicts):
-        later = [r for r in decided if r.position > recorded.position]
+        later = [r for r in decided if r.order > recorded.order]
         cures = [r for r in later if r.stream == recorded.stream]
         if recorded.facts.grade == recorded.facts.by_rules.grade:
             if not _are_too_many(of, recorded, decided, recorded):
@@ -36,10 +36,10 @@ def _are_too_many(
 ) -> bool:
     """Tell whether more units had a tied unit's grade than may, once an act was recorded."""
     grade, units = tied.facts.grade, placing_in(of).grounds.values()
-    known = sorted((r for r in decided if r.recorded_at <= upto.recorded_at), key=_position)
+    known = sorted(
+        (r for r in decided if r.first_recorded_at <= upto.first_recorded_at),
+        key=attrgetter("order"),
+    )
     holders = [*{r.stream: r.facts.grade for r in known}.values()].count(grade)
     limits = [b.number for unit in units for b in unit.facts.beyond if b.grade == grade]
     return holders > min(limits, default=0)
-
-
-_position = attrgetter("position")

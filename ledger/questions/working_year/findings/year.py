@@ -174,7 +174,7 @@ def missing_cards(of: Dossier) -> Iterator[Finding]:
         yield Finding(
             code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
             says=f"{unit} không gửi điểm tự chấm", unit=unit, positions=(recorded.position,),
-            arose_on=recorded.on, **cured(r for r in sent if r.position > recorded.position),
+            arose_on=recorded.on, **cured(r for r in sent if r.order > recorded.order),
         )  # fmt: skip
 
 
@@ -368,7 +368,7 @@ def long_terms(of: Dossier) -> Iterator[Finding]:
         ended = [
             r for r in of.of(LeadershipEnded, "cluster")
             if (r.facts.unit, r.facts.role, r.facts.season) == (unit, role, term.season)
-            and r.position > assigned.position and term.from_day <= r.facts.to_day <= last
+            and r.order > assigned.order and term.from_day <= r.facts.to_day <= last
         ]  # fmt: skip
         yield Finding(
             code="LONG_TERM", clause=of.rules.leadership.clause, rule="R-02",

@@ -1,0 +1,74 @@
+"""How queries read events that a correction in place (sửa sai) recorded anew (ADR 51).
+
+A replaced event is void, but its step did happen. A copy that only followed the mistake is carried.
+"""
+
+from collections.abc import Collection, Iterable, Sequence
+from operator import attrgetter
+
+from ledger.aggregates.inquiry import ReasonVolunteered
+from ledger.journal.journal import Journal
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+
+
+def carried_from(recorded: AnyRecorded) -> int | None:
+    """Return the position of the event of which this one is a carried copy."""
+    corrects = recorded.corrects
+    return (
+        corrects.replaced[-1] if corrects and corrects.replaced and not corrects.changes else None
+    )
+
+
+def superseded(history: Sequence[AnyRecorded]) -> set[int]:
+    """Return the positions that no history shows.
+
+    These are replaced events, the copies of an undone correction, and the declarations on both.
+    """
+    if not (copies := [r for r in history if r.corrects]):
+        return set()
+    gone, declared = voided(history), [r for r in history if type(r.facts) is EnteredInError]
+    hidden = {r.facts.position for r in declared if r.corrects and r.position not in gone}
+    hidden |= gone & {r.position for r in copies if (at := carried_from(r)) and at not in hidden}
+    for r in declared:
+        if r.corrects or r.facts.position in hidden:
+            hidden.add(r.position)
+    return hidden
+
+
+def as_corrected(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+    """Return a stored history with each step once, as it reads now and where it first stood."""
+    if not any(r.corrects for r in history):
+        return history
+    hidden = superseded(history)
+    return sorted((r for r in history if r.position not in hidden), key=attrgetter("order"))
+
+
+def mistaken(history: Sequence[AnyRecorded]) -> set[int]:
+    """Return the positions of void events, but for those of which a carried copy counts."""
+    gone = {*voided(history)}
+    for r in reversed(history) if gone else ():
+        if r.position not in gone and (position := carried_from(r)):
+            gone.discard(position)
+    return gone
+
+
+def as_typed(journal: Journal, events: Sequence[AnyRecorded]) -> dict[int, AnyRecorded]:
+    """Return each event by its position; for a carried copy, the last one that somebody typed."""
+    earlier = [position for r in events if r.corrects for position in r.corrects.replaced]
+    typed: dict[int, AnyRecorded] = {}
+    for r in (*(journal.chosen(earlier) if earlier else ()), *events):
+        typed[r.position] = typed.get(carried_from(r) or 0, r)
+    return {r.position: typed[r.position] for r in events}
+
+
+def reasoned_acts(events: Iterable[AnyRecorded]) -> set[object]:
+    """Return the commands, and their times, whose author gave a reason on the check page."""
+    reasons = (r for r in events if type(r.facts) is ReasonVolunteered)
+    return {key for r in reasons for key in (r.command, r.first_recorded_at) if key}
+
+
+def is_reasoned(recorded: AnyRecorded, acts: Collection[object]) -> bool:
+    """Tell whether an event is of one of the `reasoned_acts`; a copy keeps only its act's time."""
+    if recorded.corrects and recorded.first_recorded_at in acts:
+        return True
+    return recorded.command in acts and not carried_from(recorded)
