@@ -25,7 +25,7 @@ from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
 from ledger.journal.server.postgres import HOLD_TABLES
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import VIETNAM, end_of_day
 from ledger.log.view import LogView
@@ -37,10 +37,10 @@ ISSUED_KEPT = 1_024
 
 
 class _Issued(NamedTuple):
-    """Every version of a criteria set up to a position, as (position, what was issued)."""
+    """Every version of a criteria set up to a position, with the other events of its stream."""
 
     upto: int
-    versions: tuple[tuple[int, CriteriaSetIssued], ...]
+    history: Sequence[AnyRecorded]
 
 
 class AsOf(NamedTuple):
@@ -162,13 +162,16 @@ class Ledger:
         kept = known.get(stream)
         if kept is None or kept.upto < before:
             head, _, history = self._recorder.select_at([stream], None, whole=False)
-            sets = [(r.position, r.facts) for r in history]
-            kept = _Issued(head, tuple((p, s) for p, s in sets if isinstance(s, CriteriaSetIssued)))
+            kept = _Issued(head, history)
             if len(known) >= ISSUED_KEPT:
                 known.clear()
             known[stream] = kept
-        for position, issued in reversed(kept.versions):
-            if position < before and issued.version == version:
+        earlier = [r for r in kept.history if r.position < before]
+        for recorded in reversed((*earlier, *standing(earlier))):  # a valid one comes first
+            if (
+                isinstance(issued := recorded.facts, CriteriaSetIssued)
+                and issued.version == version
+            ):
                 return issued
         return None
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
+from operator import attrgetter
 
 from ledger.aggregates.body import Body
 from ledger.aggregates.cluster import Cluster
@@ -18,7 +19,7 @@ from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.directory import belongs_to, memberships
+from ledger.projections.directory import Membership, belongs_to, memberships
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.regulation import regulation as shipped
 
@@ -257,6 +258,14 @@ def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> st
     its last one in the season; only clusters of the season's council count. If a unit moves after
     the season, that season's matters stay with the old cluster.
     """
+    if not ledger.journal.has_read_models:
+        known = [
+            Membership(code, unit, b.from_day, b.to_day)
+            for code, cluster in ledger.states(Cluster).items()
+            for b in cluster.members
+            if b.what == unit and (season is None or cluster.council == season.council)
+        ]
+        return belongs_to(sorted(known, key=attrgetter("from_day")), on, season)
     with ledger.reading() as connection:
         known = memberships(connection, unit)
         if season is not None:

@@ -125,6 +125,9 @@ def fingerprint(content: bytes) -> bytes:
 class Journal:
     """The append-only journal. It uses the library's recorder, and is not a subclass of it."""
 
+    has_read_models = True
+    """Whether the read models were folded from the events that it returns."""
+
     def __init__(self, recorder: LedgerRecorder) -> None:
         """Take the recorder that writes events and read models together."""
         self._recorder = recorder

@@ -28,8 +28,11 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
     said = []
     if wrong.stream != right.stream:
         said.append(f"trước ghi nhầm vào {viet_stream(wrong.stream)}")
-    elif wrong.author.body != right.author.body and wrong.represented and right.represented:
-        said.append(f"ghi thay {wrong.author.body} thành {right.author.body}")
+    elif wrong.entered_for != right.entered_for:
+        was, now = (
+            f"ghi thay {r.entered_for}" if r.entered_for else "tự ghi" for r in (wrong, right)
+        )
+        said.append(f"{was} thành {now}")
     if wrong.on != right.on:
         said.append(f"ngày {viet_day(wrong.on)} thành {viet_day(right.on)}")
     for name in differing(wrong.facts, right.facts):

@@ -9,6 +9,7 @@ from ledger.acts.needed import Needed, Paper
 from ledger.acts.policy import TABLE, require
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.acts.scope import scope_of
+from ledger.acts.scoring.recomputing import versions
 from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegister
 from ledger.aggregates.name_register import NameRegister
 from ledger.journal.journal import Receipt
@@ -44,6 +45,8 @@ def order_erasure(
     that day: of the council, of its standing body, or as an inspector.
     """
     desk.faults.once(map(str, positions), field="positions")
+    streams = sorted({r.stream for r in desk.ledger.journal.chosen(positions)})
+    read = versions(desk.ledger.journal.histories(streams))  # a correction may be copying them
     positions = (*positions, *_copies(desk, positions))
     erasable, units = _meant(desk, council, positions)
     if approver is not None:
@@ -57,7 +60,8 @@ def order_erasure(
             document=document,
             approver=approver,
             by=desk.mandate.by,
-        )
+        ),
+        relies_on=read,
     )
 
 

@@ -165,26 +165,30 @@ def record_with_flags(
 def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]]) -> dict[str, int]:
     """Return the versions that a restoring relies on.
 
-    Refused: had the events counted all along, a later step would be refused or say something else.
+    Refused: had the events counted all along, one of them or a later step would now be refused or
+    say something else.
     """
     if not of.restored:
         return {}
     ledger, declared = desk.ledger, {*chain(*positions.values())}
-    present, past = Past(ledger), Past(ledger, declared)
+    since, restored = of.meant[0].position, {r.position for r in of.restored}
+    then, present, past = Past(ledger, upto=since - 1), Past(ledger), Past(ledger, declared)
     near = set[str]().union(*(borne_on(ledger, r) for r in of.restored))
     for step in valid_from(ledger.journal, min(r.stands_at for r in of.restored), declared):
-        if step.position < of.meant[0].position or not is_near(step, near):
+        is_restored = step.position in restored
+        if not is_restored and (step.position < since or not is_near(step, near)):
             continue
         try:
-            if any(r.stream == step.stream and r.order > step.order for r in of.restored):
-                raise Refused("việc này đã được sửa sau đó; hãy ghi lại việc đã bỏ")
-            facts = decided_again(step, present, past)
+            past.go_to(step)
+            if any(r.position > step.position for r in past.history(step.stream)):
+                raise Refused("việc trước đó đã được sửa; hãy ghi lại việc đã bỏ")
+            facts = decided_again(step, then if is_restored else present, past)
             why = f"lẽ ra phải là «{facts.words()}»" if differing(step.facts, facts) else ""
         except LedgerError as refusal:
             why = refusal.says
-        says = f"chưa khôi phục được, vì trái với {_said(step)}, ghi sau đó: {why}"
-        desk.faults.check(not why, says, field="position")
-    return versions(present.read | past.read)
+        what = f" {_said(step)}" if is_restored else f", vì trái với {_said(step)}, ghi sau đó"
+        desk.faults.check(not why, f"chưa khôi phục được{what}: {why}", field="position")
+    return versions(present.read) | past.relied_on(near)
 
 
 def _versions_read(of: Falling) -> dict[str, int]:
@@ -322,7 +326,7 @@ def _guarded(
         case "scorecard":
             return below_the_lock(desk, meant)
     if isinstance(meant.facts, MeetingHeld):
-        return _agreed_at(desk, meant)
+        return _locked_nothing(desk, meant)
     return _nothing_rests_on(desk, meant, positions)
 
 
@@ -402,24 +406,28 @@ def _not_adopted(
     return {season.stream: season.version for season in seasons}
 
 
-def _agreed_at(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+def _locked_nothing(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     """Return the versions of the season's cards. NotAllowed: one was agreed at the meeting.
 
     A cluster may not change what its own lock is based on.
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
-    cards = desk.ledger.journal.streams(Scorecard.stream_prefix(meant.stream.split("/")[1]))
-    histories = desk.ledger.journal.histories(cards)
-    for stream, history in histories.items():
-        agreed = [r.facts for r in standing(history) if isinstance(r.facts, ScoresAgreed)]
-        if any(facts.meeting == meant.stream for facts in agreed):
-            raise NotAllowed(
-                f"{viet_stream(stream)}: đã thống nhất tại cuộc họp này; chỉ Hội đồng TĐKT, "
-                "Thường trực Hội đồng TĐKT còn tuyên bố được cuộc họp ghi nhầm",
-                under=clause_about("score.agree"),
-            )
-    return {stream: len(history) for stream, history in histories.items()}
+    cards, read = agreed_at(desk, meant)
+    if cards:
+        raise NotAllowed(
+            f"{viet_stream(cards[0])}: đã thống nhất tại cuộc họp này; chỉ Hội đồng TĐKT, "
+            "Thường trực Hội đồng TĐKT còn tuyên bố được cuộc họp ghi nhầm",
+            under=clause_about("score.agree"),
+        )
+    return read
+
+
+def agreed_at(desk: Desk, meeting: AnyRecorded) -> tuple[list[str], dict[str, int]]:
+    """Return the cards that were agreed at a meeting, and the versions of all in its season."""
+    cards = desk.ledger.journal.below(Scorecard.stream_prefix(meeting.stream.split("/")[1]))
+    agreed = (r for h in cards.values() for r in standing(h) if isinstance(r.facts, ScoresAgreed))
+    return [r.stream for r in agreed if r.facts.meeting == meeting.stream], versions(cards)
 
 
 def _nothing_rests_on(

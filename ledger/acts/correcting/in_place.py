@@ -16,8 +16,16 @@ from typing import Any
 
 from ledger.acts.act import Action, Corrects, Desk
 from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.awarding.award_flags import verdict_now
 from ledger.acts.correcting.changes import changes
-from ledger.acts.correcting.errors import ABOVE_THE_LOCK, LOCKED, below_the_lock, record_with_flags
+from ledger.acts.correcting.errors import (
+    ABOVE_THE_LOCK,
+    CAUSES,
+    LOCKED,
+    agreed_at,
+    below_the_lock,
+    record_with_flags,
+)
 from ledger.acts.correcting.falling import falling
 from ledger.acts.correcting.replaying import (
     Past,
@@ -34,7 +42,10 @@ from ledger.acts.policy import require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.acts.scoring.recomputing import decision, lines_due, versions
+from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
+from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import (
@@ -42,7 +53,9 @@ from ledger.aggregates.scorecard import (
     RecomputationFlagged,
     RecomputedFigure,
     Scorecard,
+    SelfScoreSubmitted,
 )
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing
 from ledger.kernel.fields import values_in
@@ -70,16 +83,11 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         raise Refused(f"sự kiện số {position} đã được sửa hoặc đã bỏ", field="corrects")
     if named.facts.nature == "DERIVED":
         raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
-    first = (
-        journal.at(named.corrects.replaced[0])
-        if named.corrects and named.corrects.replaced
-        else named
-    )
-    act = {r.position for r in journal.with_its_act(first) if not r.corrects}
+    act = {r.position for r in journal.with_its_act(_first_entry(ledger, named))}
     events = [
         r
-        for r in valid_from(journal, min([*act, named.stands_at]))
-        if r.first_recorded_at == named.first_recorded_at and (r.corrects or r.position in act)
+        for r in valid_from(journal, min(*act, named.stands_at))
+        if r.first_recorded_at == named.first_recorded_at and not act.isdisjoint(_places(r))
         if r.facts.nature != "DERIVED" and acts_that_record([r])
     ]
     if whole or not events[1:]:
@@ -91,6 +99,16 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         if position in {r.position for r in together}:
             return together
     return [named]
+
+
+def _places(step: AnyRecorded) -> tuple[int, ...]:
+    return *step.order, *(step.corrects.replaced if step.corrects else ())
+
+
+def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
+    """Return an event of the act in which a step was first entered, or was left out."""
+    entries = ledger.journal.chosen(_places(step))
+    return next((r for r in entries if r.recorded_at == step.first_recorded_at), step)
 
 
 def correct(
@@ -106,9 +124,10 @@ def correct(
     wrong = entry_at(ledger, corrects.position, whole=corrects.whole)
     first, today = wrong[0], Mandate(by=by, on=ledger.today(), command=desk.mandate.command)
     scope = scope_of(ledger, first, today.on)
-    if any(r.by.body != by.body for r in wrong):
-        raise NotAllowed(f"việc này do {first.by.body} ghi vào sổ, nên chỉ nơi đó sửa được")
-    require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, scope)
+    for typed in {r.by: r for r in wrong}.values():
+        if typed.by.body != by.body:
+            raise NotAllowed(f"việc này do {typed.by.body} ghi vào sổ, nên chỉ nơi đó sửa được")
+        require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, replace(scope, recorded=typed))
     faults = Faults()
     if action not in acts_that_record(wrong):
         raise Refused(f"«{action.says}» không ghi việc {_said(first)}", field="corrects")
@@ -116,7 +135,9 @@ def correct(
 
     gone = {r.position for r in wrong}
     later = [r for r in valid_from(ledger.journal, first.stands_at) if r.order >= first.order]
-    then = replace(desk.mandate, by=first.by, command=None)
+    # Whoever corrects it now, or did so before, may have had no role then.
+    typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
+    then = replace(desk.mandate, by=typist, command=None)
     then = then if then.dated else replace(then, on=first.on, dated=first.dated)
     with faults.at():
         after, right, writes = _decided(
@@ -132,8 +153,9 @@ def correct(
         for step in steps:
             rewriting.take(step, is_wrong=step.position in gone)
         rewriting.recompute()
+    rewriting.flag_new_grants()
     acts = rewriting.acts(corrects.reason)
-    relies_on = versions(present.read | past.read)
+    relies_on = versions(present.read) | past.relied_on(rewriting.near)
     if roles := [act for act in acts if RoleBinding.owns(act.stream)]:
         relies_on |= keep_administrator(desk, roles[0], "corrects", roles[1:])
     awards = {r.stream for r in rewriting.void if r.facts.nature == "DECISION"}
@@ -176,28 +198,24 @@ class _Rewriting:
         self._unused = count(LAST_POSITION // 2)
         self._coming: dict[int, list[AnyRecorded]] = defaultdict(list)
         """The right events, by the position of the step at which they are put."""
-        self._near: set[str] = set()
+        self.near: set[str] = set()
         self._comparing: set[str] = set()
         """The criteria sets of rewritten cards that score units against each other."""
         self._unchanged: set[int] = set()
         self._last: AnyRecorded | None = None
+        self._mended: list[tuple[AnyRecorded, AnyRecorded]] = []
+        """Each wrong event that changes or goes, with the right one."""
+        self._is_locked = False
         self.void: list[AnyRecorded] = []
         self.new: list[AnyRecorded] = []
 
     def pair(self, wrong: Steps, right: Steps, after: AnyRecorded | None) -> None:
         """Give each right event the place of the wrong one on the same thing, or of its kind."""
         streams = {r.stream for r in wrong}
-        right = [
-            r
-            for r in right
-            if r.facts.nature != "DERIVED"
-            or (isinstance(r.facts, HearingFileFrozen) and r.stream not in streams)
-        ]
-        left, pairs = [*wrong], dict[int, AnyRecorded]()
-        for key in map(attrgetter, ("subject", "topic")):
-            for new in (r for r in right if r.position not in pairs):
-                if old := next((r for r in left if key(r) == key(new)), None):
-                    pairs[new.position] = left.pop(left.index(old))
+        if any(isinstance(r.facts, HearingFileFrozen) and r.stream not in streams for r in right):
+            raise Refused("hồ sơ đã chốt không chuyển sang việc khác được; hãy bỏ rồi ghi lại")
+        right = [r for r in right if r.facts.nature != "DERIVED"]
+        pairs, left = _paired(wrong, right)
         numbers = {r.position: next(self._unused) for r in right}
         numbers |= {position: old.position for position, old in pairs.items()}
         places = dict[str, AnyRecorded]()
@@ -213,19 +231,19 @@ class _Rewriting:
             if not (said := changes(old, new)) and old and old is place:
                 self._unchanged.add(old.position)
                 continue
-            locked = _past_the_lock(self._desk, old or wrong[0], new) if said else None
+            self._mended += [(old or wrong[0], new)] if said else []
             by = new.by.model_copy(update={"person": self._desk.mandate.by.person})
             corrects = self._in_place(old, old or wrong[0]).model_copy(
-                update={"stands_at": place.stands_at, "changes": said, "locked": locked}
+                update={"stands_at": place.stands_at, "changes": said}
             )
             self._coming[place.position].append(
                 new.model_copy(update={"by": by, "corrects": corrects})
             )
-        for old in left:
-            _past_the_lock(self._desk, old, right[0] if right else old)
-        if not left and not any(
-            r.corrects and r.corrects.changes for r in chain(*self._coming.values())
-        ):
+        self._mended += [(old, right[0] if right else old) for old in left]
+        for recorded in chain(*self._mended):
+            if not self._meets_the_lock(recorded) and Scorecard.owns(recorded.stream):
+                below_the_lock(self._desk, recorded)
+        if not self._mended:
             raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
         for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
             _must_be_unused(self._desk.ledger, old, wrong)
@@ -235,9 +253,9 @@ class _Rewriting:
         self._past.go_to(step)
         if is_wrong and step.position not in self._unchanged:
             self._drop(step)
-        elif is_near(step, self._near):
+        elif is_near(step, self.near):
             facts = self._again(step)
-            if facts != step.facts or step.stream in self._past.rewritten or self._names_void(step):
+            if facts != step.facts or step.stream in self._past.rewritten or self._goes_along(step):
                 self._drop(step)
                 if facts is not None:
                     in_place = {"facts": facts, "corrects": self._in_place(step, step)}
@@ -266,6 +284,35 @@ class _Rewriting:
                 )
             )
 
+    def flag_new_grants(self) -> None:
+        """Flag an award that only the right entry grants, if its verdict has changed since."""
+        desk, today = self._desk, self._desk.mandate
+        for grant in [r for r in self.new if isinstance(r.facts, AwardDecided)]:
+            award, level = (
+                Award.folded(grant.stream, self._past.history(grant.stream)),
+                grant.facts.level,
+            )
+            if not award.granted(level) or desk.state(Award, grant.stream).granted(level):
+                continue
+            now, _ = verdict_now(desk, award.code(1), award.code(2), level)
+            if grant.facts.outcome == "GRANTED" and now.differs(grant.facts.verdict):
+                moved = {*now.positions} ^ {*grant.facts.verdict.positions}
+                last = self._past.at(max(moved, default=grant.position))
+                facts = award.flag_review(
+                    level, because_of=last.position, now=now, rules=desk.scope.rules,
+                    cause=CAUSES.get(kind_of(last.stream), "SCORE_MOVED"),
+                )  # fmt: skip
+                own = {
+                    "position": next(self._unused),
+                    "facts": facts,
+                    "by": today.by,
+                    "on": today.on,
+                }
+                unset = dict.fromkeys(
+                    ("dated", "on_behalf_of", "represented", "source", "corrects")
+                )
+                self.new.append(grant.model_copy(update=own | unset))
+
     def acts(self, reason: str | None) -> list[Act[Any]]:
         """Return the declarations, then the new events. The first declaration causes the others."""
         desk, acts = self._desk, list[Act[Any]]()
@@ -283,9 +330,11 @@ class _Rewriting:
             return lambda _: lambda first: renumbered(facts, {p: first + n for p, n in nth.items()})
 
         for r in self.new:
+            if (corrects := r.corrects) and corrects.changes and self._is_locked:
+                corrects = corrects.model_copy(update={"locked": True})
             mandate = Mandate(
                 by=r.by, on=r.on, dated=r.dated, on_behalf_of=r.on_behalf_of, source=r.source,
-                represented=r.represented, causation=r.causation, corrects=r.corrects,
+                represented=r.represented, causation=r.causation, corrects=corrects,
                 regulation=r.regulation, rules=desk.ledger.regulations.by_id(r.regulation),
             )  # fmt: skip
             cause = nth.get(r.causation or 0)
@@ -307,21 +356,34 @@ class _Rewriting:
             raise Refused(says, under=refusal.under) from None
         names = differing(e, facts)
         is_anothers = step.by.body != self._desk.mandate.by.body
-        if (e.nature == "DECISION" and names) or (
-            is_anothers and _figures(e, names) != _figures(facts, names)
-        ):
+        moves_points = _figures(e, names) != _figures(facts, names)
+        if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
             whose = "là quyết định" if e.nature == "DECISION" else f"do {step.by.body} tự ghi"
             raise Refused(
                 f"sửa như vậy sẽ làm đổi {_said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
                 under=clause_about("score.council"),
             )
+        if moves_points:
+            self._meets_the_lock(step)
         return facts
+
+    def _meets_the_lock(self, changed: AnyRecorded) -> bool:
+        """Tell whether an event that changes is locked; then all must go by the paper."""
+        if not self._is_locked and _is_locked(self._desk, changed):
+            self._is_locked = True
+            for wrong, right in self._mended:
+                _must_go_by_the_paper(self._desk, wrong, right)
+        return self._is_locked
 
     def _derived(self, step: AnyRecorded) -> Event | None:
         e = step.facts
         if isinstance(e, _COMPUTED) and self._comparing:
             dues = ((c, due) for c, due in self._due(step.stream) if due.criterion == e.criterion)
             return next((decision(c, due, 0, e.moved_by)(e.because_of) for c, due in dues), None)
+        if isinstance(e, AwardReviewFlagged):
+            (award,) = self._past.ledger.states_of(Award, [step.stream])
+            if step.stream in self._past.rewritten and not award.granted(e.level):
+                return None
         here = {r.position for r in self._past.history(step.stream)}
         lost = {r.position for r in self.void if r.stream == step.stream} - here
         return e if lost.isdisjoint(positions_named(e)) else None
@@ -333,10 +395,12 @@ class _Rewriting:
         for criteria in sorted(filter(None, sets)):
             yield from (one for one in lines_due(desk, criteria) if only in {"", one[0].stream})
 
-    def _names_void(self, step: AnyRecorded) -> bool:
-        """Tell whether a step must be recorded anew only to name an event's new position."""
+    def _goes_along(self, step: AnyRecorded) -> bool:
+        """Tell whether a step must be recorded anew only because another's position changes."""
         if step.facts.nature in {"DERIVED", "DEED"} or STREAMS[kind_of(step.stream)].final:
             return False
+        if any(_is_read_after(step, old) for old in (*self.void, *self.new)):
+            return True
         void = {r.position: 0 for r in self.void}
         return step.causation in void or bool(renumbered(step.facts, void) != step.facts)
 
@@ -351,11 +415,11 @@ class _Rewriting:
     def _rewrite(self, about: AnyRecorded, *added: AnyRecorded) -> None:
         past, stream = self._past, about.stream
         past.rewritten[stream] = (*past.history(stream), *added)
-        self._near |= borne_on(self._desk.ledger, about)
+        self.near |= borne_on(self._desk.ledger, about)
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.compares and card.criteria not in self._comparing:
             self._comparing.add(card.criteria)
-            self._near |= borne_on(self._desk.ledger, past.history(card.criteria)[0])
+            self.near |= borne_on(self._desk.ledger, past.history(card.criteria)[0])
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
         earlier = old.corrects.replaced if old and old.corrects else ()
@@ -367,29 +431,56 @@ class _Rewriting:
         )
 
 
-def _past_the_lock(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> bool | None:
-    """Tell whether a correction is on a locked card. Refused: it does not go by the paper."""
-    cards = [r for r in (wrong, right) if Scorecard.owns(r.stream)]
-    if not any(desk.state(Scorecard, r.stream).stage in LOCKED for r in cards):
-        for recorded in cards:
-            below_the_lock(desk, recorded)
-        return None
+def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
+    """Return the wrong event by the position of each right one that has one, and those left."""
+    left, pairs = [*wrong], dict[int, AnyRecorded]()
+    for key in map(attrgetter, ("subject", "topic")):
+        for new in (r for r in right if r.position not in pairs):
+            if old := next((r for r in left if key(r) == key(new)), None):
+                pairs[new.position] = left.pop(left.index(old))
+    return pairs, left
+
+
+def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
+    """Tell whether readers go by the stored order of two events, though their streams differ.
+
+    A card has the criteria that were stored before it, and a unit its last stored rating.
+    """
+    if isinstance(e := step.facts, SelfScoreSubmitted):
+        return other.subject == (e.criteria, CriteriaSetIssued.topic, e.criteria_version)
+    ratings = PartyRating.stream_prefix(named_by_stream(step.stream).get("season"))
+    are_ratings = step.stream.startswith(ratings) and other.stream.startswith(ratings)
+    return are_ratings and not {*e.concerns()}.isdisjoint(other.facts.concerns())
+
+
+def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
+    """Tell whether an event is on a locked card, or is a meeting that locked one."""
+    if isinstance(recorded.facts, MeetingHeld):
+        return desk.mandate.by.role not in ABOVE_THE_LOCK and bool(agreed_at(desk, recorded)[0])
+    if not Scorecard.owns(recorded.stream):
+        return False
+    card = desk.state(Scorecard, recorded.stream)
+    return card.stage in LOCKED or bool(desk.ledger.state(Season, card.code(1)).closed)
+
+
+def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> None:
+    """Refuse a correction after the lock, unless it copies the same body's paper rightly."""
     had, has = ({d.printed for d in event_view(r).documents} for r in (wrong, right))
     under = clause_about("score.agree")
     if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or had):
         says = f"phiếu đã khóa, nên chỉ còn sửa được việc chép từ văn bản. {TO_THE_COUNCIL}"
         raise NotAllowed(says, under=under)
     if not has:
-        raise Refused(
-            "phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under, field="document"
-        )
+        raise Refused("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
     names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
     if not had <= has and _figures(wrong.facts, names) != _figures(right.facts, names):
         raise Refused(
             f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {'; '.join(sorted(had))}",
             under=under,
         )
-    return True
+    if wrong.stream == right.stream and wrong.entered_for not in {None, right.entered_for}:
+        says = f"phiếu đã khóa, nên vẫn phải ghi thay {wrong.entered_for}. {TO_THE_COUNCIL}"
+        raise Refused(says, under=under, field="on_behalf_of")
 
 
 def _must_be_unused(ledger: Ledger, old: AnyRecorded, wrong: Steps) -> None:

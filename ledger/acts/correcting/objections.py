@@ -12,6 +12,7 @@ from ledger.journal.journal import Receipt
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Position
+from ledger.questions.inspecting.entries import first_of_entry
 
 
 @act(
@@ -37,5 +38,5 @@ def object_to(
         raise Refused(f"sự kiện số {entry} không phải việc ghi thay {body}", field="entry")
     if desk.mandate.on < desk.ledger.today():  # today will do, also for an act dated ahead
         must_not_precede(desk.mandate.on, named, field="on")
-    first = next(r.position for r in journal.with_its_act(named) if r.entered_for == body)
+    first = first_of_entry(journal, named)
     return desk.on(Objections, body).decide(lambda o: o.object_to(first, reason=reason))

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
 from datetime import datetime
+from itertools import product
 from operator import attrgetter
 from typing import Any, TypeVar
 
@@ -23,11 +24,15 @@ from ledger.acts.scope import named_by_stream
 from ledger.acts.standing_in import rights_of
 from ledger.acts.steps import holders
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Cut, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
-from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.events import STREAMS, AnyRecorded, Event, standing
 from ledger.kernel.fields import EVENT, STATED, STREAM, fields_with, values_in
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from ledger.kernel.values import LAST_POSITION, VIETNAM
@@ -40,10 +45,13 @@ R = TypeVar("R", bound=BaseModel)
 class Past(Judging):
     """A journal of the valid events before a place in their order; it records nothing."""
 
-    def __init__(self, ledger: Ledger, without: Collection[int] = ()) -> None:
-        """Read a ledger's events, as if those at some positions were declared errors."""
+    has_read_models = False
+
+    def __init__(self, ledger: Ledger, without: Collection[int] = (), upto: int = 0) -> None:
+        """Read a ledger's events, all or `upto` a position, as if some were declared errors."""
         super().__init__(ledger.journal)
         self._journal, self._without, self._head = ledger.journal, without, ledger.journal.head()
+        self._cut = Cut(upto or self._head[0])
         self._below: dict[str, Sequence[str]] = {}
         self.stored, self.ledger = ledger, copy(ledger)
         self.ledger.journal, self.ledger.kept = self, copy(ledger.kept)  # a copy caches nothing
@@ -60,7 +68,22 @@ class Past(Judging):
     def go_to(self, step: AnyRecorded) -> None:
         """Stand just before an event, on the day on which it was first entered."""
         today = step.first_recorded_at.astimezone(VIETNAM).date()
-        self.before, self.ledger.today = step.order, lambda: today
+        self.before, self.ledger.today = step.order, lambda: min(today, self.stored.today())
+
+    def relied_on(self, near: Collection[str]) -> dict[str, int]:
+        """Return the versions of what was read, and of streams where a near step could be added.
+
+        An erasure is such a step: a copy must not bring its text back.
+        """
+        seasons, units, councils = (
+            [stream.partition("/")[2] for stream in self._journal.streams(kind.stream_prefix())]
+            for kind in (Season, Unit, Council)
+        )
+        seasons = [code for code in seasons if Season.stream_id(code) in self.read] or seasons
+        kinds = (kind for kind in STREAMS.values() if kind.stream_key == ("season", "unit"))
+        own = (k.stream_id(s, u) for k, s, u in product(kinds, seasons, {*units} & {*near}))
+        self.histories([*own, *map(ErasureRegister.stream_id, councils)])
+        return {stream: len(history) for stream, history in self.read.items()}
 
     def head(self) -> tuple[int, datetime]:
         """Return the ledger's last position and its time, so that new events get unused ones."""
@@ -72,7 +95,7 @@ class Past(Judging):
         """Return the valid events of some streams, with their erasable parts."""
         del until, whole
         if unread := [stream for stream in streams if stream not in self.read]:
-            self.read |= self._journal.histories(unread, Cut(self._head[0]), whole=True)
+            self.read |= self._journal.histories(unread, self._cut, whole=True)
         return {
             stream: self.rewritten[stream]
             if stream in self.rewritten
