@@ -2,6 +2,7 @@
 
 import gc
 import os
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
@@ -25,7 +26,7 @@ from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
 from tests.refused import every_refusal_is_read
 from tests.season.not_played import NOT_REACHED
-from tests.seeds import REACHED, rotate
+from tests.seeds import MENDED, REACHED, rotate
 
 __all__ = ["every_refusal_is_read"]
 
@@ -65,11 +66,13 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     if not session.config.getoption("every_act") or hasattr(session.config, "workerinput"):
         return
     terminal = session.config.pluginmanager.get_plugin("terminalreporter")
-    told = (p for report in terminal.stats.get("passed", ()) for p in report.user_properties)
+    told = [p for report in terminal.stats.get("passed", ()) for p in report.user_properties]
     reached = {act for name, acts in told if name == REACHED for act in acts}
     missed = sorted(ACTIONS.keys() - reached - NOT_REACHED.keys())
     terminal.write_line(f"\nthe walks put {len(reached & ACTIONS.keys())} acts; never: {missed}")
-    if missed:
+    mended = sum((Counter(counted) for name, counted in told if name == MENDED), Counter())
+    terminal.write_line(", ".join(f"{n} {what}" for what, n in sorted(mended.items())))
+    if missed or len(mended) < 4:  # corrections and restorings, each accepted and refused
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 

@@ -16,6 +16,8 @@ NEVER_ROTATING = re.compile(
 """Where rights, tampering and stored formats are tested."""
 REACHED = "reached"
 """The property in which a walk reports the acts that the ledger accepted."""
+MENDED = "mended"
+"""The property in which it counts the corrections and restorings, accepted and refused."""
 
 
 def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:

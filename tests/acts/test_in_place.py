@@ -4,14 +4,20 @@ from contextlib import closing
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
+from functools import partial
 
 import pytest
 
+from ledger.acts.correcting import in_place
 from ledger.aggregates.award import AwardReviewFlagged
 from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import (
+    ADMIN,
+    CITY,
     COUNCIL,
+    CRITERIA,
     HEAD,
     HEAD_UNIT,
     INSPECTOR,
@@ -21,9 +27,12 @@ from tests.acts.conftest import (
     STANDING,
     UNITS,
     A,
+    actor,
     lines,
+    member,
 )
 from tests.opening import open_ledger
+from tests.season.playing import rewind
 
 B = UNITS[3]
 C1 = {"season": "2024", "cluster": "C1"}
@@ -269,7 +278,211 @@ def test_an_erasure_reaches_the_copies_of_a_text_and_a_correction_brings_none_ba
     assert (last.reason, last.total) == (None, Decimal("825.5"))
 
 
+def test_a_successor_corrects_an_entry_and_then_that_correction(office):
+    wrong, clerk = opened(office, A), actor("q-99", "PNV", "STANDING_BODY")
+    office.put("role.grant", ADMIN, **dict(clerk), from_day=day(10))
+    for points in ("119", "118"):
+        given = {"lines": lines(I_2=points), "on_behalf_of": A, "document": PAPER}
+        office.put("scorecard.submit", clerk, **office.of(A), **given, **mends(wrong))
+        wrong = (right := office.card(A).past[0]).position
+    assert (right.by, right.on, right.facts.total) == (clerk, day(2), Decimal("945.5"))
+
+
+def table_of_sheets(office, points, **more):
+    rows = [row | {"unit": unit} for unit, own in points.items() for row in lines(I_2=own)]
+    return office.put("cluster.submit-scores", STANDING, day(2), lines=rows, **C1, **more).position
+
+
+def test_two_sheets_of_a_table_are_swapped_after_the_lock_by_naming_their_paper(office):
+    wrong, right = table_of_sheets(office, {A: "100", B: "110"}), {A: "110", B: "100"}
+    for unit in (A, B):
+        office.put("scorecard.open-review", STANDING, day(5), **office.of(unit), **FOR_HEAD)
+        locked(office, unit)
+    swap = partial(table_of_sheets, office, right, **mends(wrong, whole=True))
+    assert "phải dẫn văn bản" in refusal(Refused, swap, office)
+    swap(document=PAPER)
+    assert [office.total(unit, "council") for unit in (A, B)] == [937.5, 927.5]
+
+
+def test_a_row_that_a_correction_added_belongs_to_its_table(office):
+    wrong = table_of_sheets(office, {A: "100"})
+    added = table_of_sheets(office, {A: "100", B: "110"}, **mends(wrong, whole=True))
+    table_of_sheets(office, {A: "101", B: "110"}, **mends(added, whole=True))
+    assert [len(office.card(unit).past) for unit in (A, B)] == [1, 1]
+
+
+def test_a_sheet_moves_to_its_unit_unless_its_review_has_begun(office):
+    sheet(office, B, **mends(sheet(office, A).position))
+    assert [office.card(unit).stage for unit in (A, B)] == ["EMPTY", "SUBMITTED"]
+    wrong = opened(office, A)
+    assert "Mở rà soát" in refusal(Refused, lambda: sheet(office, UNITS[4], **mends(wrong)), office)
+
+
+def criteria(office, target="100", name="Thu ngân sách", **more):
+    rule = {"kind": "quantitative", "formula": "AGAINST_LEADER", "target": target}
+    table = [c | {"rule": rule, "name": name} if c["code"] == "I.1" else c for c in CRITERIA]
+    given = {"criteria": table, "bonus_inside": True, "reason": "cách tính", "document": PAPER}
+    return office.put("criteria.issue", HEAD, day(1), **C1, group="CHUNG", **given, **more).position
+
+
+def measured(value):
+    return [{"criterion": "I.1", "measured": value}, *lines()[1:]]
+
+
+@pytest.mark.parametrize(("typed", "right"), [("150", "105"), ("105", "150"), ("150", "125")])
+def test_cards_scored_against_the_leader_are_as_if_it_was_typed_rightly(office, typed, right):
+    def season(value):
+        first = sheet(office, B, lines=measured("110")).position
+        slip = sheet(office, A, lines=measured(value)).events[0].position
+        office.put("scorecard.open-review", STANDING, day(5), **office.of(B), **FOR_HEAD)
+        cut(office, B)
+        sheet(office, UNITS[4], lines=measured("120"))
+        locked(office, B)
+        sheet(office, UNITS[5], lines=measured("130"))
+        return first, slip
+
+    def cards():
+        past = (r for unit in UNITS for r in office.card(unit).past)
+        return [(r.stream, r.topic, r.on, vars(r.facts).get("total")) for r in past]
+
+    criteria(office)
+    first, _ = season(right)
+    rightly = cards()
+    rewind(office.stand.ledger, first - 1)
+    sheet(office, A, lines=measured(right), **mends(season(typed)[1]))
+    assert cards() == rightly
+
+
+def test_a_card_shows_the_corrected_criteria_and_the_first_ones_once_that_is_undone(office):
+    def name(unit):
+        card = scorecard(office.stand.ledger, "2024", unit)
+        return next(line.name for line in card.lines if line.criterion == "I.1")
+
+    wrong = criteria(office, name="Thu ngan sach")
+    sent = sheet(office, A, lines=measured("110")).position
+    criteria(office, **mends(wrong))
+    assert name(A) == "Thu ngân sách"
+    take_back(office, sent + 1)
+    sheet(office, B, lines=measured("100"))
+    assert [name(A), name(B)] == ["Thu ngan sach"] * 2
+
+
+def test_a_head_does_not_move_its_locked_card_through_the_criteria_or_the_meeting(office):
+    wrong, own = criteria(office), office.of(HEAD_UNIT)
+    office.put("scorecard.submit", member(HEAD_UNIT), lines=measured("50"), **own)
+    office.put("scorecard.open-review", HEAD, **own)
+    office.put("scorecard.complete-review", HEAD, **own)
+    given = {"meeting": office.prepared(), **C1}
+    agreed = office.put("cluster.agree-scores", HEAD, day(21), cards=[{"unit": HEAD_UNIT}], **given)
+    assert "đã khóa" in refusal(NotAllowed, lambda: criteria(office, "50", **mends(wrong)), office)
+    given |= {"kind": "PREPARATORY", "chair": HEAD_UNIT, "present": UNITS}
+    held = mends(agreed.position - 1)
+    assert "đã khóa" in office.refused(NotAllowed, "meeting.hold", HEAD, **given, **held).says
+
+
+def test_after_the_lock_an_entry_stays_that_of_the_same_body(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    other = partial(cut, office, points="9", on_behalf_of=UNITS[2], **mends(wrong))
+    assert "vẫn phải ghi thay" in refusal(Refused, other, office)
+
+
+def test_an_admission_is_not_moved_out_of_a_season_in_which_the_unit_has_a_card(office):
+    sheet(office, A)
+    wrong = office.stand.journal.history("cluster/C1")[1].position
+    given = {"cluster": "C1", "unit": A, "document": PAPER, "on_behalf_of": "TP", **mends(wrong)}
+    refused = office.refused(Refused, "cluster.admit", STANDING, from_day="2025-01-01", **given)
+    assert "không còn ghi được" in refused.says
+    office.put("cluster.admit", STANDING, from_day="2024-01-02", **given)
+
+
+def test_a_decision_on_another_award_takes_no_flag_of_the_wrong_one_along(office):
+    office.verified(A)
+    office.granted(A)
+    wrong = office.stand.journal.head()[0]
+    office.rated(A, "NOT_COMPLETED")
+    given = {"outcome": "GRANTED", "level": "CITY_MERIT", "document": PAPER, **office.of(A)}
+    receipt = office.put("award.decide", CITY, **given, **mends(wrong))
+    assert [flag.level for flag in flags(receipt)] == ["CITY_MERIT"]
+
+
+def test_the_older_of_two_ratings_of_a_unit_stays_the_older_one(office):
+    office.verified(A)
+    office.rated(A, "NOT_COMPLETED")
+    wrong = office.stand.journal.head()[0]
+    office.put(
+        "party-organisation.end-coverage", PARTY, organisation=f"DB-{A}", unit=A, to_day=day(1)
+    )
+    office.put("party-organisation.cover", PARTY, organisation=f"DB-{B}", unit=A, from_day=day(2))
+    rate = partial(
+        office.put, "party-rating.record", PARTY, season="2024", status="OFFICIAL",
+        rated_by="Quận ủy", document=PAPER,
+    )  # fmt: skip
+    rate(organisation=f"DB-{B}", level="EXCELLENT", as_of=day(3))
+    before = office.eligibility(A, "CITY_FLAG")
+    rate(organisation=f"DB-{A}", level="NOT_COMPLETED", as_of="2024-11-29", **mends(wrong))
+    assert office.eligibility(A, "CITY_FLAG") == before
+
+
+@pytest.fixture
+def meanwhile(monkeypatch):
+    """Do something once, after a correction has read the ledger and before it records."""
+    record, works = in_place.record_with_flags, []
+
+    def later(*given, **named):
+        while works:
+            works.pop()()
+        return record(*given, **named)
+
+    monkeypatch.setattr(in_place, "record_with_flags", later)
+    return works.append
+
+
+def test_a_step_that_is_recorded_during_a_correction_is_decided_again_too(office, meanwhile):
+    opened(office, A)
+    wrong = forwarded(office)
+    meanwhile(lambda: applied(office))
+    forwarded(office, "Công văn 17/UBND-VP", **mends(wrong))
+    assert office.card(A).past[2].facts.document.printed == "Công văn 17/UBND-VP"
+
+
+def test_a_text_that_is_erased_during_a_correction_is_not_copied(office, meanwhile):
+    sent, first = opened(office, A), cut(office).position
+    order = {"council": "HD", "law": "Luật 91/2025", "document": PAPER, "approver": INSPECTOR}
+    meanwhile(lambda: office.put("erasure.order", STANDING, positions=[first], **order))
+    sheet(office, A, on=3, **mends(sent))
+    assert office.stand.journal.at(office.card(A).past[-1].position).facts.reason is None
+
+
 # Restoring
+
+
+def test_a_correction_is_undone_with_its_own_correction_but_not_under_a_later_total(office):
+    opened(office, A)
+    first = cut(office, points="9", **mends(cut(office).position))
+    second = cut(office, points="10", **mends(first.position))
+    locked(office)
+    refusal(Refused, lambda: take_back(office, second.events[0].position), office)
+    take_back(office, second.position + 1)
+    take_back(office, first.events[0].position)
+    assert [r.facts.after for r in office.card(A).past[2:]] == [8]
+
+
+def test_an_agreement_is_not_restored_once_a_cut_in_its_total_is_void(office):
+    opened(office, A)
+    wrong = cut(office).position
+    locked(office)
+    void = take_back(office, office.card(A).past[-2].position)
+    take_back(office, wrong)
+    assert "tổng 947,50" in refusal(Refused, lambda: take_back(office, void.position), office)
+
+
+def test_a_cut_is_not_restored_ahead_of_a_sheet_that_was_corrected_meanwhile(office):
+    sent = opened(office, A)
+    void = take_back(office, cut(office).position)
+    sheet(office, A, on=3, **mends(sent))
+    assert "đã được sửa" in refusal(Refused, lambda: take_back(office, void.position), office)
 
 
 def test_an_agreement_is_not_restored_over_a_later_adjustment(office):

@@ -67,7 +67,8 @@ class Clerk:
 
     def __init__(self, rng: Random, ledger: Ledger, left_out: frozenset[str]) -> None:
         self.rng, self.ledger, self.typed = rng, ledger, 0
-        never = {*left_out, *NOT_REACHED, "event.declare-error", "event.object"}  # the walk's own
+        walks_own = ("event.declare-error", "event.object", "award.close-review")
+        never = {*left_out, *NOT_REACHED, *walks_own}
         self.acts = [name for name in ACTIONS if name not in never]
         self.year = [name for name in THE_YEAR if name in self.acts]
         self.near: Sequence[str] = ()

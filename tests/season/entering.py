@@ -33,6 +33,8 @@ def _without_its_signature() -> bytes:
 
 SIGNED = _without_its_signature()
 """Each act that cites it is a finding, so the laws also hold for findings on papers."""
+_REPORTS = {}
+"""What was read of it in the first ledger; each reading starts a process."""
 
 
 class Entry(NamedTuple):
@@ -47,6 +49,10 @@ class Entry(NamedTuple):
 def keep_signed_file(ledger: Ledger) -> None:
     by = Actor(person="p-PNV", body="PNV", role="STANDING_BODY")
     ledger.keep_file(SIGNED, "application/pdf", by=by, command="ban-da-ky")
+    certificates, file = ledger.certificates, sha256(SIGNED).hexdigest()
+    if not _REPORTS:
+        _REPORTS.update(certificates.reports([file]))
+    certificates._cache(file, certificates.version(), _REPORTS[file])
 
 
 def as_own(act: Put) -> Put:

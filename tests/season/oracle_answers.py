@@ -205,6 +205,7 @@ def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
                 stream = f"award/{SEASON}/{unit}"
                 because = next(f["at"] for f in made if may_speak_of(f["stream"], unit))
                 told = {"awarded": unit, "level": level, "because": because}
+                told["verdict"] = seen(now, *asked)
                 flags.append({"what": "award flagged", "stream": stream, **told})
     for n, flag in enumerate(flags):
         flag.update(at=len(after) + 1 + n, on=act.on, by=act.by)

@@ -43,9 +43,9 @@ def award_of(known: list[Fact], unit: str) -> dict[str, Any]:
         elif f["what"] == "proposal returned":
             award["proposed"].discard((f["proposer"], f["level"]))
         elif f["what"] == "award decided":
-            award["decided"][f["level"]] = {**f, "cancelled": False, "flags": []}
+            award["decided"][f["level"]] = {**f, "cancelled": False, "flags": [], "moved": []}
         elif f["what"] == "award flagged" and f["level"] in award["decided"]:
-            award["decided"][f["level"]]["flags"].append(f["because"])
+            flagged(award["decided"][f["level"]], f)
         elif f["what"] == "award cancelled" and f["level"] in award["decided"]:
             award["decided"][f["level"]]["cancelled"] = True
     return award
@@ -157,6 +157,16 @@ def declare_error(history: list[Fact], known: list[Fact], act: Any, scope: Any, 
     if not target["stream"].startswith("conduct/"):
         return made
     return [*made, *missed(history, made, target["record"], target["code"])]
+
+
+def flagged(decision: Fact, flag: Fact) -> None:
+    """Add a flag; if the verdict is again that of the grant, those that moved it are closed."""
+    if flag["verdict"] != decision["verdict"]:
+        decision["moved"].append(flag["because"])
+    elif moved := decision["moved"]:
+        decision.update(flags=[at for at in decision["flags"] if at not in moved], moved=[])
+        return
+    decision["flags"].append(flag["because"])
 
 
 def stands_and_falls(target: Fact) -> bool:

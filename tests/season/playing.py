@@ -1,16 +1,21 @@
 """An act put twice: once to the ledger, once to the oracle, and their results compared."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from fractions import Fraction
+from functools import partial
 from random import Random
 from typing import Any
 
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS, put
+from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import EnteredInError
+from ledger.kernel.events import Chronicle, EnteredInError, voided
+from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
+from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
 from ledger.office.enrolment.unit_list import read_unit_list
@@ -52,6 +57,42 @@ def told(ledger: Ledger, act: Put) -> tuple[list[Any], int, str | None, str]:
     except LedgerError as answer:
         return [], kind_of(answer), answer.under, answer.says
     return list(receipt.events), 0, None, ""
+
+
+def renumbered(act: Put, positions: dict[int, int]) -> Put | None:
+    """Return an act that names the same events in another ledger; None if one is not there."""
+    body = ACTIONS[act.name].body if act.name in ACTIONS else Value
+    named = {"position", "explanation", "entry", *fields_with(body, EVENT)}
+
+    def moved(value: Any, name: str = "") -> Any:
+        if isinstance(value, dict):
+            return {key: moved(one, key) for key, one in value.items()}
+        if isinstance(value, list | tuple):
+            return [moved(one, name) for one in value]
+        return positions[value] if name in named and type(value) is int else value
+
+    try:
+        return replace(act, path=moved(act.path), body=moved(act.body))
+    except KeyError:
+        return None
+
+
+def rewind(ledger: Ledger, head: int) -> None:
+    """Void all that a ledger has recorded after a position, without asking any rule."""
+    later = ledger.journal.since(head, limit=LAST_POSITION)
+    void = voided(later)
+    acts = [
+        Act(
+            Chronicle,
+            r.stream,
+            partial(Chronicle.declare_error, position=r.position, reason="thử"),
+        )
+        for r in reversed(later)
+        if r.position not in void
+        if not isinstance(r.facts, EnteredInError) or r.facts.position <= head
+    ]
+    if acts:
+        ledger.journal.record(acts, under=Mandate(by=later[0].by, on=ledger.today()))
 
 
 def uploaded(ledger: Ledger, act: Put, by: Actor) -> list[Any]:
@@ -123,7 +164,8 @@ def append(history: list[Fact], act: Put, events: Sequence[Any], facts: list[Fac
 def keep_verdict(fact: Fact, counted: Any) -> None:
     """Keep with a fact for which award it was judged, to what the unit was lowered then, and whether
     it went against the rules."""
-    headline, award, *_, fact["asked"], fact["against"] = counted
+    headline, award, _, points, fact["asked"], fact["against"] = counted
+    fact["verdict"] = headline, award, points
     fact["lowered"] = award if headline == "DOWNGRADED" else None
 
 

@@ -1,6 +1,5 @@
 """What a bundle's verifier works out by its own programs is what the ledger tells, over whole seasons."""
 
-import json
 import tomllib
 from importlib.resources import files
 
@@ -10,22 +9,13 @@ from ledger.audit.evidence.awards import case_of, verdicts
 from ledger.audit.evidence.bundle import result_of
 from ledger.audit.evidence.card import card_of, figures_recorded
 from ledger.audit.evidence.decisions import undecided
-from ledger.audit.evidence.events import Shown
 from ledger.kernel.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
+from tests.season.verifying import shown
 from tests.season.walking import play
 from tests.seeds import rotating
 
 ACTS = 150
-
-
-def shown(ledger):
-    """Return all events as a verifier has them once their proofs are checked."""
-    with ledger.reading() as connection:
-        rows = connection.execute(
-            "select notification_id, state from ledger.events order by notification_id"
-        ).fetchall()
-    return [Shown(position, None, json.loads(bytes(state)), None) for position, state in rows]
 
 
 def rules(regulation):

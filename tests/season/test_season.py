@@ -4,7 +4,7 @@ import pytest
 
 from tests.season.starts import Start
 from tests.season.walking import BrokenError, shortest, walk_on
-from tests.seeds import REACHED, rotating
+from tests.seeds import MENDED, REACHED, rotating
 
 ACTS = 150
 MANY = range(100, 300)
@@ -31,6 +31,7 @@ def walked(stands, record_property):
                 "\n".join([f"{where}: {broken}", "", "the shortest way:", *map(str, few)])
             ) from broken.__cause__
         record_property(REACHED, sorted(way.accepted))
+        record_property(MENDED, dict(way.mending.counted))
 
     return walk
 

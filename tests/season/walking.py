@@ -2,6 +2,7 @@
 
 A mistake is any accepted act. A few acts go on from it, and then it is taken back. A second
 ledger, the twin, gets every act except those, so it is a ledger in which the mistake never was.
+The twin in turn makes the slips that are corrected in place, see `mending.py`.
 
 Some acts of other bodies are entered by the standing body. That is drawn from a stream of its own,
 so a seed gives the same acts whoever records them.
@@ -13,6 +14,7 @@ from copy import deepcopy
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from functools import partial
+from itertools import chain
 from random import Random
 from typing import Any
 
@@ -20,9 +22,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import falling
 from ledger.acts.judging import NotRehearsed, rehearsing
 from ledger.acts.lookups import BEGINNINGS
+from ledger.aggregates.award import Award
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
-from ledger.kernel.fields import EVENT, fields_with
-from ledger.kernel.values import Value
 from ledger.questions.reporting.feeds import FEEDS
 from tests.season.acts import Season
 from tests.season.clerk import Clerk, roles_today
@@ -39,14 +40,17 @@ from tests.season.laws import (
     names_both,
     opens_as_it_was,
 )
+from tests.season.mending import Mending
 from tests.season.mistakes import a_list, another_unit, spoilt
 from tests.season.oracle import Put
-from tests.season.playing import UNIT_LIST, follow_correction, set_up, to_both, told
+from tests.season.playing import UNIT_LIST, follow_correction, renumbered, set_up, to_both, told
 from tests.season.readers import Readers
 from tests.season.starts import Start, under_an_issued_one
+from tests.season.world import setting_up
 
-DECLARE, OBJECT = "event.declare-error", "event.object"
+DECLARE, OBJECT, CLOSE = "event.declare-error", "event.object", "award.close-review"
 ERR, MEND = "a mistake begins", "the mistake is taken back"
+LATE = "old entries are corrected"
 MISTAKES = 0.06
 """How often a mistake is made in place of the next act."""
 ENTRIES = 0.3
@@ -89,10 +93,11 @@ class Walk:
         self.accepted: set[str] = set()
         self.held: list[tuple[Put, list[AnyRecorded]]] | None = None
         """The acts since a mistake began, which the twin has not got."""
+        self.mending = Mending(self, seed)
         self.mended, self.is_over = 0, False
         self.history = set_up(self.ledger, seed) if start is Start.SHIPPED else None
-        if twin and self.history:
-            set_up(twin.ledger, seed)
+        for act in setting_up(Random(seed)) if twin and self.history else ():  # noqa: S311 — likewise
+            told(twin.ledger, act)
         for act in under_an_issued_one(seed) if start is Start.ISSUED else ():
             for one in filter(None, (stand, twin)):
                 events, *_, says = told(one.ledger, act)
@@ -102,7 +107,7 @@ class Walk:
         self.begun = self.ledger.journal.head()[0]
         self.in_twin = {position: position for position in range(1, self.begun + 1)}
         self.computed: dict[int, int] = {}
-        drawn = [name for name in ACTIONS if name != OBJECT]
+        drawn = [name for name in ACTIONS if name not in {OBJECT, CLOSE}]
         self.left_out = frozenset(self.rng.sample(drawn, self.rng.choice((0, 15, 40, 80))))
         self.season = Season(self.rng, self.history, self.left_out) if self.history else None
         self.clerk = Clerk(self.rng, self.ledger, self.left_out)
@@ -113,7 +118,7 @@ class Walk:
     @property
     def is_mended(self) -> bool:
         """Tell whether a mistake was taken back, and the twin has all else."""
-        return bool(self.twin and self.mended and self.held is None)
+        return bool(self.twin and self.mended and self.held is None and not self.mending.slip)
 
     # The way
 
@@ -129,10 +134,12 @@ class Walk:
                 self.probe(partial(Walk.beside_the_oracle, on=self.season and self.season.day))
         self.probe(Walk.to_the_end_with_the_oracle)
         self.history = self.season = None
+        self.take(LATE)
         for _ in range(2):  # stored ledgers have errors on which something still rests
             self.take(Taken(self.declaration(self._any_event())))
-        for step in self._objections():
+        for step in chain(self._objections(), self._closing()):
             self.take(step)
+        self.probe(Walk.correct)
         self.is_over = True
         self.check(whole=whole)
 
@@ -158,6 +165,16 @@ class Walk:
         known = [Taken(act) for act in objections if not self.twin or renumbered(act, self.in_twin)]
         yield from known[:1]
         yield from (ERR, known[1], MEND) if known[1:] else ()
+
+    def _closing(self) -> Iterator[Step]:
+        """Yield the end of an award's review, and take it back: the twin's flags are others."""
+        awards = self.ledger.states(Award).values()
+        flagged = [(a, level) for a in awards for level in a.decisions if a.is_flagged(level)]
+        above = [by for by in roles_today(self.ledger) if by.role in _ABOVE]
+        for (award, level), by in zip(flagged[:1], above, strict=False):
+            path = {"season": award.code(1), "unit": award.code(2)}
+            body, who = {"level": level, "reason": "đã xem"}, (by.person, by.body, by.role.value)
+            yield from (ERR, Taken(Put(CLOSE, path, body, who, None)), MEND)
 
     def _next(self, near: Sequence[str] = ()) -> Iterator[Taken]:
         act = self.season.next(near) if self.season else self.clerk.next(near)
@@ -198,13 +215,20 @@ class Walk:
         ]
         return next((act for act in acts if told(rehearsing(self.ledger), act)[0]), acts[0])
 
+    def acts(self) -> list[Put]:
+        """Return the acts that were put, accepted or not."""
+        return [step.act for step in self.steps if isinstance(step, Taken)]
+
     # One step
 
     def take(self, step: Step) -> None:
         self.steps.append(step)
         if step == ERR:
+            self.probe(Walk.correct)
             self._release()
             self.held = []
+        elif step == LATE:
+            self.probe(partial(Walk.correct, late=True))
         elif step == MEND:
             self.probe(Walk.mend)
         else:
@@ -219,8 +243,8 @@ class Walk:
         step.positions = [recorded.position for recorded in events]
         if events and self.held is not None:
             self.held.append((act, events))
-        elif events:
-            self._to_twin(act, events)
+        elif events and self.twin:
+            self.mending.give(act, events)
         if events and act.name == DECLARE:
             self.check(events)
 
@@ -241,6 +265,11 @@ class Walk:
         self.computed |= {r.position: r.position for r in events if is_computed(r)}
         self.accepted |= {act.name} if events else set()
         return events
+
+    def correct(self, *, late: bool = False) -> None:
+        self.mending.correct()
+        if late:
+            self.mending.correct_late()
 
     def mend(self) -> None:
         """Take the mistake back, and whatever else went on from it that the twin would not take."""
@@ -289,7 +318,7 @@ class Walk:
         is_same = [*map(decided, own)] == [decided(r) for r in would if not is_computed(r)]
         if left == own and is_same:
             if own or not kind:  # else it is a flag on an award that never was, and stays
-                self._to_twin(act, events)
+                self.to_twin(act, events)
             return
         begun = (r.stream.rpartition("/")[2] for r in made if isinstance(r.facts, BEGINNINGS))
         in_passing = any(code in str(act) and code not in repr(own) for code in begun)
@@ -322,9 +351,9 @@ class Walk:
     def _release(self) -> None:
         held, self.held = self.held or (), None
         for act, events in held:
-            self._to_twin(act, events)
+            self.to_twin(act, events)
 
-    def _to_twin(self, act: Put, events: Sequence[AnyRecorded]) -> None:
+    def to_twin(self, act: Put, events: Sequence[AnyRecorded]) -> None:
         if not self.twin:
             return
         if (moved := renumbered(act, self.in_twin)) is None:
@@ -335,6 +364,10 @@ class Walk:
             self.twin = None
             return
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
+        self.pair(events, there)
+
+    def pair(self, events: Sequence[AnyRecorded], there: Sequence[AnyRecorded]) -> None:
+        """Note which events of the twin stand for some of the walk's own."""
         ours, theirs = ([r.position for r in one if not is_computed(r)] for one in (events, there))
         self.in_twin |= dict(zip(ours, theirs, strict=False))
 
@@ -375,7 +408,7 @@ class Walk:
 
 
 _BY_TOPIC = "select array_agg(at_position order by at_position) from reading.event group by topic order by topic"
-_ON_HISTORY = {DECLARE, "person.erase", "evidence-bundle.make"}
+_ON_HISTORY = {DECLARE, CLOSE, "person.erase", "evidence-bundle.make"}
 """Acts that can be about what a mistake left: its events, a name, the history of a void card."""
 _ALONG = (None, None, "DEPENDENT", "ACT")
 _ABOVE = ("STANDING_BODY", "COUNCIL")
@@ -395,24 +428,6 @@ def _said(probe: Any) -> str:
     if not isinstance(probe, partial):
         return getattr(probe, "__name__", str(probe))
     return f"{_said(probe.func)}({', '.join(map(_said, (*probe.args, *probe.keywords.values())))})"
-
-
-def renumbered(act: Put, positions: dict[int, int]) -> Put | None:
-    """Return an act that names the same events in another ledger; None if one is not there."""
-    body = ACTIONS[act.name].body if act.name in ACTIONS else Value
-    named = {"position", "explanation", "entry", *fields_with(body, EVENT)}
-
-    def moved(value: Any, name: str = "") -> Any:
-        if isinstance(value, dict):
-            return {key: moved(one, key) for key, one in value.items()}
-        if isinstance(value, list | tuple):
-            return [moved(one, name) for one in value]
-        return positions[value] if name in named and type(value) is int else value
-
-    try:
-        return replace(act, path=moved(act.path), body=moved(act.body))
-    except KeyError:
-        return None
 
 
 @contextmanager
@@ -439,7 +454,12 @@ def shortest(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe:
 
 def _fails(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe) -> bool:
     """Tell whether the same probe fails along these steps only."""
-    is_a_step = getattr(probe, "func", probe) in {Walk.put, Walk.mend, opens_as_it_was}
+    is_a_step = getattr(probe, "func", probe) in {
+        Walk.put,
+        Walk.mend,
+        Walk.correct,
+        opens_as_it_was,
+    }
     with walk_on(stands, seed, start) as walk:
         walk.lawful, now = is_a_step, dict(walk.in_twin)
         try:

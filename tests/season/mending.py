@@ -1,0 +1,274 @@
+"""The two laws of mending. They are played on the twin, so a seed gives the same walk without them.
+
+Correcting: the twin gets an act with a slip of the hand, then the walk's next acts, then the
+correction in place. If that is accepted, its events are those of the walk's own ledger.
+
+Restoring: the twin voids an act X and gets another, Y. It may then restore X only if the walk's own
+ledger, in which X counted all along, accepts Y.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from copy import deepcopy
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from decimal import Decimal
+from random import Random
+from typing import Any
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
+from tests.season.clerk import roles_today
+from tests.season.laws import alike, decided, is_computed
+from tests.season.oracle import Put
+from tests.season.playing import renumbered, rewind, told
+from tests.season.verifying import figures_add_up
+
+SLIPS = 0.15
+"""How often an accepted act is mistyped, while no other slip waits for its correction."""
+RESTORINGS = 0.04
+"""How often an accepted act is voided and restored; one on a card thrice as often."""
+LATE = 2
+"""How many entries are corrected to a slip and back, when the walk has ended."""
+
+Events = Sequence[AnyRecorded]
+
+
+@dataclass
+class Slip:
+    """A slip that waits: the twin's head before it, and the walk's acts from the right one on."""
+
+    wrong: Put
+    head: int
+    acts: list[tuple[Put, Events]]
+    waits: int
+
+
+class Mending:
+    """What a walk's twin gets wrong and mends."""
+
+    def __init__(self, walk: Any, seed: int) -> None:
+        self.walk, self.rng = walk, Random(f"mending {seed}")  # noqa: S311 — no secret
+        self.slip: Slip | None = None
+        self.given: list[tuple[Put, Events]] = []
+        self.counted = Counter[str]()
+
+    @property
+    def twin(self) -> Ledger:
+        return self.walk.twin.ledger
+
+    def give(self, act: Put, events: Events) -> None:
+        """Give the twin an act that the walk's ledger has just accepted."""
+        walk, rng = self.walk, self.rng
+        is_plain = _can_be_corrected(act) and not is_computed(events[0])
+        self.given += [(act, events)] if is_plain else []
+        if self.slip and is_plain and self.slip.waits and self._goes_on(act, events):
+            return
+        self.correct()
+        if is_plain and walk.twin and rng.random() < SLIPS and self._slips(act, events):
+            return
+        walk.to_twin(act, events)
+        chance = RESTORINGS * (3 if Scorecard.owns(events[0].stream) else 1)
+        if is_plain and walk.twin and rng.random() < chance:
+            self._restore(events)
+
+    # Correcting
+
+    def _slips(self, act: Put, events: Events) -> bool:
+        head = self.twin.journal.head()[0]
+        for wrong in self._mistyped(self._for_twin(act)):
+            if there := told(self.twin, wrong)[0]:
+                self.slip = Slip(wrong, head, [(act, events)], self.rng.choice((2, 6, 20)))
+                self.walk.pair(events, there)
+                return True
+        return False
+
+    def _goes_on(self, act: Put, events: Events) -> bool:
+        """Put an act after the slip; tell whether it did the same things there."""
+        head, moved = self.twin.journal.head()[0], self._for_twin(act)
+        there = told(self.twin, _as_seen(self.twin, moved))[0] if moved else []
+        if _things(there) != _things(events):
+            rewind(self.twin, head)
+            return False
+        self.slip.acts.append((act, events))
+        self.slip.waits -= 1
+        self.walk.pair(events, there)
+        return True
+
+    def correct(self) -> None:
+        """Correct the slip that waits. If the twin is not as it should be then, it starts again."""
+        slip, self.slip = self.slip, None
+        if slip is None:
+            return
+        right, ours = slip.acts[0][0], [r for _, events in slip.acts for r in events]
+        if self._corrected(self._for_twin(right), slip.head + 1):
+            theirs = _since(self.twin, slip.head)
+            what = f"{right}\ntyped rightly, and corrected from\n{slip.wrong}\n"
+            alike(what, _steps(ours), _steps(theirs))
+            if _as_known(ours) == _as_known(theirs):
+                self.walk.pair(_by_stream(ours), _by_stream(theirs))
+                return
+        rewind(self.twin, slip.head)
+        for act, events in slip.acts:
+            self.walk.to_twin(act, events)
+
+    def correct_late(self) -> None:
+        """Correct some entries to a slip and back, across all that has followed them."""
+        for act, events in self.rng.sample(self.given, min(LATE, len(self.given))):
+            at = self.walk.twin and self.walk.in_twin.get(events[0].position)
+            wrong = at and next(self._mistyped(right := self._for_twin(act)), None)
+            if not wrong:
+                continue
+            head, before = self.twin.journal.head()[0], _since(self.twin, self.walk.begun)
+            changed = [r for r in self._corrected(wrong, at) if r.corrects and r.corrects.changes]
+            if changed and self._corrected(right, changed[0].position):
+                after = _since(self.twin, self.walk.begun)
+                alike(f"{right}\ncorrected to\n{wrong}\nand back", _steps(before), _steps(after))
+            rewind(self.twin, head)
+
+    def _corrected(self, act: Put, position: int) -> Events:
+        corrects = {"position": position, "whole": True, "reason": "gõ nhầm"}
+        day = act.on or self.twin.today()  # without one, the wrong entry's would be kept
+        if self.twin.journal.at(position).on != day:
+            act = replace(act, on=day)
+        events, *_ = told(self.twin, replace(act, body=act.body | {"corrects": corrects}))
+        self.counted["corrections accepted" if events else "corrections refused"] += 1
+        figures_add_up(self.twin, {r.stream for r in events if Scorecard.owns(r.stream)})
+        return events
+
+    def _mistyped(self, act: Put | None) -> Iterator[Put]:
+        """Yield an act with a wrong figure, day, paper or unit, one of each if it has such."""
+        units = [stream.partition("/")[2] for stream in self.twin.journal.streams("unit/")]
+        kinds = self.rng.sample(("figure", "day", "paper", "unit"), 7, counts=(3, 1, 1, 2))
+        for kind in dict.fromkeys(kinds) if act else ():
+            typed = deepcopy({"path": act.path, "body": act.body, "on": act.on})
+            typed["on"] = act.on or (self.twin.today() if kind == "day" else None)
+            if places := [at for at in _places(typed) if _kind(*at, units) == kind]:
+                within, name = self.rng.choice(places)
+                within[name] = self._other(kind, within[name], units)
+                yield _as_seen(self.twin, replace(act, **typed))
+
+    def _other(self, kind: str, value: Any, units: Sequence[str]) -> Any:
+        if kind == "figure":
+            return type(value)(
+                Decimal(value) // 2 if self.rng.random() < 0.6 else Decimal(value) * 2 + 1
+            )
+        if kind == "day":
+            return value - timedelta(self.rng.choice((-1, 1, 1, 30)))
+        if kind == "paper":
+            return value.replace("số ", "số 9") if "số " in value else f"{value} B"
+        others = [unit for unit in units if unit != value]
+        return self.rng.choice([u for u in others if u[:2] == value[:2]] or others or units)
+
+    # Restoring
+
+    def _restore(self, events: Events) -> None:
+        head, at = self.twin.journal.head()[0], self.walk.in_twin[events[0].position]
+        void = self._declared(at)
+        for act in self._instead(events) if void else ():
+            if (
+                not (moved := self._for_twin(act))
+                or not told(self.twin, _as_seen(self.twin, moved))[0]
+            ):
+                continue
+            restored = self._declared(void[0].position)
+            self.counted["restorings accepted" if restored else "restorings refused"] += 1
+            with suppress(NotRehearsed):
+                ledger = self.walk.ledger
+                says = restored and told(rehearsing(ledger), _as_seen(ledger, act))[3]
+                assert not says, f"«{events[0].facts.words()}» is restored under\n{act}\n{says}"
+            break
+        rewind(self.twin, head)
+
+    def _declared(self, position: int) -> Events:
+        """Declare an event of the twin an error, with its act."""
+        body, own = {"reason": "ghi nhầm", "along": "ACT"}, self.twin.journal.at(position).by
+        by = next((by for by in roles_today(self.walk.ledger) if by.role == "STANDING_BODY"), own)
+        who = by.person, by.body, by.role.value
+        return told(self.twin, Put("event.declare-error", {"position": position}, body, who, None))[
+            0
+        ]
+
+    def _instead(self, events: Events) -> Iterator[Put]:
+        """Yield a few acts of the walk so far, refused ones too, aimed at what some events are about."""
+        *earlier, last = [act for act in self.walk.acts() if _can_be_corrected(act)]
+        kind, *codes = events[0].stream.split("/")
+        aim = last.path | ({"unit": codes[-1]} if kind == "scorecard" else {})
+        kinds = (kind, last.name.partition(".")[0])
+        akin = {act.name: act for act in earlier if act.name.startswith(kinds)}
+        for act in self.rng.sample([*akin.values()], min(5, len(akin))):
+            path = {name: aim.get(name, code) for name, code in act.path.items()}
+            yield replace(act, path=path, on=last.on, version=None)
+        yield from self._mistyped(replace(last, version=None))
+
+    # Both
+
+    def _for_twin(self, act: Put) -> Put | None:
+        return renumbered(replace(act, version=None), self.walk.in_twin)
+
+
+def _can_be_corrected(act: Put) -> bool:
+    return act.name in ACTIONS and bool(ACTIONS[act.name].records)
+
+
+def _places(value: Any) -> Iterator[tuple[Any, Any]]:
+    """Yield each dictionary and list within a value, with each of its keys."""
+    for name in value if isinstance(value, dict) else range(len(value)):
+        if isinstance(value[name], tuple):
+            value[name] = [*value[name]]
+        yield from _places(value[name]) if isinstance(value[name], dict | list) else [(value, name)]
+
+
+def _kind(within: Any, name: Any, units: Sequence[str]) -> str | None:
+    value = within[name]
+    if name in {"points", "measured", "claimed"} or (type(value) is int and "vot" in str(name)):
+        return "figure" if str(value).lstrip("-").replace(".", "").isdecimal() else None
+    if isinstance(value, date):
+        return "day"
+    return "paper" if name == "printed" else "unit" if value in units else None
+
+
+def _as_seen(ledger: Ledger, act: Put) -> Put:
+    """Return an act whose author has seen the points that a ledger shows."""
+    act = deepcopy(act)
+    for line, name in _places(act.body):
+        named = act.path | line if name == "seen" else {}
+        if {"season", "unit", "criterion"} <= named.keys():
+            card = ledger.state(Scorecard, named["season"], named["unit"])
+            line[name] = card.figure(named["criterion"], Layer.COUNCIL)
+    return act
+
+
+def _since(ledger: Ledger, head: int) -> Events:
+    return standing(ledger.journal.since(head, limit=LAST_POSITION))
+
+
+def _by_stream(events: Events) -> Events:
+    return sorted(events, key=lambda r: r.stream)
+
+
+def _things(events: Events) -> list[tuple[str, str]]:
+    return [(r.stream, r.topic) for r in events if not is_computed(r)]
+
+
+def _steps(events: Events) -> list[Any]:
+    """Return who did what in each stream, in order, but for what was known at the time."""
+    steps = defaultdict(list)
+    for r in events:
+        if not is_computed(r) and not NameRegister.owns(r.stream):  # a name stays as it was stored
+            facts = decided(r.facts) | dict.fromkeys(r.facts.as_known)
+            envelope = r.on, r.by, r.author, r.source, r.clause
+            steps[r.stream].append((r.topic, facts, vars(r.facts).get("total"), *envelope))
+    return [(stream, *step) for stream, own in steps.items() for step in enumerate(own)]
+
+
+def _as_known(events: Events) -> list[Any]:
+    """Return what a correction leaves as it was: verdicts, flags on awards and sealed files."""
+    kept = (r for r in _by_stream(events) if r.facts.as_known or "award.review" in r.topic)
+    return [*map(decided, kept)]

@@ -1,0 +1,25 @@
+"""A ledger as the verifier of evidence bundles reads it."""
+
+import json
+
+from ledger.audit.evidence.card import figures_recorded
+from ledger.audit.evidence.decisions import undecided
+from ledger.audit.evidence.events import Shown
+
+
+def shown(ledger):
+    """Return all events as a verifier has them once their proofs are checked."""
+    with ledger.reading() as connection:
+        rows = connection.execute(
+            "select notification_id, state from ledger.events order by notification_id"
+        ).fetchall()
+    return [Shown(position, None, json.loads(bytes(state)), None) for position, state in rows]
+
+
+def figures_add_up(ledger, cards):
+    """Expect that the verifier finds nothing wrong with the events of some cards."""
+    events = shown(ledger) if cards else []
+    for stream in cards:
+        history = [event for event in events if event.stream == stream]
+        faults = [*figures_recorded(history), *undecided(events, history, stream.split("/")[2])]
+        assert not faults, f"a bundle of {stream} would not verify: {faults}"
