@@ -1,5 +1,6 @@
 """Links to «Sửa sai»: who is led to the correction of an event. The act decides the rest."""
 
+from itertools import chain
 from typing import Protocol
 
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL
@@ -59,8 +60,10 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
     return ledger.kept.answer((), ("meant", position), ask)
 
 
-def role_to_mend(ledger: Ledger, person: str, stream: str, by: Author | None) -> PresentRole | None:
-    """Return the role in which a person corrects an event: its author's, else one above it."""
+def role_to_mend(
+    ledger: Ledger, person: str, stream: str, by: Author | None, *, in_place: bool = False
+) -> PresentRole | None:
+    """Return the role in which a person corrects an event; `in_place`, its author's comes first."""
     kind, _, rest = stream.partition("/")
     if kind in FINAL:
         return None
@@ -70,4 +73,5 @@ def role_to_mend(ledger: Ledger, person: str, stream: str, by: Author | None) ->
     if by and by.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
         roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
     own = (r for r in roles if by and (r.body, r.role) == (by.body, by.role))
-    return next((r for r in roles if r.role in above), None) or next(own, None)
+    higher = (r for r in roles if r.role in above)
+    return next(chain(own, higher) if in_place else chain(higher, own), None)

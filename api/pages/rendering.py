@@ -55,6 +55,7 @@ from ledger.kernel.values import (
 )
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import inspecting_as
+from ledger.office.desk.corrected import corrections_said, replacement
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.cuts import IsoDay, WrittenMoment
@@ -515,10 +516,11 @@ def mend_link(
     else:
         topic, stream, by = event.topic, event.stream, event.by
         takes_back = topic == EnteredInError.topic and not meant_by(ledger, position)[1]
-        says = "Khôi phục" if bool(event.voided_by) != takes_back else says
+        is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
+        says = "Khôi phục" if is_void != takes_back else says
     if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
         return Markup()
-    return _MEND.format(position, "?along=ACT" if whole else "", says)
+    return _MEND.format(position, "?whole=1" if whole else "", says)
 
 
 _MEND = Markup(' <a class="mend" href="/events/{}/correction{}">{}</a>')
@@ -690,6 +692,8 @@ def _environment() -> Environment:
         regulation_title=regulation_title,
         out_of_date=out_of_date,
         mend=mend_link,
+        corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
+        replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),
         meant_by=lambda position: meant_by(_DRAWN.get().ledger, position),
         clause_link=clause_link,

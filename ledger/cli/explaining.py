@@ -4,7 +4,7 @@ The source of an event is who recorded it, when, in which role, under which clau
 documents.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from typing import Annotated
 
@@ -26,7 +26,9 @@ from ledger.cli.opening import (
 )
 from ledger.cli.screen import All, is_brief
 from ledger.kernel.code_names import names_of
+from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.office.desk.corrected import corrections_of
 from ledger.questions.answer import EventView
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.scoring.explanation import Explanation, explanation
@@ -64,6 +66,7 @@ def explain_command(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
+        mended = corrections_of(ledger, (step for line in answer.lines for step in line.steps))
         rules = rules_at_hand(ledger, season, answer.valid_on)
         if is_brief(whole=whole or json):
             from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
@@ -73,10 +76,15 @@ def explain_command(
             )
             return
     end_with_json(answer, wanted=json)
-    _say_explanation(answer, clauses, rules)
+    _say_explanation(answer, clauses, rules, mended)
 
 
-def _say_explanation(answer: Explanation, clauses: Mapping[int, str], rules: Regulation) -> None:
+def _say_explanation(
+    answer: Explanation,
+    clauses: Mapping[int, str],
+    rules: Regulation,
+    mended: Mapping[int, Sequence[str]],
+) -> None:
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
     say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{layer}")
     if answer.parts and answer.card_scale:
@@ -90,6 +98,7 @@ def _say_explanation(answer: Explanation, clauses: Mapping[int, str], rules: Reg
             figures = f"{viet(step.before):>10} → {viet(step.after):>10}"
             say(f"  {figures}  {step.says}{void_mark(step)}")
             say_source(step, clauses)
+            say_corrections(mended.get(step.position, ()))
             if step.computed and Fraction(step.computed.unrounded) != step.after:
                 say(f"             giá trị chưa làm tròn: {step.computed.unrounded}")
             for cause in step.causes:
@@ -99,6 +108,7 @@ def _say_explanation(answer: Explanation, clauses: Mapping[int, str], rules: Reg
         for part in answer.way:
             so_far = f"{viet(part.delta):>10}  {viet(part.total):>10}"
             say(f"  {so_far}  {part.says} (số {part.position})")
+            say_corrections(mended.get(part.position, ()) if part.layer == "SELF" else ())
     say(f"\nChứng thực đến sự kiện số {answer.proof.position}: {answer.proof.says}")
 
 
@@ -108,8 +118,10 @@ def void_mark(event: EventView) -> str:
 
 
 def recording_time(event: EventView) -> str:
-    """Return when an event was recorded, in Vietnam's time."""
-    return f"{event.recorded_at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
+    """Return when an event was first recorded, in Vietnam's time."""
+    is_step = event.topic != EnteredInError.topic
+    at = event.corrects.first_recorded_at if event.corrects and is_step else event.recorded_at
+    return f"{at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
 
 
 def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
@@ -133,6 +145,12 @@ def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> No
         say(f"             lý do: {event.reason or why_erased(event)}")
     if papers:
         say(f"             văn bản: {papers}")
+
+
+def say_corrections(corrections: Sequence[str]) -> None:
+    """Print the corrections of a step below its source."""
+    for says in corrections:
+        say(f"             {says}")
 
 
 def why_erased(event: EventView) -> str:

@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from ledger.cli.explaining import layer_said, say_event, say_source, void_mark
+from ledger.cli.explaining import layer_said, say_corrections, say_event, say_source, void_mark
 from ledger.cli.opening import (
     AsOf,
     Cluster,
@@ -27,6 +27,7 @@ from ledger.cli.opening import (
 )
 from ledger.kernel import durable
 from ledger.kernel.values import viet, viet_day
+from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
 from ledger.questions.awarding.award_words import RATINGS
 from ledger.questions.awarding.eligibility import (
     EligibilityFindingView,
@@ -298,9 +299,11 @@ def history_command(
     with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.entries)
+        mended = corrections_of(ledger, answer.entries)
     end_with_json(answer, wanted=json)
     for entry in answer.entries:
         say_event(entry, clauses)
+        say_corrections(mended.get(entry.position, ()))
 
 
 def events_command(
@@ -330,10 +333,14 @@ def event_command(
     with opened() as ledger:
         answer = event(ledger, position)
         clauses = event_clauses(ledger, [answer.event])
+        mended = corrections_said(ledger, answer.event)
+        if right := replacement(ledger, answer.event.voided_by):
+            mended.append(f"đã được sửa, nay là sự kiện số {right.position}")
     end_with_json(answer, wanted=json)
     say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")
     say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")
     say_source(answer.event, clauses)
+    say_corrections(mended)
     for name, value in answer.facts.items():
         say(f"    {name}: {value}")
     say(f"Chứng thực: {answer.proof.says}")

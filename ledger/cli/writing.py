@@ -30,6 +30,7 @@ from ledger.cli.opening import (
 from ledger.demo import write, write_workbooks
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
+from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
@@ -142,8 +143,13 @@ def _say_receipt(receipt: Receipt) -> None:
     if receipt.again:
         say("đã ghi từ trước:")
     for recorded in receipt.events:
-        event = event_view(recorded)
-        say(f"{event.position:>7}  {event.stream}  {event.says}")
+        event, note = event_view(recorded), ""
+        if event.corrects:
+            if isinstance(recorded.facts, EnteredInError):
+                continue
+            changes = "; ".join(event.corrects.changes)
+            note = f" [đã sửa: {changes}]" if changes else " [tính lại]"
+        say(f"{event.position:>7}  {event.stream}  {event.says}{note}")
     for notice in receipt.notices:
         say(f"chú ý: {notice}")
 

@@ -1,4 +1,4 @@
-"""The page «Sửa sai»: what falls with a mistake, one act that takes it back, and the form again."""
+"""The page «Sửa sai»: the way to an entry's form, and taking back what never happened."""
 
 from collections.abc import Sequence
 from hashlib import sha256
@@ -12,33 +12,33 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, refilled
-from api.desk.disagreements.reopening import for_session_page
+from api.desk.correcting.wrong_entry import POSITION, WHOLE
 from api.desk.forms.fields import Filled
 from api.desk.forms.filled import read_as
-from api.desk.forms.on_page import page_of
-from api.desk.forms.recording import described, stored_form
-from api.desk.forms.sent import Sent, SentForm
+from api.desk.forms.recording import described, net_described
+from api.desk.forms.sent import SentForm
+from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
 from api.pages.mending import role_to_mend
 from api.pages.rendering import Page, render
 from api.pages.scrutiny.same_matters import not_among
-from ledger.acts.act import ACTIONS, Action
+from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
+from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
-from ledger.acts.steps import stages_in
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, voided
-from ledger.kernel.refusals import LedgerError, NotAllowed, Unknown
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
+from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import new_id
-from ledger.questions.answer import event_view
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.office.desk.corrected import replacement
+from ledger.office.desk.forms import Form, new_id
+from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials
 from ledger.questions.supposing.foreseen import awards_moved, declared_errors, totals_moved
@@ -57,9 +57,12 @@ At = Annotated[int, Path(ge=1, le=LAST_POSITION)]
 def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Response:
     """Lead to the correction of an event, in the first of the reader's roles that may make it."""
     recorded = ledger.journal.at(position)
-    role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by)
+    in_place = "along" not in request.query_params and not isinstance(
+        recorded.facts, EnteredInError
+    )
+    role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by, in_place=in_place)
     if role is None:
-        raise NotAllowed("việc này do nơi đã ghi, hoặc Thường trực Hội đồng TĐKT sửa")
+        raise NotAllowed(f"việc này do {recorded.by.body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
     hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
     query = f"?{request.url.query}" if request.url.query else ""
     return RedirectResponse(hat.link(f"/corrections/{position}") + query, HTTPStatus.SEE_OTHER)
@@ -75,6 +78,7 @@ def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
         a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by)
     )
     listed = [act for act, _ in zip(own, range(_LISTED), strict=False)]
+    listed = [[r for r in act if r.corrects and r.corrects.changes] or act for act in listed]
     names = names_now(ledger)
     firsts = described(ledger, [act[0] for act in listed], names)
     acts_listed = [*zip(firsts, map(len, listed), strict=True)]
@@ -90,19 +94,38 @@ def show(
     position: At,
     along: Annotated[Along | None, Query()] = None,
 ) -> Response:
-    """Return what taking an event back would do; for a void one, what restoring it would."""
-    named = ledger.journal.at(position)
-    history = ledger.journal.history(named.stream)
-    if position in (gone := voided(history)):
-        declarations = (r for r in history if isinstance(r.facts, EnteredInError))
-        by = next(
-            r for r in declarations if r.facts.position == position and r.position not in gone
-        )
-        return RedirectResponse(hat.link(f"/corrections/{by.position}"), HTTPStatus.SEE_OTHER)
-    is_part = isinstance(named.facts, EnteredInError) or named.causation is not None
-    return _page(
-        request, ledger, hat, named, along or ("ACT" if is_part else "DEPENDENT"), Filled()
-    )
+    """Return an entry's form as it was filled in, with `whole` that of its whole act.
+
+    With `along`, or without a form, the page says what taking the event back would do; for a void
+    one, what restoring it would. A name is first offered for respelling, unless `form` is asked.
+    """
+    named, asked = ledger.journal.at(position), request.query_params
+    if declared := voiders(ledger.journal.history(named.stream)).get(position):
+        right = replacement(ledger, declared)
+        to = hat.link(f"/corrections/{right.position if right else declared}")
+        return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)
+    wants_form = not along and ("form" in asked or not name_given(ledger, named))
+    if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
+        return slip(request, ledger, hat, form, Filled(form.typed))
+    is_part = ("whole" in asked or named.causation) and not named.corrects
+    likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
+    return _page(request, ledger, hat, named, along or likely, Filled())
+
+
+def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form | None:
+    """Return the form that corrects an entry; None if another typed it, or no form did."""
+    if (named.by.body, named.by.role) != (hat.actor.body, hat.actor.role):
+        return None
+    try:
+        wrong = entry_at(ledger, named.position, whole=whole)
+    except Refused:
+        return None
+    hat = hat.about(named_by_stream(named.stream).get("season"))
+    if (action := act_that_records(hat, wrong)) is None:
+        return None
+    (act, place, typed), (head, at) = refilled(ledger, hat, action, wrong), ledger.journal.head()
+    typed = [*typed, (POSITION, str(named.position)), (WHOLE, "1" if whole else "")]
+    return Form("", hat.actor, act, place, typed, 0, at, None, head)
 
 
 @router.post(_PATH + "/{position}")
@@ -112,9 +135,7 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
     act, place = RESPELL if do == "respell" else DECLARE, {"position": position}
     content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
     command = f"desk-{sha256(content).hexdigest()[:16]}"
-    if events := ledger.journal.of_command(hat.actor.person, command):
-        do = None  # its form may have been worked on since
-    else:
+    if not (events := ledger.journal.of_command(hat.actor.person, command)):
         body, faults = read_as(ACTIONS[act].body, filled)
         seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
         if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
@@ -131,8 +152,6 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
                 filled.value("along") if filled.value("along") in get_args(Along) else "DEPENDENT"
             )
             return _page(request, ledger, hat, named, along, again)  # type: ignore[arg-type]
-    if do == "again" and (to := _form_again(ledger, hat, events)):
-        return RedirectResponse(to, HTTPStatus.SEE_OTHER)
     return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
 
 
@@ -140,9 +159,10 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
 def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Response:
     """Return what a correction recorded."""
     events = ledger.journal.with_its_act(ledger.journal.at(position))
-    if not isinstance(events[0].facts, EnteredInError | NameCorrected):
+    in_place = any(r.corrects for r in events)
+    if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
         raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
-    mistake, (gone, back) = _mistake(ledger, events), _effects(ledger, events)
+    gone, back = _effects(ledger, events)
     names = _names(ledger, gone)
     others = [r for r in events if not isinstance(r.facts, EnteredInError)]
     lists = {"Đã bỏ vì ghi nhầm": gone, "Đã khôi phục": back, "Đã ghi": others}
@@ -155,16 +175,9 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         action=ACTIONS[DECLARE],
         first=event_view(events[0]),
         lists={title: described(ledger, some, names) for title, some in lists.items() if some},
-        again=act_that_records(hat, mistake),
-        card=next((named_by_stream(e.stream) for e in events[:1] if Scorecard.owns(e.stream)), {}),
+        net=net_described(ledger, events, names) if in_place else None,
+        card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
     )
-
-
-@router.post(_PATH + "/{position}/form")
-def form_again(ledger: Asked, hat: Worn, position: At) -> Response:
-    """Lead to the form of what a correction took back, as it was filled in."""
-    events = ledger.journal.with_its_act(ledger.journal.at(position))
-    return RedirectResponse(_form_again(ledger, hat, events) or hat.link(), HTTPStatus.SEE_OTHER)
 
 
 _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."
@@ -207,7 +220,6 @@ def _page(
     seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
-    again = act_that_records(hat, of.meant)
     whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
     return render(
         request,
@@ -229,21 +241,14 @@ def _page(
         caused=(caused := findings_caused(ledger, events)),
         raised=not_among(signals_raised(ledger, events), caused),
         spelling=name_given(ledger, named),
-        again=again,
-        can_stay=_can_be_recorded_again(ledger, named, again),
+        has_form=_form(ledger, hat, named, whole=False) is not None,
+        undone=described(ledger, [r for r in of.meant if r.corrects and r.corrects.changes], names)
+        if along == "ACT"
+        else (),
         filled=filled,
         mark=_mark(seen) if seen else "",
         id=new_id(),
     )
-
-
-def _can_be_recorded_again(ledger: Ledger, named: AnyRecorded, action: Action | None) -> bool:
-    """Tell whether a card's stage takes an act again while the later events stay."""
-    if action is None or not action.stages or not Scorecard.owns(named.stream):
-        return True
-    card = Scorecard.folded(named.stream, ledger.journal.history(named.stream), [named.position])
-    rules = rules_at_hand(ledger, card.code(1))
-    return card.stage in stages_in(rules, action.name, action.stages)
 
 
 def _preview(
@@ -279,23 +284,3 @@ def _names(ledger: Ledger, void: Sequence[AnyRecorded]) -> NamesView:
         if not names.get(code) and not Season.owns(recorded.stream):
             names[code] = getattr(recorded.facts, "name", code)
     return names
-
-
-def _mistake(ledger: Ledger, correction: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return what a correction took back of the act that it began with."""
-    declared = [e.facts.position for e in correction if isinstance(e.facts, EnteredInError)]
-    act = ledger.journal.with_its_act(ledger.journal.at(declared[0])) if declared else []
-    return [recorded for recorded in act if recorded.position in declared]
-
-
-def _form_again(ledger: Ledger, hat: Hat, correction: Sequence[AnyRecorded]) -> str | None:
-    """Store the mistaken act's form as a draft, and return its address; None: it has no form."""
-    mistake = _mistake(ledger, correction)
-    if (action := act_that_records(hat, mistake)) is None:
-        return None
-    ledger.kept.look()  # the form proposes what the ledger has after the correction
-    act, place, typed = refilled(ledger, hat, action, mistake)
-    own = {"_opened": str(ledger.journal.head()[0]), "_page": new_id()}
-    typed = for_session_page(ledger, act, place, typed)
-    form = stored_form(ledger, hat, act, Sent(own, place, typed, ()))
-    return page_of(ledger, hat, form, again=True) or hat.link(f"/forms/{form.id}") + "?edit&again"

@@ -6,10 +6,8 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from api.desk.forms.days import without_days_derived
-from api.desk.forms.fields import GIVEN, SEEN, Filled, variants
+from api.desk.forms.fields import GIVEN, SEEN, variants
 from api.desk.forms.filled import typed_from
-from api.desk.forms.rows import APART
-from api.desk.forms.sheets import new_form
 from api.desk.hats import Hat
 from ledger.acts.act import Action
 from ledger.acts.correcting.falling import DERIVED
@@ -21,12 +19,14 @@ from ledger.acts.correcting.requests import (
     typed_into,
 )
 from ledger.acts.lookups import BEGINNINGS
+from ledger.acts.standing_in import OWN_PAPERS
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
+from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.represented import represented
-
-_ROW_IS_ABOUT = ("unit", "criterion", "organisation", "cluster")
 
 
 class Refilled(NamedTuple):
@@ -50,49 +50,35 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
 
 
 def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
-    """Return an act's form with what its events say, over what a new one proposes."""
+    """Return an act's form with what its events say."""
     own, first = [r for r in events if not isinstance(r.facts, DERIVED)], events[0]
     whole = request_of(ledger, action, own)
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
     whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
-    whole["source"], whole["represented"] = first.source, None
+    is_own_paper = first.source in [
+        whole.get(n) for n in OWN_PAPERS if n in action.body.model_fields
+    ]
+    whole["source"], whole["represented"] = None if is_own_paper else first.source, None
     place = {name: str(whole.get(name, "")) for name in action.parameters}
     if first.represented:
         at = {"cluster": whole["cluster"], **place} if whole["cluster"] else place
         in_role = f"{first.on_behalf_of}:{first.represented.value}"
         if in_role in represented(ledger, hat.actor, action.name, at):
             whole["on_behalf_of"] = in_role
-    typed = [*new_form(ledger, hat.actor, action, place)]
-    for name, field in action.body.model_fields.items():
-        if item := row_model(field.annotation):
-            typed = _with_rows(typed, name, item, whole[name])
-        elif name in whole and name != SEEN:
-            others = [(n, v) for n, v in typed if n.partition(".")[0] != name]
-            typed = [*others, *_fields(action.body, {name: whole[name]}, "")]
+    for rated in (whole, *whole.get("ratings", ())) if "as_of" in whole else ():
+        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(whole["as_of"])
+        if {*rated.get("covers", ())} == {*covered}:  # they then follow another organisation
+            rated["covers"] = ()
+    if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():
+        whole[SEEN] = Choices(ledger, hat.actor, action, place).present_rating
+    typed = [*_fields(action.body, whole, "")]
     return Refilled(action.name, place, without_days_derived(action.name, typed))
 
 
-def _with_rows(
-    typed: Typed, name: str, item: type[BaseModel], rows: Sequence[Known]
-) -> list[tuple[str, str]]:
-    """Return a form with rows in a list; each replaces the proposed row on the same thing."""
-    filled, about = Filled(typed), [n for n in _ROW_IS_ABOUT if n in item.model_fields]
-    if about == ["cluster"] and "level" in item.model_fields:  # a cluster has a quota for each
-        about.append("level")
-    numbers = filled.rows(name) if about or not rows else []
-    proposed = {tuple(filled.value(f"{name}.{n}.{a}") for a in about): n for n in numbers}
-    fields = [(n, v) for n, v in typed if numbers or not n.startswith(f"{name}.")]
-    for nth, row in enumerate(rows, start=1):
-        key = tuple(str(row.get(a) or "") for a in about)
-        n = proposed.pop(key) if about and key in proposed else max(numbers or [0]) + nth * APART
-        begins = f"{name}.{n}."
-        fields = [(f, v) for f, v in fields if not f.startswith(begins) or f == begins + GIVEN]
-        fields += _fields(item, row, begins)
-    return fields
-
-
 def _fields(model: type[BaseModel], known: Known, begins: str) -> Iterator[tuple[str, str]]:
-    """Yield the fields of a model that were typed."""
+    """Yield the fields of a model that were typed; a line of a sheet is titled by its criterion."""
+    if issubclass(model, SelfScored):
+        yield begins + GIVEN, "unit criterion"
     for name, value in typed_into(model, known).items():
         field = model.model_fields[name]
         if (item := row_model(field.annotation)) and not variants(field.annotation):

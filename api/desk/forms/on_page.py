@@ -22,13 +22,8 @@ WITH_FIELDS: set[str] = set()
 """The acts whose page has fields, and so shows the form's faults too."""
 
 
-def page_of(
-    ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False, again: bool = False
-) -> str | None:
-    """Return the page on which a form was filled in, to show its `faults`; None: its slip.
-
-    With `again`, the page says that the form is that of an act which was taken back.
-    """
+def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> str | None:
+    """Return the page on which a form was filled in, to show its `faults`; None: its slip."""
     mark = dict(form.typed).get(ON_PAGE)
     if not mark or (faults and form.act not in WITH_FIELDS):
         return None
@@ -37,7 +32,7 @@ def page_of(
         return hat.link(f"/loads/{form.act}/{file.id}") if file else None
     path, _, part = PAGES[form.act].format(**form.place).partition("#")
     page = address(path) if path.startswith("/") else hat.link(f"/{path}")
-    query = f"form={form.id}" + ("&faults#faults" if faults else "&again" if again else f"#{part}")
+    query = f"form={form.id}" + ("&faults#faults" if faults else f"#{part}")
     return f"{page}{'&' if '?' in page else '?'}{query}"
 
 

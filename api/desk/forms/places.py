@@ -12,6 +12,7 @@ from typing import get_args
 from pydantic import BaseModel
 
 from api.desk.forms.fields import Filled, FormField
+from api.desk.forms.sent import PLACE
 from api.pages.rendering import ENVIRONMENT, called
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.awarding.results import ResultLine
@@ -143,6 +144,14 @@ def chosen(
                 (part.label, said.removeprefix(f"{part.label} ") if name == "season" else said)
             )
     return place
+
+
+def place_field(name: str, action: Action, choices: Choices, code: str) -> FormField:
+    """Return the field in which a form itself asks for a part of its place."""
+    part = _Part(name, action, choices, choices.today)
+    return FormField(
+        PLACE + name, "select", part.label, required=True, value=code, groups=part.groups
+    )
 
 
 def entered_at(given: Mapping[str, str]) -> dict[str, str]:

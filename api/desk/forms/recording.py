@@ -13,6 +13,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
+from api.desk.correcting.wrong_entry import is_correction
 from api.desk.disagreements.onward import IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.cited_again import with_details
@@ -41,12 +42,13 @@ from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.season import RegulationAdopted
 from ledger.audit.signals.query import signals_raised
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import LedgerError, Unknown
 from ledger.kernel.values import position_written, viet
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.forms import Form
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.papers import departures, outdated_among
@@ -95,7 +97,7 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         shared.present(ledger, form, hat.actor)
         if tried(ledger, form, uploads.listed(ledger, form)).faults:
             return _to(hat, form)  # it says what the leader would have to correct
-    if act in SHEETS:  # it stays open where its author works
+    if act in SHEETS and not is_correction(form.typed):  # it stays open where its author works
         still = sent.own.get("_criterion", "")
         criterion = do.removeprefix(OPEN) if do.startswith(OPEN) else still
         query = f"?{urlencode({'criterion': criterion})}" if criterion else ""
@@ -128,7 +130,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     """Store what was typed: in the form that others share, or in the author's own."""
     action = action_of(act)
     place = {name: sent.place.get(name, "") for name in action.parameters}
-    sheet = SHEETS.get(act)
+    corrects = is_correction(sent.typed)
+    sheet = None if corrects else SHEETS.get(act)
     typed = with_rows(sent.typed, sent.own.get("_do", ""))
     typed = sheet.cleaned(typed) if sheet else typed
     typed = with_attendance(typed) if act == HOLD else typed
@@ -139,7 +142,7 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
         )
         files = uploads.listed(ledger, begun) if begun else []
         typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
-    if owner := shared.owner(ledger, hat.actor, act, place):
+    if not corrects and (owner := shared.owner(ledger, hat.actor, act, place)):
         seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
         parts, do = sent.own.get("_parts", "").split(), sent.own.get("_do", "")
         if parts and do.startswith(DROP):  # a row can be dropped without being open
@@ -186,8 +189,10 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     if not found.moved:
         form = _as_shown(ledger, form, found.typed, marks)
     names, why = names_now(ledger), dict(form.typed).get(WHY, "")
-    departing = departures(ledger, found.body, events) if found.body else []
-    signed = files_checked(ledger, events)
+    corrects = is_correction(form.typed)
+    own = net_effect(ledger, events).changed if corrects else events
+    departing = departures(ledger, found.body, own) if found.body else []
+    signed = files_checked(ledger, own)
     return render(
         request,
         "desk/check.html",
@@ -203,17 +208,18 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *(found.rehearsal.notices if found.rehearsal else ()),
             *departing,
             *signed.notices,
-            *_flaws(events),
-            *absent_voters(ledger, events),
-            *off_the_session(ledger, events),
+            *_flaws(own),
+            *absent_voters(ledger, own),
+            *off_the_session(ledger, own),
             *left_open(ledger, events, names),
         ],
         files=files,
         verdicts=signed.verdicts,
         lines_read=lines_read(found.typed, files).values(),
-        details_read=details_read(found.typed),
+        details_read={} if corrects else details_read(found.typed),
         roll=roll_checked(found.typed),
-        events=described(ledger, events, names),
+        events=described(ledger, own, names),
+        net=net_described(ledger, events, names) if corrects else None,
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
@@ -300,6 +306,12 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         return _to(hat, form)
     hat, names = hat.about(form.place.get("season")), names_now(ledger)
     events = ledger.journal.of_command(form.by.person, form.command)
+    if (
+        events
+        and action_of(form.act).records
+        and (events[0].corrects or isinstance(events[0].facts, EnteredInError))
+    ):
+        return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
     adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
     onward = after_act(ledger, hat, form.act, form.place, names)
     onward = onward or next_preparation(ledger, hat.actor.person)
@@ -324,6 +336,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
 
 def _to_confirm(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> str | None:
     """Return the words of the box that the author must tick before recording; None without one."""
+    if is_correction(form.typed):
+        return None
     if namesakes_made(ledger, events):
         return "Tôi đã xem tên gần giống ở trên: đây là nơi khác, không phải ghi trùng."
     return action_of(form.act).locks
@@ -377,6 +391,14 @@ def described(
             unit = cluster
         found.append((called(unit, names) if unit else "", says, view))
     return found
+
+
+def net_described(
+    ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
+) -> dict[str, list[tuple[str, str, EventView]]]:
+    """Return the parts of a correction's net effect by name, each as `described` gives it."""
+    parts = net_effect(ledger, events)._asdict()
+    return {part: described(ledger, some, names) for part, some in parts.items()}
 
 
 class _Question(NamedTuple):

@@ -12,6 +12,8 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
+from api.desk.correcting.correcting_slip import correcting_slip
+from api.desk.correcting.wrong_entry import wrong_entry
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.days import overdue
 from api.desk.forms.fields import Filled, drawn, elsewhere, wrong_fields
@@ -123,6 +125,8 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     filled.faults = {
         n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
     }
+    if wrong := wrong_entry(ledger, form.typed):
+        return correcting_slip(request, ledger, hat, form, filled, wrong)
     if sheet := SHEETS.get(form.act):
         return sheet.draw(request, ledger, hat, form, filled)
     besides = about_one(action, filled)

@@ -8,6 +8,7 @@ from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
+from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
 from api.desk.forms.days import DAY, DaySaid, batches_of, day_said, paper_day, with_paper_day
 from api.desk.forms.fields import SEEN, Filled
 from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults
@@ -55,7 +56,7 @@ class Tried(NamedTuple):
     moved: Sequence[MovedFigure] = ()
     """What the author must decide about first. The rehearsal goes on from the new figures."""
     day: DaySaid | None = None
-    """The act's day and where it came from; None if there are faults."""
+    """The act's day and where it came from; None if there are faults, and for a correction."""
 
 
 class _Attempt(NamedTuple):
@@ -82,10 +83,13 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     ]
     if moved:
         found = _attempt(ledger, form, go_on(typed, moved), uploads)
+    if is_correction(typed):  # its author sees the figures where the entry stood
+        typed, moved = [*go_on(typed, moved)], []
     filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
     wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)
     faults = names_of_faults([(f.path, f.says) for f in wrong], filled)
-    day = day_said(ledger, form, found.body) if found.body and not faults else None
+    is_new = not faults and not is_correction(typed)
+    day = day_said(ledger, form, found.body) if found.body and is_new else None
     return Tried(typed, found.body, found.rehearsal, faults, moved, day)
 
 
@@ -94,7 +98,7 @@ def _at_the_day(
 ) -> Sequence[Fault]:
     """Return the faults of an attempt; those that only its paper's day causes are at the day."""
     taken = paper_day(form.act, found.body) if found.body and found.faults else None
-    if taken is None or Filled(typed).value(DAY).strip():
+    if taken is None or is_correction(typed) or Filled(typed).value(DAY).strip():
         return found.faults
     today = _attempt(ledger, form, [*typed, (DAY, viet_day(ledger.today()))], uploads)
     anyway = {fault.path for fault in today.faults}
@@ -105,16 +109,19 @@ def _at_the_day(
     ]
 
 
-def body_from(form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
+def body_from(
+    form: Form, typed: Typed, uploads: Sequence[Upload], wrong: WrongEntry | None = None
+) -> BaseModel:
     """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
     model = ACTIONS[form.act].body
-    filled = Filled(with_details_read(with_files(typed, uploads)))
+    sent = with_files(typed, uploads)
+    filled = Filled(wrong.completed(sent, form.place) if wrong else with_details_read(sent))
     given = body_of(model, filled)
     given |= batches_of(form.act, given)
     if sheet := SHEETS.get(form.act):
         given |= {name: value for name, value in typed if name in sheet.verbatim}
     body: BaseModel = model.model_validate(strict_json(model, json.dumps(given).encode()))
-    return with_paper_day(form.act, body)
+    return wrong.dated(form.act, body) if wrong else with_paper_day(form.act, body)
 
 
 def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
@@ -122,11 +129,12 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
 
     A row without a figure is left out of a body, while a self-score names every criterion.
     """
-    body = body_from(form, with_code(ledger, form.act, typed), uploads)
+    wrong = wrong_entry(ledger, typed)
+    body = body_from(form, with_code(ledger, form.act, typed), uploads, wrong)
     lines = getattr(body, "lines", ())
     if not lines or not isinstance(lines[0], SelfScored):
         return body
-    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
+    choices = Choices(wrong.before if wrong else ledger, form.by, ACTIONS[form.act], form.place)
     blank = []
     for unit in dict.fromkeys(getattr(line, "unit", None) for line in lines):
         given = {line.criterion for line in lines if getattr(line, "unit", None) == unit}
@@ -148,7 +156,10 @@ def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
     if not month or batch.startswith(month) or batch_named(batch) == batch:
         return form.place
     choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
-    return {**form.place, "batch": choices.free_batch(month)}
+    wrong = wrong_entry(ledger, form.typed)
+    replaced = (r.stream.rpartition("/")[2] for r in (wrong.events if wrong else ()))
+    own = next((code for code in replaced if code.startswith(month)), None)
+    return {**form.place, "batch": own or choices.free_batch(month)}
 
 
 def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:

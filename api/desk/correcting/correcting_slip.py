@@ -1,0 +1,98 @@
+"""The form of a correction (phiếu sửa sai): the act's slip, with the choices that it had then."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE, WrongEntry
+from api.desk.forms.days import DAY, recorded_papers
+from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.places import entered_at, place_field
+from api.desk.forms.proposals import without_what_stands
+from api.desk.hats import Hat
+from api.pages.rendering import Page, called, render
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.forms import Form
+from ledger.questions.answer import event_view
+from ledger.questions.organising.directory import names_over_time
+from ledger.questions.supposing.foreseen import unit_of
+
+_MOVABLE = frozenset({"unit", "organisation", "cluster", "dispute"})
+"""The parts of a place that a correction lets its author choose again."""
+
+
+def correcting_slip(
+    request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled, wrong: WrongEntry
+) -> Response:
+    """Return the page of a correction as far as it is filled in, with what is wrong."""
+    action, names, first = ACTIONS[form.act], names_over_time(ledger, None, None), wrong.events[0]
+    hat, place = hat.about(form.place.get("season")), {**entered_at(dict(form.typed)), **form.place}
+    choices = Choices(wrong.before, hat.actor, action, place)
+    choices.stages, choices.likely_entry = (), {}
+    choices.needless -= {name.partition(".")[0] for name, value in form.typed if value}
+    if wrong.is_units_own and "unit" in form.place:
+        choices.needless |= {"on_behalf_of"}
+    own = drawn(action.body, filled, choices=choices)
+    usual = {field.name for field in without_what_stands(own, {}, choices)}
+    day = f"Đã ghi là {viet_day(first.on)}."
+    day += " Bỏ trống thì đổi theo ngày của văn bản." if recorded_papers(form.act) else ""
+    asked = (
+        *(place_field(n, action, choices, code) for n, code in form.place.items() if n in _MOVABLE),
+        *(
+            replace(field, hint=day) if field.name == DAY else field
+            for field in own
+            if field.name in usual or (field.filled and field.name != "by_month")
+        ),
+        *(FormField(name, "hidden", "", value=filled.value(name)) for name in (POSITION, WHOLE)),
+    )
+    fields = [_losing_nothing(field, names) for field in asked]
+    reason = FormField(
+        REASON, "line", "Nhầm ở chỗ nào?", required=True, value=filled.value(REASON),
+        faults=tuple(filled.faults.get(REASON, ())),
+    )  # fmt: skip
+    is_for_council = any(TO_THE_COUNCIL in says for of in filled.faults.values() for says in of)
+    return render(
+        request,
+        "desk/correcting.html",
+        Page("Sửa sai"),
+        hat=hat,
+        names=names,
+        form=form,
+        action=action,
+        event=event_view(first),
+        unit=next(filter(None, map(unit_of, wrong.events)), None),
+        corrected_at=first.act_from if first.corrects and first.corrects.changes else None,
+        in_form=len(wrong.events),
+        in_its_act=len(entry_at(ledger, first.position, whole=True)),
+        is_whole=bool(filled.value(WHOLE)),
+        fixed={name: code for name, code in form.place.items() if name not in _MOVABLE},
+        fields=fields,
+        reason=reason,
+        general=elsewhere([*fields, reason], filled),
+        wrong=[*wrong_fields([*fields, reason])],
+        is_for_council=is_for_council,
+    )
+
+
+def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:
+    """Return a field that sends back what it holds, even what a new form would not offer."""
+    given = filter(None, (field.value, *field.values))
+    is_chosen = field.kind in {"select", "radio", "checks", "ordered"}
+    lost = {code: called(code, names) for code in given if is_chosen and code not in field.choices}
+    return replace(
+        field,
+        kind="area" if field.kind == "line" and "\n" in field.value else field.kind,
+        seldom=field.seldom and field.kind != "hidden",
+        groups=(*field.groups, ChoiceGroup("", lost)) if lost else field.groups,
+        parts=tuple(_losing_nothing(part, names) for part in field.parts),
+        rows=tuple(
+            row._replace(fields=tuple(_losing_nothing(one, names) for one in row.fields))
+            for row in field.rows
+        ),
+    )

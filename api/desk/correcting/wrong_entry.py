@@ -1,0 +1,80 @@
+"""The wrong entry (lần ghi nhầm) that a form corrects, and what the form keeps of it."""
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from pydantic import BaseModel
+
+from api.desk.forms.days import paper_day, with_paper_day
+from api.desk.forms.paper_lines import with_details_read
+from ledger.acts.correcting.in_place import entry_at
+from ledger.acts.correcting.replaying import Past
+from ledger.acts.scope import named_by_stream
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import DocumentRef, position_written
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Typed
+
+POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reason"
+
+
+def is_correction(typed: Typed) -> bool:
+    """Tell whether a form is recorded in the place of a wrong entry."""
+    return bool(position_written(dict(typed).get(POSITION, "")))
+
+
+class WrongEntry(NamedTuple):
+    """The events that a form replaces, and the ledger as it was just before them."""
+
+    events: Sequence[AnyRecorded]
+    before: Ledger
+
+    @property
+    def is_units_own(self) -> bool:
+        """Tell whether it was entered for the unit that it is about, whichever that is."""
+        first = self.events[0]
+        unit = named_by_stream(first.stream).get("unit")
+        return first.represented is Role.MEMBER and first.on_behalf_of == unit
+
+    def completed(self, typed: Typed, place: Mapping[str, str]) -> Typed:
+        """Return a form with the details of its papers; an unchanged line gains and loses none."""
+        papers = _papers(tuple(self.events))
+        same = {
+            name.removesuffix(".printed"): papers[line]
+            for name, line in typed
+            if name.endswith(".printed") and line in papers
+        }
+        fields = [*typed, *((f"{at}.sha256", p.sha256) for at, p in same.items() if p.sha256)]
+        for name, value in with_details_read(typed)[len(typed) :]:
+            at, _, detail = name.rpartition(".")
+            if at not in same or getattr(same[at], detail):
+                fields.append((name, value))
+        if self.is_units_own and "unit" in place:
+            fields.append(("on_behalf_of", f"{place['unit']}:{Role.MEMBER.value}"))
+        return fields
+
+    def dated(self, act: str, body: BaseModel) -> BaseModel:
+        """Return a body with its paper's day, unless the entry had that paper and named no day."""
+        taken, days = paper_day(act, body), {p.date for p in _papers(tuple(self.events)).values()}
+        stays = taken and taken.day in days and not self.events[0].dated
+        return body if stays else with_paper_day(act, body)
+
+
+def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
+    """Return what a form corrects, if anything. Refused: that no longer counts."""
+    given = dict(typed)
+    if not (position := position_written(given.get(POSITION, ""))):
+        return None
+    events, past = entry_at(ledger, position, whole=given.get(WHOLE) == "1"), Past(ledger)
+    past.before = events[0].order
+    return WrongEntry(events, past.ledger)
+
+
+def _papers(value: object) -> dict[str, DocumentRef]:
+    """Return the documents anywhere in a value, by their lines."""
+    if isinstance(value, DocumentRef):
+        return {value.printed: value}
+    parts = tuple(vars(value).values()) if isinstance(value, BaseModel) else value
+    within = map(_papers, parts) if isinstance(parts, tuple) else ()
+    return {line: paper for papers in within for line, paper in papers.items()}

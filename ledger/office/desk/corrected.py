@@ -1,0 +1,61 @@
+"""What pages and the terminal tell of corrections in place (đã sửa)."""
+
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from ledger.kernel.events import AnyRecorded, EnteredInError, successors
+from ledger.kernel.values import viet_moment
+from ledger.ledger import Ledger
+from ledger.questions.answer import EventView, reason_of
+from ledger.questions.organising.directory import names_over_time
+from ledger.questions.plain_words import for_officials
+
+
+def corrections_said(ledger: Ledger, event: EventView) -> list[str]:
+    """Return in Vietnamese each correction of a step so far: what, by whom, when and why."""
+    if event.corrects is None:
+        return []
+    names, said = names_over_time(ledger, None, None), []
+    for copy in ledger.journal.chosen([*event.corrects.replaced, event.position]):
+        if copy.corrects and copy.corrects.changes:
+            what = for_officials("; ".join(copy.corrects.changes), names)
+            body, first = copy.corrects.by.body, ledger.journal.at(copy.act_from or copy.position)
+            why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
+            who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
+            said.append(f"đã sửa: {what} ({who}{f', vì «{why}»' if why else ''})")
+    return said
+
+
+def corrections_of(ledger: Ledger, events: Iterable[EventView]) -> dict[int, list[str]]:
+    """Return the same for several events, by position."""
+    corrected = {event.position: event for event in events if event.corrects}
+    return {position: corrections_said(ledger, event) for position, event in corrected.items()}
+
+
+def replacement(ledger: Ledger, declared: int | None) -> AnyRecorded | None:
+    """Return what was put in the place of the event that a declaration voids, if anything."""
+    declaration = ledger.journal.at(declared) if declared else None
+    if declaration is None or declaration.corrects is None:
+        return None
+    return successors(ledger.journal.with_its_act(declaration)).get(declaration.facts.position)
+
+
+class NetEffect(NamedTuple):
+    """What the events of a correction come to."""
+
+    changed: list[AnyRecorded]
+    """The right entries, then what is new because of them, such as flags on awards."""
+    dropped: list[AnyRecorded]
+    carried: list[AnyRecorded]
+    """The later steps that were decided again."""
+
+
+def net_effect(ledger: Ledger, events: Sequence[AnyRecorded]) -> NetEffect:
+    """Return the net effect of a correction, recorded or rehearsed."""
+    net = NetEffect([], [], [])
+    for r in events:
+        if not isinstance(r.facts, EnteredInError):
+            (net.carried if r.corrects and not r.corrects.changes else net.changed).append(r)
+        elif not r.corrects:
+            net.dropped.append(ledger.journal.at(r.facts.position))
+    return net
