@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 
 from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
-from api.pages.scoring.moves import events_of, moves_of
+from api.pages.scoring.moves import moves_of
 from api.pages.scoring.waterfall import signed
 from api.pages.scrutiny.overview import signals_said
 from api.pages.words import proof_line
@@ -20,7 +20,7 @@ from ledger.cli.screen import show
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import counted, viet, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.corrected import corrections_said
+from ledger.office.desk.corrected import corrections_of, corrections_said
 from ledger.questions.answer import EventView, Moment
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
@@ -68,13 +68,13 @@ def show_explanation(
             answer.parts.says if answer.parts else "",
             answer.scale.says if answer.scale else "",
         ]
+        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
+        mended = corrections_of(ledger, told.entries)
         rows = [
-            f"{viet(first.total):>8}  {for_officials(first.says, names)}"
+            f"{viet(first.total):>8}  "
+            + "; ".join([for_officials(first.says, names), *mended.get(first.position, ())])
             for first in answer.way[:1]
         ]
-        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
-        if rows and (begun := events_of(answer, told.entries).get(answer.way[0].position)):
-            rows[0] = "; ".join([rows[0], *corrections_said(ledger, begun)])
         so_far = [last.total for last in answer.way[-1:] if last.total != answer.figure]
         head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
         for move in moves_of(answer, others=told.entries):

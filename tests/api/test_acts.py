@@ -63,6 +63,14 @@ def test_text_is_normalised_on_entry(review):
     assert reason == "thiếu minh chứng, đã nhắc nhở"
 
 
+def test_an_act_corrects_an_entry_in_its_place(review):
+    wrong = review.done(review.post(ADJUSTMENTS, ADJUSTED, HEAD)).json()["position"]
+    right = {**ADJUSTED, "points": "8.5", "corrects": {"position": wrong, "reason": "gõ nhầm"}}
+    corrects = review.done(review.post(ADJUSTMENTS, right, HEAD)).json()["events"][-1]["corrects"]
+    assert corrects["replaced"] == [wrong]
+    assert corrects["changes"][0].endswith(" thành 8,5")
+
+
 # Once
 
 

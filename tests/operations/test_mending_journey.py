@@ -51,11 +51,11 @@ def standings(clerk: Official, block: str) -> str:
 def a_wrong_upload(clerk: Official) -> None:
     upload_scores(clerk, SCHOOLS, BLOCKS[SCHOOLS][::-1])
     with in_four_clicks(clerk):
-        shown = clerk.click("Ghi nhầm? Sửa sai")
+        shown = clerk.click("Ghi nhầm? Sửa sai", "Việc này không hề có")
         assert all(unit in shown for unit in BLOCKS[SCHOOLS])
         assert "83,00" in shown
         clerk.type("Nhầm ở chỗ nào?", "Gửi nhầm bản nháp")
-        assert "Đã sửa sai" in clerk.click("Chỉ bỏ")
+        assert "Đã sửa sai" in clerk.click(f"Bỏ {len(BLOCKS[SCHOOLS])} việc này")
     assert "83,00" not in standings(clerk, SCHOOLS)
 
 
@@ -66,7 +66,6 @@ def a_wrong_figure(clerk: Official) -> None:
     with in_four_clicks(clerk):
         clerk.click("Sửa sai")
         clerk.type("Nhầm ở chỗ nào?", "Đọc nhầm 38 thành 28")
-        clerk.click("Bỏ và ghi lại cho đúng")
         points = clerk.page.locator("input[name$=points]:visible")
         assert [one.input_value() for one in points.all()] == ["28,00", "18,00", "25,00", "10,00"]
         points.first.fill("38")

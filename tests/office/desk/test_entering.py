@@ -101,12 +101,7 @@ def test_pages_and_feeds_name_who_did_it_and_who_entered_it(office, at_desk):
 def test_a_corrected_entry_opens_again_as_it_was_entered(office, at_desk):
     office.reviewing(A)
     entry, clerk = adjusted(office).position, at_desk(STANDING.person)
-    page = clerk.read(f"{DESK}/corrections/{entry}")
-    form = next(f for f in page.main.all("form") if f.all("textarea", name="reason") or f.all("input", name="reason"))  # fmt: skip
-    typed = {i.attributes["name"]: i.attributes["value"] for i in form.all("input", type="hidden")}
-    button = form.all("button")[0].attributes
-    typed |= {button["name"]: button["value"]} if "name" in button else {}
-    again = clerk.send(form.attributes["action"], **typed | {"reason": "Gõ nhầm"})
+    again = clerk.read(f"{DESK}/corrections/{entry}")
     assert chosen(again, "on_behalf_of") == [HEAD_UNIT]
     assert again.main.one("input", name="source.printed").attributes["value"] == MINUTES["printed"]
 

@@ -7,20 +7,14 @@ import pytest
 from api.pages.offers import offers
 from tests.acts.conftest import ADMIN, FIRST, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.acts.test_corrections import adjusted, first_of, take_back
+from tests.office.desk.mistakes import mend, resent
+from tests.office.desk.test_recording import confirm
 
 DESK = "/desk/PNV:STANDING_BODY"
 
 
 def leads_to(page, position):
     return page.main.all("a", href=f"/events/{position}/correction")
-
-
-def mend(browser, position, do="again"):
-    """Return what sends the page of a correction as it was shown."""
-    page = browser.read(f"/events/{position}/correction")
-    hidden = (one.attributes for one in page.main.all("input", type="hidden"))
-    typed = {one["name"]: one["value"] for one in hidden}
-    return lambda: browser.send(page.response.url.path, **typed, reason="nhầm", _do=do)
 
 
 def test_a_season_and_a_role_lead_to_their_correction_for_those_who_may(office, at_desk):
@@ -51,14 +45,16 @@ def test_an_unfinished_form_on_an_event_leads_to_its_correction(office, at_desk,
     assert page.response.url.path == f"{DESK}/corrections/{position}"
 
 
-def test_a_correction_that_is_sent_twice_records_once_and_opens_one_form(office, at_desk):
+def test_a_correction_that_is_sent_twice_records_once(office, at_desk):
     made = office.put("unit.register", STANDING, code="MOI", name="Tổ Mới", from_day=FIRST)
     clerk = at_desk(STANDING.person)
-    send = mend(clerk, made.position)
-    assert send().main.one("input", name="name").attributes["value"] == "Tổ Mới"
-    head = clerk.recorded
-    assert send().response.url.path.endswith("/receipt")
-    assert clerk.recorded == head
+    check = resent(clerk, mend(clerk, made.position), {"from_day": "02/01/2024"})
+    receipt, head = confirm(clerk, check).response.url, clerk.recorded
+    assert (confirm(clerk, check).response.url, clerk.recorded) == (receipt, head)
+    voiding = mend(clerk, head, "along=DEPENDENT")
+    for _ in range(2):
+        assert resent(clerk, voiding, {"reason": "nhầm"}).response.url.path.endswith("/receipt")
+        assert clerk.recorded == head + 1
 
 
 def test_a_merger_opens_with_its_own_rows_and_an_empty_box_stays_empty(office, at_desk):
@@ -67,7 +63,7 @@ def test_a_merger_opens_with_its_own_rows_and_an_empty_box_stays_empty(office, a
         "unit.reorganise", STANDING, to_day=date(2024, 7, 1), document=PAPER,
         transfers=[{"predecessor": merged, "successor": heir}],
     )  # fmt: skip
-    form = mend(at_desk(STANDING.person), made.events[0].position)().main
+    form = mend(at_desk(STANDING.person), made.events[0].position, "whole=1").main
     assert "checked" not in form.one("input", name="end_memberships").attributes
     rows = [s for s in form.all("select") if s.attributes["name"].endswith(".predecessor")]
     chosen = [
@@ -98,17 +94,13 @@ def test_the_page_of_a_merged_unit_leads_to_the_correction_of_the_merger(office,
     ended = office.stand.journal.history(f"unit/{merged}")[-1].position
     page = at_desk(STANDING.person).read(f"/bodies/{merged}").main
     assert "kết thúc hoạt động sau ngày 01/07/2024" in page.text
-    assert page.all("a", href=f"/events/{ended}/correction?along=ACT")
+    assert page.all("a", href=f"/events/{ended}/correction?whole=1")
 
 
-def test_later_steps_are_kept_only_where_the_card_takes_the_act_again(office, at_desk):
-    clerk = at_desk(STANDING.person)
+def test_later_steps_fall_with_what_never_happened(office, at_desk):
     office.reviewed(A)
-    page = clerk.read(f"/events/{first_of(office, f'scorecard/2024/{A}')}/correction").main
-    assert "Sẽ bỏ cùng lúc 3 việc" in page.text
-    assert "Giữ các việc sau" not in page.text
-    page = clerk.read(f"/events/{first_of(office, 'cluster/C1')}/correction").main
-    assert "Giữ các việc sau" in page.text
+    page = mend(at_desk(STANDING.person), first_of(office, f"scorecard/2024/{A}"))
+    assert "Sẽ bỏ cùng lúc 3 việc" in page.main.text
 
 
 def test_a_restoring_is_mended_not_restored_and_its_receipt_leads_to_the_card(office, at_desk):

@@ -7,8 +7,9 @@ import pytest
 from ledger.aggregates.dispute import Dispute
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.roll_call import roll_calls
-from tests.acts.conftest import COUNCIL, A, member
+from tests.acts.conftest import COUNCIL, STANDING, A, member
 from tests.acts.test_council_members import SEER
+from tests.office.desk.mistakes import mend, resent
 from tests.office.desk.test_hearing_sheet import (
     AT_COUNCIL,
     CARRIED,
@@ -20,10 +21,9 @@ from tests.office.desk.test_hearing_sheet import (
     heard,
     report,
 )
-from tests.office.desk.test_mending import mend
 from tests.office.desk.test_office_files import into_form, load, workbook
 from tests.office.desk.test_recording import confirm
-from tests.office.desk.test_session_page import DESK, SESSION, THREE, call_roll, clerk, on_form
+from tests.office.desk.test_session_page import DESK, SESSION, THREE, call_roll, clerk
 from tests.office.desk.test_taking_back import as_shown
 from tests.office.desk.test_unit_years import ACT, HAT, years
 
@@ -74,10 +74,8 @@ def test_a_misspelt_name_is_mended_from_the_session_and_keeps_its_title(voted, c
     assert "Lê Văn Mậu, Chủ tịch: có mặt" in clerk.read(SESSION).main.text
 
 
-def test_a_wrong_vote_opens_on_the_sheet_with_each_members_opinion(voted, clerk):
-    page = mend(clerk, clerk.recorded)()
-    assert "Đã bỏ lần ghi nhầm" in page.main.text
-    confirm(clerk, clerk.send(BALLOT, **on_sheet(page) | {"votes.2.opinion": "AGAINST"}))
+def test_a_wrong_vote_opens_with_each_members_opinion(voted, clerk):
+    confirm(clerk, resent(clerk, mend(clerk, clerk.recorded), {"votes.1.opinion": "AGAINST"}))
     votes = [(one.member, one.opinion) for one in ballot(voted).votes]
     assert votes == [("TVHD-02", "FOR"), ("TVHD-03", "AGAINST")]
     assert (ballot(voted).motion.points, bool(ballot(voted).meeting)) == (73, True)
@@ -85,19 +83,15 @@ def test_a_wrong_vote_opens_on_the_sheet_with_each_members_opinion(voted, clerk)
 
 def test_a_vote_with_a_reservation_opens_as_a_slip_that_can_be_recorded(heard, clerk):
     votes = [{"member": "UBQ", "opinion": "AGAINST", "reserves": True}]
-    wrong = heard.put("dispute.record-ballot", COUNCIL, **YK, votes=votes).position
-    confirm(clerk, clerk.send(BALLOT, **as_shown(mend(clerk, wrong)())))
+    wrong = heard.put("dispute.record-ballot", STANDING, **YK, votes=votes).position
+    confirm(clerk, resent(clerk, mend(clerk, wrong), {"dissent": "Chưa đủ căn cứ"}))
     assert ballot(heard).reserved_by == ("UBQ",)
 
 
-def test_a_wrong_attendance_is_mended_on_the_roll_and_the_votes_stay(voted, clerk):
+def test_a_wrong_attendance_is_mended_and_the_votes_stay(voted, clerk):
     before = session(voted)
     (link,) = [one for one in clerk.read(SESSION).links if "/corrections/" in one]
-    hidden = (one.attributes for one in clerk.read(link).main.all("input", type="hidden"))
-    typed = {one["name"]: one["value"] for one in hidden}
-    page = clerk.send(link.partition("?")[0], **typed, reason="nhầm", _do="again")
-    assert on_form(page)["seats.0.title"] == "Chủ tịch"
-    check = call_roll(clerk, {"seats.2.attendance": "ABSENT"}, page)
+    check = resent(clerk, clerk.read(link), {"present": ["TVHD-01", "TVHD-02"]})
     assert "Hà Văn Mẫu được ghi vắng mà có phiếu" in check.main.text
     confirm(clerk, check)
     after = session(voted)
@@ -161,10 +155,8 @@ def test_the_outcome_of_a_mended_decision_follows_its_points(heard, at_desk, nam
     """The unit asked for 70. Points that stay, with a named outcome, are entered as they were."""
     council = at_desk(COUNCIL.person)
     wrong = decide(heard, None if named else "73", outcome=named).events[0].position
-    typed = as_shown(mend(council, wrong)())
-    typed["reasons"] = "Đã xem hồ sơ"
-    typed |= {name: "70" for name, value in typed.items() if value == "73,00"}
-    confirm(council, council.send(f"{AT_COUNCIL}/dispute.decide", **typed), _sure="1")
+    changes = {"reasons": "Đã xem lại"} if named else {"effects.0.points": "70"}
+    confirm(council, resent(council, mend(council, wrong), changes))
     assert heard.stand.ledger.state(Dispute, "2024", "YK-01").outcome == then
 
 

@@ -7,6 +7,7 @@ import pytest
 from ledger.questions.disagreements.roll_call import roll_calls
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, A, lines, member
 from tests.acts.test_council_members import SEER
+from tests.office.desk.mistakes import mend, resent
 from tests.office.desk.test_hearing_sheet import disagree
 from tests.office.desk.test_recording import confirm
 
@@ -114,13 +115,10 @@ def test_the_agenda_says_what_a_matter_waits_for_and_from_whom(office, clerk):
     assert "thống nhất điểm của đơn vị tại họp trừ bị" in agenda
 
 
-def test_a_roll_call_that_was_wrong_is_taken_back_and_opens_again_with_its_members(sat, clerk):
+def test_a_roll_call_that_was_wrong_opens_with_its_members_and_can_be_taken_back(sat, clerk):
     (held,) = roll_calls(sat.stand.ledger, "2024", SEER)
-    page = clerk.read(f"{DESK}/corrections/{held.position}")
-    hidden = {
-        i.attributes["name"]: i.attributes["value"] for i in page.main.all("input", type="hidden")
-    }
-    form = clerk.send(page.response.url.path, **hidden, reason="nhầm", _do="again")
+    form = mend(clerk, held.position)
+    resent(clerk, mend(clerk, held.position, "along=DEPENDENT"), {"reason": "nhầm"})
     assert roll_calls(sat.stand.ledger, "2024", SEER) == ()
     assert "Hà Văn Mẫu" in form.main.text
 

@@ -5,8 +5,8 @@ from datetime import date
 from ledger.questions.working_year.calendar import calendar
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, STANDING, A
 from tests.acts.test_disputes import escalated
+from tests.office.desk.mistakes import mend, resent
 from tests.office.desk.test_entering import AT, DESK, links
-from tests.office.desk.test_mending import mend
 from tests.office.desk.test_office_files import into_form, load, workbook
 from tests.office.desk.test_recording import confirm
 from tests.office.desk.test_true_days import FORWARD, batches, day_said, last, reprimands
@@ -30,9 +30,8 @@ def as_shown(page) -> dict[str, str]:
 def test_a_papers_line_that_is_mended_gives_the_act_its_number_day_and_month(at_desk):
     clerk = at_desk(OFFICE.person)
     confirm(clerk, clerk.send(FORWARD, **reprimands("21/5/2024")))
-    typed = as_shown(mend(clerk, clerk.recorded)())
-    (line,) = [name for name in typed if name.endswith(".document.printed")]
-    confirm(clerk, clerk.send(FORWARD, **typed | {line: "Công văn số 7/UBND ngày 22/07/2024"}))
+    line = {"documents.0.document.printed": "Công văn số 7/UBND ngày 22/07/2024"}
+    confirm(clerk, resent(clerk, mend(clerk, clerk.recorded), line))
     event = last(clerk)
     assert (event.facts.month, event.facts.documents[0].document.number) == ("2024-07", "7")
     assert event.on == event.facts.sent_on == date(2024, 7, 22)
@@ -41,19 +40,14 @@ def test_a_papers_line_that_is_mended_gives_the_act_its_number_day_and_month(at_
 def test_a_day_that_was_typed_is_there_again_after_a_correction(at_desk):
     clerk = at_desk(OFFICE.person)
     confirm(clerk, clerk.send(FORWARD, **reprimands("21/05/2024"), on="24/05/2024"))
-    assert as_shown(mend(clerk, clerk.recorded)())["on"] == "24/05/2024"
+    assert as_shown(mend(clerk, clerk.recorded))["on"] == "24/05/2024"
 
 
-def test_a_list_of_several_months_that_is_taken_back_opens_with_all_of_them(at_desk):
+def test_a_list_of_several_months_that_is_corrected_opens_with_all_of_them(at_desk):
     clerk = at_desk(OFFICE.person)
     confirm(clerk, clerk.send(FORWARD, **reprimands("06/05/2024", "22/07/2024")))
-    page = clerk.read(f"/desk/VP:OFFICE/corrections/{clerk.recorded}?along=ACT")
-    hidden = {
-        i.attributes["name"]: i.attributes["value"] for i in page.main.all("input", type="hidden")
-    }
-    form = clerk.send(page.response.url.path, **hidden, reason="nhầm", _do="again")
-    since = clerk.recorded
-    confirm(clerk, clerk.send(FORWARD, **as_shown(form)))
+    form, since = mend(clerk, clerk.recorded, "whole=1"), clerk.recorded + 2  # the declarations
+    confirm(clerk, resent(clerk, form, {f"documents.{n}.document.issuer": "Quận" for n in (0, 1)}))
     assert [day for _, day, _ in batches(clerk, since)] == [date(2024, 5, 6), date(2024, 7, 22)]
 
 

@@ -25,9 +25,10 @@ from tests.acts.conftest import (
     second_council,
 )
 from tests.acts.test_awards import determine
+from tests.office.desk.mistakes import mend, resent
 from tests.office.desk.test_office_files import into_form, load, to, workbook
 from tests.office.desk.test_recording import confirm
-from tests.office.desk.test_taking_back import as_shown, mend
+from tests.office.desk.test_taking_back import as_shown
 from tests.season.clerk import Clerk
 
 ACT, HAT, B = "results.record", "PNV:STANDING_BODY", "PX04"
@@ -184,9 +185,9 @@ def test_a_mistake_is_restored_unless_the_same_result_was_recorded_again(office)
 def test_the_form_of_a_mistaken_result_opens_as_it_was(office, at_desk):
     clerk = at_desk(STANDING.person)
     wrong = record(office, line()).events[0]
-    typed = as_shown(mend(clerk, wrong.position)())
-    (year,) = [name for name, value in typed.items() if value == "2023"]
-    confirm(clerk, clerk.send(f"/desk/{HAT}/acts/{ACT}", **typed | {year: "2022"}))
+    form = mend(clerk, wrong.position)
+    (year,) = [name for name, value in as_shown(form).items() if value == "2023"]
+    confirm(clerk, resent(clerk, form, {year: "2022"}))
     (result,) = years(office)["2022"].results
     assert (result.name, result.document.issuer) == (TITLE, DECISION["issuer"])
     assert not years(office)["2023"].results
