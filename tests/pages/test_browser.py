@@ -46,6 +46,10 @@ PAGES = [
 @pytest.fixture(scope="module")
 def address(app) -> Iterator[str]:
     """The address of the pages, served as they are in earnest."""
+    yield from serving(app)
+
+
+def serving(app) -> Iterator[str]:
     listening = socket.create_server(("127.0.0.1", 0))
     server = uvicorn.Server(uvicorn.Config(app, log_level="error"))
     running = threading.Thread(target=server.run, kwargs={"sockets": [listening]})

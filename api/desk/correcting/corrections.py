@@ -62,7 +62,8 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
     )
     role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by, in_place=in_place)
     if role is None:
-        raise NotAllowed(f"việc này do {recorded.by.body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
+        body = names_now(ledger).get(recorded.by.body, recorded.by.body)
+        raise NotAllowed(f"việc này do {body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
     hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
     query = f"?{request.url.query}" if request.url.query else ""
     return RedirectResponse(hat.link(f"/corrections/{position}") + query, HTTPStatus.SEE_OTHER)

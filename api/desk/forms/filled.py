@@ -92,7 +92,7 @@ def _value(bare: Any, name: str, filled: Filled) -> Any:  # noqa: ANN401 — any
         return [_typed(item, line) for line in typed if line]
     if isinstance(bare, type) and issubclass(bare, BaseModel):
         return body_of(bare, filled, f"{name}.")
-    return _typed(bare, filled.value(name).strip())
+    return _typed(bare, filled.value(name).replace("\r\n", "\n").strip())
 
 
 def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value

@@ -57,6 +57,8 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
     """Return by cluster what a standing body can enter for others; under None what is of none."""
     if hat.actor.role is not Role.STANDING_BODY or hat.is_former:
         return {}
+    if not ledger.state(Season, season).council:  # its opening was declared an error
+        return {}
 
     def ask() -> dict[str | None, list[Awaiting]]:
         found: dict[str | None, dict[str, Awaiting]] = {}

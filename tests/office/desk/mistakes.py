@@ -20,7 +20,7 @@ def mend(browser, position, query="form=1"):
 
 def resent(browser, page, changes=()):
     """Send a correction's form as a browser would, with a reason and some fields changed."""
-    form, typed = page.main.one("form", class_="slip"), defaultdict(list)
+    form, typed = page.main.all("form", class_="slip")[-1], defaultdict(list)
     for one in (node.attributes for node in form.all("input")):
         if one.get("type") not in {"file", "radio", "checkbox"} or "checked" in one:
             typed[one["name"]].append(one.get("value", ""))

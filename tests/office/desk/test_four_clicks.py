@@ -2,10 +2,14 @@
 
 import pytest
 
-from tests.acts.conftest import A
+from tests.acts.conftest import STANDING, A
 from tests.conftest import standing
 from tests.office.desk.mistakes import UNSCORED, B, step, with_clerks_year
 from tests.pages.axe import violations
+from tests.pages.conftest import application
+from tests.pages.test_browser import browser, open_page, serving
+
+__all__ = ["browser", "open_page"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -52,7 +56,14 @@ def stand(postgres, template):
         yield stand
 
 
-# FIX
+@pytest.fixture
+def address(stand):
+    yield from serving(application(stand.ledger))
+
+
+@pytest.fixture
+def page(open_page):
+    return open_page(person=STANDING.person, scripts=True)
 
 
 def put_right(page, name, value):
