@@ -526,6 +526,16 @@ def mend_link(
 _MEND = Markup(' <a class="mend" href="/events/{}/correction{}">{}</a>')
 
 
+def close_review_link(season: str, unit: str, level: str) -> Markup:
+    """Return the link that ends the review of a flagged award, for a reader who may end it."""
+    drawing, link = _DRAWN.get(), Markup(' <a class="mend" href="{}&amp;{}">Kết thúc xem xét</a>')
+    if drawing.caller is None or drawing.page.as_of is not None:
+        return Markup()
+    offered = offers(drawing.ledger, drawing.caller.person, {"season": season, "unit": unit})
+    path = next((one.path for one in offered if "/award.close-review?" in one.path), None)
+    return link.format(path, urlencode({"level": level})) if path else Markup()
+
+
 def with_events(text: str) -> Markup:
     """Return a sentence in which each event that it names leads to its page.
 
@@ -692,6 +702,7 @@ def _environment() -> Environment:
         regulation_title=regulation_title,
         out_of_date=out_of_date,
         mend=mend_link,
+        close_review=close_review_link,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),

@@ -1,6 +1,7 @@
 """The page «Sửa sai»: the way to an entry's form, and taking back what never happened."""
 
 from collections.abc import Sequence
+from copy import copy
 from hashlib import sha256
 from http import HTTPStatus
 from typing import Annotated, NamedTuple, get_args
@@ -26,11 +27,13 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
+from ledger.acts.judging import Rehearsing
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
+from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
@@ -41,7 +44,12 @@ from ledger.office.desk.forms import Form, new_id
 from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials
-from ledger.questions.supposing.foreseen import awards_moved, declared_errors, totals_moved
+from ledger.questions.supposing.foreseen import (
+    TotalMoved,
+    awards_moved,
+    declared_errors,
+    totals_moved,
+)
 from ledger.questions.supposing.foreseen_findings import findings_caused
 
 router = page_router()
@@ -176,9 +184,17 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         action=ACTIONS[DECLARE],
         first=event_view(events[0]),
         lists={title: described(ledger, some, names) for title, some in lists.items() if some},
+        totals=_totals_moved_by(ledger, events) if in_place else (),
         net=net_described(ledger, events, names) if in_place else None,
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
     )
+
+
+def _totals_moved_by(ledger: Ledger, act: Sequence[AnyRecorded]) -> list[TotalMoved]:
+    """Return the totals that a recorded act changed."""
+    before = copy(ledger)
+    before.journal = Rehearsing(ledger.journal, Cut(act[0].position - 1))
+    return [one for one in totals_moved(before, act) if one.before != one.after]
 
 
 _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."

@@ -376,7 +376,7 @@ def described(
     number that anybody could look up.
     """
     meant, head = declared_errors(ledger, events), ledger.journal.head()[0]
-    coming = [f"sự kiện số {event.position}" for event in events if event.position > head]
+    coming = [f"sự kiện số {n}" for n in range(max([0, *(e.position for e in events)]), head, -1)]
     found = []
     for event in events:
         view, unit = event_view(event), unit_of(event)

@@ -62,7 +62,7 @@ def moves_of(
                     line=steps.get((total.position, total.criterion or "")),
                     name=names.get(total.criterion or "", ""),
                     after_notice=any(
-                        e.position < total.position < (e.voided_by or total.position + 1)
+                        e.order < event.order and (not e.voided_by or event.order[0] < e.voided_by)
                         for e in notices
                     ),
                 )

@@ -31,6 +31,7 @@ class Milestone(NamedTuple):
 _MILESTONES = {
     "award.cancelled": Milestone("warning", "Hủy khen thưởng"),
     "award.review-flagged": Milestone("warning", "Xem lại"),
+    "award.review-closed": Milestone("paper", "Đã xem lại"),
     "award.decided": Milestone("star", "Khen thưởng"),
     "grade.decided": Milestone("star", "Xếp loại"),
     "dispute.disagreement-raised": Milestone("speech", "Nêu ý kiến", listed=False),
@@ -150,7 +151,7 @@ def rows_of(
             rows.append(TimelineRow(event, (_mark(event) or _ANY_GROUND)._replace(listed=True)))
         elif marked := _mark(event):
             rows.append(TimelineRow(event, marked))
-    return sorted(rows, key=lambda row: (row.event.on, row.event.position))
+    return sorted(rows, key=lambda row: (row.event.on, row.event.order))
 
 
 def months_of(

@@ -30,6 +30,7 @@ from ledger.ledger import Ledger
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView
 from ledger.questions.awarding.placing import lost_ties
 from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.history import HistoryEntry, history_entries
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.card_page import CardPage, verdicts_on_card
@@ -143,7 +144,7 @@ def course_of(
     grounds = {
         p for f in found if f.effect in _AGAINST and f.ground != "SCORE" for p in f.positions
     }
-    declared = [r.on for r in whole.history if isinstance(r.facts, EnteredInError)]
+    declared = [r.on for r in as_corrected(whole.history) if isinstance(r.facts, EnteredInError)]
     # Up to a day before its declaration, a card is shown as if the error had never been made.
     too_early = bool(declared and valid_on and valid_on < max(declared))
     way = way_as_it_was(whole.history) if declared and not too_early else ()
@@ -206,9 +207,7 @@ def _total_when_raised(
     raised = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
     if raised is None:
         return None
-    before = (
-        row for row in rows if (row.event.on, row.event.position) < (raised.on, raised.position)
-    )
+    before = (row for row in rows if (row.event.on, row.event.order) < (raised.on, raised.order))
     return next((row.total for row in reversed([*before]) if row.total is not None), None)
 
 

@@ -25,7 +25,7 @@ def resent(browser, page, changes=()):
         if one.get("type") not in {"file", "radio", "checkbox"} or "checked" in one:
             typed[one["name"]].append(one.get("value", ""))
     for area in form.all("textarea"):
-        typed[area.attributes["name"]].append("".join(area.children).replace("\n", "\r\n"))
+        typed[area.attributes["name"]].append("\r\n".join("".join(area.children).splitlines()))
     for select in form.all("select"):
         chosen = [o.attributes["value"] for o in select.all("option") if "selected" in o.attributes]
         typed[select.attributes["name"]] += chosen[-1:] or [""]

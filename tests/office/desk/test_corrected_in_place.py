@@ -49,12 +49,15 @@ def test_the_check_and_the_receipt_show_the_net_effect_and_it_can_be_undone(offi
     check = resent(clerk, unreasoned)
     assert "933,50 934,00" in check.main.one(class_="totals").text
     receipt = confirm(clerk, check)
+    assert "từ 933,50 thành 934,00" in receipt.main.text
+    assert "có cụm phó cùng rà soát" not in check.main.text  # a finding that it had before
     for page in (check, receipt):
         assert "Sửa: 8 thành 8,5" in page.main.text
         assert "việc sau đó được tính lại" in page.main.text
         assert "Tuyên bố" not in page.main.text
     undoing = clerk.read(next(link for link in receipt.links if link.endswith("along=ACT")))
-    assert "Bỏ lần sửa này" in undoing.main.text
+    assert "934,00 933,50" in undoing.main.one(class_="totals").text
+    assert "đánh dấu để xem xét lại" not in undoing.main.text
     resent(clerk, undoing, {"reason": "8 mới đúng"})
     assert office.card(A).past == before
 
@@ -104,6 +107,19 @@ def test_the_head_sees_a_correction_after_the_lock_and_objects(office, at_desk, 
         "Biên bản ghi 8"
         in clerk.read(f"/events/{step(office, CARD, 'adjusted').position}").main.text
     )
+
+
+def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, cut):
+    def ways(browser):
+        pages = (f"{OF_A}/scorecard", "/seasons/2024/awards", "/seasons/2024/awards/changed")
+        links = (a for path in pages for a in browser.read(path).main.all("a"))
+        return [a.attributes["href"] for a in links if a.text == "Kết thúc xem xét"]
+
+    confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
+    way, _, _ = ways(clerk)
+    assert not ways(at_desk(HEAD.person))
+    confirm(clerk, resent(clerk, clerk.read(way), {"reason": "Vẫn đủ điểm", "corrects.reason": ""}))
+    assert not ways(clerk)
 
 
 def test_the_list_of_work_answers_after_only_the_opening_of_its_season_was_voided(office, clerk):
