@@ -4,8 +4,11 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS
+from ledger.kernel.events import standing
+from ledger.office.desk import sessions
 from tests.demo.whole import demo_application, whole_demo
-from tests.pages.conftest import Visit
+from tests.office.desk.mistakes import resent
+from tests.pages.conftest import HTML, Visit
 from tests.pages.reading import Read
 
 pytestmark = pytest.mark.slow
@@ -85,3 +88,21 @@ def lists_in(main):
     for boxes in main.all("div", class_="boxes"):
         if inputs := boxes.all("input"):
             yield inputs[0].attributes["name"], len(inputs)
+
+
+@pytest.mark.parametrize("part", range(6))
+@pytest.mark.rotates
+def test_a_correction_that_is_sent_back_as_it_opened_changes_nothing(postgres, template, part):
+    with whole_demo(postgres, template) as ledger:
+        client = TestClient(demo_application(ledger))
+        visit, answers = Visit(ledger, client.app, client), {}
+        latest = {r.topic: r for r in standing(ledger.journal.since(0, limit=10_000))}
+        for recorded in [*latest.values()][part::6]:
+            client.cookies.set("thidua-session", sessions.begin(ledger, recorded.by.person))
+            form = Read(client.get(f"/events/{recorded.position}/correction?form=1", headers=HTML))
+            assert form.response.status_code in {200, 403}, recorded.topic
+            if form.main.all(name="corrects.reason"):
+                page = resent(visit, form).main
+                answers[recorded.topic] = [*page.all(class_="faults"), page][0].text[:350]
+    assert answers
+    assert not (other := {t: s for t, s in answers.items() if "không khác gì" not in s}), str(other)

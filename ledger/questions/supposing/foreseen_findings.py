@@ -253,7 +253,19 @@ def _new(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Findin
     One may begin and be cured at once: what is done late is a finding, and is done.
     """
     begun = {(f.code, f.unit, f.positions, f.arose_on) for f in before}
+    # A correction gives the steps that it records anew other positions.
+    gone = {
+        (f.says, f.unit, f.arose_on, f.cured_on, len(f.positions)) for f in {*before} - {*after}
+    }
     for finding in after:
+        if (
+            finding.says,
+            finding.unit,
+            finding.arose_on,
+            finding.cured_on,
+            len(finding.positions),
+        ) in gone:
+            continue
         if finding.cured_on is None:
             if finding not in before:
                 yield finding

@@ -35,7 +35,7 @@ SLIPS = [
     ("reprimand", "documents.0.kind", "NHAC_NHO", "nhắc nhở"),
     ("reprimand", "on", "02/12/2024", "01/12/2024 thành 02/12/2024"),
     ("reprimand", "documents.0.document.printed", OTHER, f"thành «{OTHER}»"),
-    ("reprimand", "documents.0.units", B, f"thành Phường {B}"),
+    ("reprimand", "documents.0.units", B, f"{A} thành {B}"),
     ("rating", "level", "NOT_COMPLETED", "hông hoàn thành"),
     ("rating", "on", "09/12/2024", "08/12/2024 thành 09/12/2024"),
     ("rating", "document.printed", OTHER, f"thành «{OTHER}»"),
@@ -43,7 +43,7 @@ SLIPS = [
     ("decision", "effects.0.points", "72", "73 thành 72"),
     ("decision", "on", "15/12/2024", "14/12/2024 thành 15/12/2024"),
     ("decision", "document.printed", OTHER, f"thành «{OTHER}»"),
-    ("decision", "effects.0.unit", B, f"thành Phường {B}"),
+    ("decision", "effects.0.unit", B, f"{A} thành {B}"),
     ("award", "on", "19/12/2024", "18/12/2024 thành 19/12/2024"),
     ("award", "document.printed", OTHER, f"thành «{OTHER}»"),
     ("award", "o.unit", B, "trước ghi nhầm vào"),
@@ -102,7 +102,10 @@ def test_a_slip_is_mended_in_four_clicks(office, page, entry, name, value, says)
 @pytest.mark.parametrize("unit", [A, B, UNSCORED])
 @pytest.mark.rotates
 def test_a_name_is_mended_from_any_card(page, unit):
-    page.goto(card := f"/seasons/2024/units/{unit}/scorecard")
+    """For a unit without a score, the ranking leads to its own page."""
+    page.goto(
+        card := f"/bodies/{unit}" if unit == UNSCORED else f"/seasons/2024/units/{unit}/scorecard"
+    )
     page.click("text=sai tên?")
     page.get_by_label("Tên viết đúng").fill("Phường Hoa Sữa")
     with page.expect_navigation():
