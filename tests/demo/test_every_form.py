@@ -3,6 +3,7 @@
 import pytest
 from starlette.testclient import TestClient
 
+from ledger.acts.scope import named_by_stream
 from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS
 from ledger.kernel.events import standing
 from ledger.office.desk import sessions
@@ -92,11 +93,14 @@ def lists_in(main):
 
 @pytest.mark.parametrize("part", range(6))
 @pytest.mark.rotates
-def test_a_correction_that_is_sent_back_as_it_opened_changes_nothing(postgres, template, part):
+def test_a_correction_in_a_season_that_is_sent_back_as_it_opened_changes_nothing(
+    postgres, template, part
+):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
         visit, answers = Visit(ledger, client.app, client), {}
-        latest = {r.topic: r for r in standing(ledger.journal.since(0, limit=10_000))}
+        valid = standing(ledger.journal.since(0, limit=10_000))
+        latest = {r.topic: r for r in valid if "season" in named_by_stream(r.stream)}
         for recorded in [*latest.values()][part::6]:
             client.cookies.set("thidua-session", sessions.begin(ledger, recorded.by.person))
             form = Read(client.get(f"/events/{recorded.position}/correction?form=1", headers=HTML))

@@ -82,14 +82,19 @@ def correcting_slip(
 
 def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:
     """Return a field that sends back what it holds, even what a new form would not offer."""
-    given = filter(None, (field.value, *field.values))
-    is_chosen = field.kind in {"select", "radio", "checks", "ordered"}
-    lost = {code: called(code, names) for code in given if is_chosen and code not in field.choices}
+    is_chosen, groups = field.kind in {"select", "radio", "checks", "ordered"}, field.groups
+    given = [*filter(None, (field.value, *field.values))] if is_chosen else []
+    if given != [code for code in field.choices if code in given]:  # boxes are sent in page order
+        own = {code: field.choices.get(code) or called(code, names) for code in given}
+        rest = (
+            g._replace(names={c: n for c, n in g.names.items() if c not in own}) for g in groups
+        )
+        groups = (ChoiceGroup("", own), *(group for group in rest if group.names))
     return replace(
         field,
         kind="area" if field.kind == "line" and "\n" in field.value else field.kind,
         seldom=field.seldom and field.kind != "hidden",
-        groups=(*field.groups, ChoiceGroup("", lost)) if lost else field.groups,
+        groups=groups,
         parts=tuple(_losing_nothing(part, names) for part in field.parts),
         rows=tuple(
             row._replace(fields=tuple(_losing_nothing(one, names) for one in row.fields))
