@@ -177,7 +177,7 @@ def _work(ledger: Ledger, worked: YearView, until: date) -> Iterator[Event]:
     """Yield the documents, models and activities up to a day that still count."""
     entries = (*worked.documents, *worked.models, *worked.activities)
     counting = [one.position for one in entries if not (one.voided_by or one.replaced_by)]
-    for recorded in ledger.journal.chosen(counting):
+    for recorded in sorted(ledger.journal.chosen(counting), key=lambda r: r.order):
         facts = recorded.facts
         if (facts.held_on if isinstance(facts, ActivityHeld) else recorded.on) <= until:
             yield facts

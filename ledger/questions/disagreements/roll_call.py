@@ -78,10 +78,10 @@ def roll_calls(
     events = chain.from_iterable(map(standing, ledger.journal.histories(streams, cut).values()))
     held = [
         _roll_call(ledger, recorded, recorded.facts, to)
-        for recorded in events
+        for recorded in sorted(events, key=lambda r: r.order)
         if isinstance(recorded.facts, MeetingHeld) and recorded.facts.kind is MeetingKind.COUNCIL
     ]
-    return tuple(sorted(held, key=lambda one: (one.held_on, one.position)))
+    return tuple(sorted(held, key=lambda one: one.held_on))
 
 
 def roll_call(
@@ -99,7 +99,7 @@ def last_roll_call(ledger: Ledger, council: str, to: Seer) -> RollCall | None:
     seasons = ledger.states_of(Season, ledger.journal.streams(Season.stream_prefix()))
     own = [season for season in seasons if season.council == council]
     held = chain.from_iterable(roll_calls(ledger, season.code(1), to) for season in own)
-    return max(held, key=lambda one: (one.held_on, one.position), default=None)
+    return max(reversed([*held]), key=lambda one: one.held_on, default=None)
 
 
 def member_names(ledger: Ledger, season: str, to: Seer) -> dict[str, str]:

@@ -154,7 +154,8 @@ def _leans(
         giver = givers.get(key)
         if giver in out:
             return ExclusionCause(giver, why.format(giver))
-    named = sorted(p for p in positions_named(recorded.facts) if p in out)
+    present = (givers.get(("event", p), p) for p in positions_named(recorded.facts))
+    named = sorted(p for p in present if p in out)
     if not named:
         return None
     return ExclusionCause(

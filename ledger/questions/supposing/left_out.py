@@ -10,7 +10,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.journal.journal import Cut, Journal
-from ledger.kernel.events import AnyRecorded, standing, successors
+from ledger.kernel.events import AnyRecorded, successors, voided
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
 from ledger.questions.inspecting.corrected import as_corrected
@@ -64,9 +64,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     if later := sorted(p for p in there if p > cut.position):
         says = f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra"
         raise Refused(says, field="without")
-    histories = journal.histories(sorted({r.stream for r in named}), cut).values() if named else ()
-    now = successors(r for history in histories for r in standing(history))
-    there = {now.get(r.position, r).position for r in named}
+    named = [_present(journal, recorded, cut) for recorded in named]
+    there = {r.position for r in named}
     papers = _papers(journal, scenario, cut)
     citing = {*_citing(journal, scenario.season, papers, cut)} - there
     begins = [*there, *papers.values(), *citing]
@@ -89,6 +88,16 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
         consequences=_affected_events(counted, left),
         resting=_affected_events(counted, {**outcome.leaning, **found}),
     )
+
+
+def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:
+    """Return an event, or the one that corrections have put in its place, in whichever stream."""
+    for declared in journal.errors([recorded.stream], cut):
+        if declared.corrects and declared.facts.position == recorded.position:
+            new = successors(journal.with_its_act(declared))[recorded.position]
+            if declared.position not in voided(journal.history(recorded.stream, cut)):
+                return _present(journal, new, cut)
+    return recorded
 
 
 def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:

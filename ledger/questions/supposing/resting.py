@@ -28,6 +28,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.values import viet, viet_day
+from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.rulebook.regulation import PARTY_LEVELS
 
@@ -37,23 +38,23 @@ History = Sequence[AnyRecorded]
 class _Path(NamedTuple):
     """The states of a card after each effective event."""
 
-    positions: Sequence[int]
+    order: Sequence[tuple[int, int]]
     states: Sequence[Scorecard]
 
-    def figure(self, criterion: str, layer: Layer, before: int) -> Decimal | None:
-        """Return a line's points before a position."""
+    def figure(self, criterion: str, layer: Layer, before: AnyRecorded) -> Decimal | None:
+        """Return a line's points before an event."""
         return self._before(before).figure(criterion, layer)
 
-    def total(self, layer: Layer, before: int) -> Decimal | None:
-        """Return a layer's total before a position."""
+    def total(self, layer: Layer, before: AnyRecorded) -> Decimal | None:
+        """Return a layer's total before an event."""
         return self._before(before).sum(layer)[0]
 
-    def layer(self, before: int) -> Layer:
+    def layer(self, before: AnyRecorded) -> Layer:
         """Return the layer of the points in a notice."""
         return self._before(before).notified_layer
 
-    def _before(self, position: int) -> Scorecard:
-        return self.states[bisect_left(self.positions, position)]
+    def _before(self, event: AnyRecorded) -> Scorecard:
+        return self.states[bisect_left(self.order, event.order)]
 
 
 def resting(
@@ -96,7 +97,7 @@ def _path(stream: str, history: History, out: Collection[int]) -> _Path:
     counted = standing(history, out)
     for recorded in counted:
         states.append(states[-1].after(recorded))
-    return _Path([r.position for r in counted], states)
+    return _Path([r.order for r in counted], states)
 
 
 def _lines(recorded: AnyRecorded) -> Iterator[tuple[str, Layer]]:
@@ -127,7 +128,7 @@ def _differing(
     at = recorded.position
     found, because_of = [], None
     for criterion, layer in lines:
-        before, instead = (path.figure(criterion, layer, at) for path in (was, would))
+        before, instead = (path.figure(criterion, layer, recorded) for path in (was, would))
         if before != instead:
             moved = [r for r in left if criterion in _moved(r)] or left
             because_of = because_of or moved[-1].position
@@ -156,10 +157,10 @@ def _summing(
     at, facts = recorded.position, recorded.facts
     layer = _TOTALS.get(type(facts))
     if isinstance(facts, ResultNotified) and facts.told not in out:
-        layer = was.layer(at)
+        layer = was.layer(recorded)
     if layer is None:
         return {}
-    before, instead = (path.total(layer, at) for path in (was, would))
+    before, instead = (path.total(layer, recorded) for path in (was, would))
     if before == instead:
         return {}
     moved = [r for r in left if _moved(r)] or left
@@ -171,7 +172,7 @@ def _uncovered(
     recorded: AnyRecorded, organisation: str, history: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
     """Return a rating that covers a unit which its organisation does not in the scenario."""
-    facts, earlier = recorded.facts, [r for r in history if r.position < recorded.position]
+    facts, earlier = recorded.facts, [r for r in as_corrected(history) if r.order < recorded.order]
     was, would = (
         PartyOrganisation.folded(organisation, earlier, without).units(facts.as_of)
         for without in ((), out)
@@ -193,7 +194,7 @@ def _ratings(stream: str, history: History, out: Collection[int]) -> dict[int, E
     for recorded in standing(history, out):
         if not isinstance(recorded.facts, PartyRatingRecorded | PartyRatingRevised):
             continue
-        earlier = [r for r in history if r.position < recorded.position]
+        earlier = [r for r in as_corrected(history) if r.order < recorded.order]
         was, would = (_level(stream, earlier, without) for without in ((), out))
         if was != would:
             why = f"thay xếp loại «{was}», theo giả định thì là «{would}»"
@@ -209,7 +210,7 @@ def _level(stream: str, history: History, out: Collection[int]) -> str:
 
 def _left(history: History, out: Collection[int], before: AnyRecorded) -> list[AnyRecorded]:
     """Return the events left out before another, in order."""
-    return [r for r in history if r.position in out and r.position < before.position]
+    return [r for r in history if r.position in out and r.order < before.order]
 
 
 def _moved(recorded: AnyRecorded) -> set[str]:

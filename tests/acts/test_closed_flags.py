@@ -1,0 +1,63 @@
+"""A flag on a granted award closes when its ground is gone, or when it was looked into."""
+
+import pytest
+
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.card_page import card_page
+from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.turns import turns
+from tests.acts.conftest import COUNCIL, HEAD, INSPECTORATE, STANDING, A
+from tests.acts.typed_year import TypedYear
+
+AWARD = {"season": "2024", "unit": A, "level": "CITY_FLAG"}
+
+
+def open_flags(ledger):
+    """Return how many flags are open; register, findings, feed, card and list of work agree."""
+    award = award_register(ledger, "2024").awards[0]
+    findings = findings_of_season(ledger, "2024").findings
+    uncured = [f for f in findings if f.finding == "MOVED_AFTER_AWARD" and not f.cured_on]
+    assert len(uncured) == len(award.flagged)
+    assert {bool(uncured)} == {
+        award.review_flagged,
+        any(row["review_flagged"] for row in feed(ledger, "awards").rows),
+        any(one.flagged for one in card_page(ledger, "2024", A).awards),
+        any(turn.reviews for turn in turns(ledger, "2024", COUNCIL)),
+    }
+    return len(uncured)
+
+
+def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
+    year = TypedYear(office).verified().granted()
+    for points, flags in (("113", 1), ("114", 2), ("112", 0), ("111", 1)):
+        year.mend("cut", points=points)
+        assert open_flags(year.ledger) == flags
+
+
+def test_a_flag_by_hand_that_moved_no_verdict_stays_open(office):
+    year = TypedYear(office).verified().granted()
+    cause = office.put(
+        "conduct.open-inspection", INSPECTORATE, code="TT1", body="Thanh tra",
+        signs_of_violation=False, **office.of(A),
+    ).position  # fmt: skip
+    office.put("award.flag-review", STANDING, because_of=cause, cause="CONDUCT_MOVED", **AWARD)
+    year.mend("cut", points="113")
+    year.mend("cut", points="112")
+    assert open_flags(year.ledger) == 1
+
+
+@pytest.mark.parametrize(("by", "points", "flags"), [(COUNCIL, "114", 1), (STANDING, "112", 0)])
+def test_a_flag_is_closed_with_a_reason_until_the_verdict_moves_further(office, by, points, flags):
+    year = TypedYear(office).verified().granted()
+    office.refused(Refused, "award.close-review", by, reason="vẫn đủ điểm", **AWARD)
+    year.mend("cut", points="113")
+    office.refused(Refused, "award.close-review", by, **AWARD)
+    office.refused(NotAllowed, "award.close-review", HEAD, reason="vẫn đủ điểm", **AWARD)
+    office.put("award.close-review", by, reason="vẫn đủ điểm", **AWARD)
+    assert open_flags(year.ledger) == 0
+    year.mend("cut", points=points)
+    assert open_flags(year.ledger) == flags
+    year.mend("grant", day=25)  # carries the flags and their closing
+    assert open_flags(year.ledger) == flags

@@ -1,0 +1,185 @@
+"""After a correction in place, queries answer as if the entry had been typed rightly."""
+
+import re
+
+import pytest
+from pydantic_core import to_jsonable_python
+
+from ledger.audit.signals.query import signals
+from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import OfficeSettings
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.disagreements.dispute import dispute, hearing_file
+from ledger.questions.inspecting.entries import contested, entered_for, objections_to
+from ledger.questions.inspecting.event_list import Wanted, whole_list
+from ledger.questions.inspecting.history import history
+from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.explanation import explanation, way_as_it_was
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
+from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.year import year as year_of
+from tests.acts.conftest import HEAD_UNIT, STANDING, A, Office, lines, member
+from tests.acts.typed_year import B, TypedYear
+from tests.conftest import standing
+from tests.regulations.ward import under
+
+BY_PLACE = """
+id = "theo-thu-hang"
+title = "Quy chế thi đua xã Mẫu"
+valid_from = 2026-01-01
+paper = { example = true, issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế" }
+scale = { clause = "1", total = "1000.00" }
+clauses = [{ id = "1", cited = "Điều 1", about = ["award", "score"] }]
+awards = [
+  { clause = "1", code = "CO", name = "Cờ", granted_by = "CITY", by_place = true, places = 1 },
+  { clause = "1", code = "BK", name = "Bằng khen", granted_by = "CITY", by_place = true, places = 1 },
+]
+"""
+OF_RECORDING = {"as_of", "recorded_at", "version", "corrects", "proof", "correlation", "sha256"}
+
+
+def read(year, places):
+    """Return the answers of many queries, with the positions that the steps first had."""
+
+    def plain(value):
+        if isinstance(value, dict):
+            return {name: plain(one) for name, one in value.items() if name not in OF_RECORDING}
+        if isinstance(value, list):
+            items = [*map(plain, value)]
+            return sorted(items) if all(isinstance(one, int) for one in items) else items
+        if isinstance(value, str):
+            value = re.sub(r"\b[0-9a-f]{12,}", "", value)
+            return re.sub(r"(?<=số )\d+", lambda number: str(plain(int(number[0]))), value)
+        return places.get(value, value)
+
+    of = year.ledger, year.season
+    drawing = Drawing(*of, lambda _: OfficeSettings())
+    answers = {
+        "findings": findings_of_season(*of),
+        "awards": award_register(*of),
+        "signals": signals(*of),
+        "year": year_of(*of, "C1"),
+        "events": whole_list(*of, Wanted()),
+        "without": what_if(
+            of[0], Scenario(season=of[1], without=[year.entries["cut"][-1].position])
+        ),
+        "summary": repr(drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1")).parts),
+        "dispute": "dispute" in year.entries and dispute(*of, "YK"),
+    }
+    for unit in (A, B):
+        answers[f"history {unit}"] = history(*of, unit)
+        answers[f"explanation {unit}"] = explanation(*of, unit)
+        answers[f"way {unit}"] = way_as_it_was(of[0].journal.history(f"scorecard/{of[1]}/{unit}"))
+    return plain(to_jsonable_python(answers))
+
+
+@pytest.mark.parametrize(
+    ("rules", "name", "right", "decided"),
+    [
+        (None, "cut", {"points": "112.5"}, False),
+        (BY_PLACE, "cut", {"points": "112.5"}, False),
+        (None, "cut", {"unit": B}, False),
+        (None, "sheet", {"day": 3}, True),
+        (BY_PLACE, "sheet", {"day": 3}, True),
+        (None, "dispute", {"day": 23}, True),
+    ],
+    ids=["figure", "figure-by-place", "unit", "day", "day-by-place", "disagreement"],
+)
+def test_queries_answer_as_in_a_twin_that_was_typed_rightly(
+    stand, postgres, template, rules, name, right, decided
+):
+    def played(stand, **other):
+        year = TypedYear(under(stand, rules) if rules else Office(stand), **other).verified()
+        return year.heard().granted(*[("CO", "BK")] if rules else ()) if decided else year
+
+    year = played(stand)
+    places = {r.position: r.stands_at for r in year.mend(name, **right).events}
+    with standing(postgres, template) as other:
+        twin = read(played(other, **{name: right}), places)
+    for query, answer in read(year, places).items():
+        assert answer == twin[query], query
+    assert not decided or hearing_file(year.ledger, year.season, "YK").reproduced
+    stand.check()
+
+
+def test_a_correction_without_effect_is_no_step_of_any_outcome(office):
+    year = TypedYear(office).verified().granted()
+    before = outcome_changes(year.ledger, "2024").units
+    year.mend("sheet", day=3)
+    assert outcome_changes(year.ledger, "2024").units == before != ()
+
+
+def test_a_correction_that_moves_an_outcome_after_the_notice_is_its_correctors(office):
+    year = TypedYear(office, cut={"points": "12"}).verified()
+    year.mend("cut", points="112")
+    (signal,) = (s for s in signals(year.ledger, "2024").signals if s.strength == "STRONG")
+    assert (signal.signal, signal.points, signal.positions) == (
+        "CROSSED",
+        100,
+        (year.position("cut"),),
+    )
+    assert re.search("do Thường trực.* sửa chỗ ghi nhầm", signal.says)
+    _rating, act = outcome_changes(year.ledger, "2024").units[0].acts[-2:]
+    (event,) = act.events
+    assert (event.author.body, act.total_after - act.total_before) == ("PNV", 100)
+    assert event.says.startswith("Sửa sai (12 thành 112)")
+
+
+def test_a_self_score_mended_before_the_notice_was_not_sent_again(office):
+    year = TypedYear(office)
+    year.entered("sheet", "scorecard.submit", A, day=2, unit=A, lines=lines(I_1="38"))
+    year.mend("sheet", lines=lines())
+    assert signals(year.ledger, "2024").signals == ()
+
+
+def test_an_undone_correction_leaves_only_its_own_entry_in_the_history(office):
+    year = TypedYear(office).verified()
+    before = history(year.ledger, "2024", A)
+    first = year.mend("cut", points="113").events[0].position
+    assert history(year.ledger, "2024", A, as_of=first - 1) == before
+    office.put("event.declare-error", STANDING, position=first, reason="nhầm", along="ACT")
+    after = history(year.ledger, "2024", A).entries
+    void, declared = (one for one in after if one not in before.entries)
+    assert (void.after, void.voided_by, len(after)) == (
+        113,
+        declared.position,
+        len(before.entries) + 2,
+    )
+
+
+def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_its_own(office):
+    year = TypedYear(office).verified()
+    ledger = year.ledger
+    office.put("event.object", member(HEAD_UNIT), entry=year.position("cut"), reason="sai")
+    before = [(a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)]
+    year.mend("sheet", day=3)
+    assert [
+        (a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)
+    ] == before
+    assert [r.position for r in contested(ledger)] == [year.position("cut")]
+    assert len(objections_to(ledger, year.position("cut"), ledger.cut(None)[0])) == 1
+    year.mend("cut", points="113")
+    year.mend("sheet", day=4)
+    latest = entered_for(ledger, HEAD_UNIT)[0]
+    assert (latest.event.corrects.locked, latest.objected, contested(ledger)) == (True, False, [])
+    office.put("event.object", member(HEAD_UNIT), entry=latest.event.position, reason="vẫn sai")
+    assert [r.position for r in contested(ledger)] == [year.position("cut")]
+
+
+def test_the_feed_of_changes_tells_a_replacement_from_a_new_act(office):
+    year = TypedYear(office).reviewed()
+
+    def rows():
+        present = (row for row in feed(year.ledger, "changes").rows if row["to_points"])
+        return [(row["to_points"], row["replaces"], row["corrected_by"]) for row in present]
+
+    assert rows() == [("112.00", None, None)]
+    first = year.position("cut")
+    year.mend("sheet", lines=lines(I_1="379"))
+    assert rows() == [("112.00", first, None)]
+    carried = year.position("cut")
+    year.mend("cut", points="113")
+    assert rows() == [("113.00", carried, "PNV")]

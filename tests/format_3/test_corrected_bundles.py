@@ -1,0 +1,72 @@
+"""Bundles of a ledger corrected in place pass today's verifier and those that outsiders kept."""
+
+import json
+import lzma
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.zip import unpacked
+from tests.acts.conftest import INSPECTOR, PAPER, PARTY, A
+from tests.acts.typed_year import B, TypedYear
+from tests.audit.evidence.published import Log
+from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
+
+TESTS = Path(__file__).parent.parent
+
+
+@pytest.fixture
+def accepted(office, tmp_path):  # noqa: F811
+    """Make a bundle, put it to each verifier, and return its parts."""
+    log = Log(office.stand, tmp_path / "log")
+    handed_out = unpacked(lzma.decompress((TESTS / "format_1/bundle.zip.xz").read_bytes()))
+    kept = handed_out["verify.py"], lzma.decompress((TESTS / "format_3/verify.py.xz").read_bytes())
+
+    def verified(**about):
+        made = office.put(
+            "evidence-bundle.make", INSPECTOR, season="2024", reason="thanh tra", **about
+        )
+        log.publish()
+        data = bundle(office.stand.ledger, made.position)
+        (tmp_path / "goi.zip").write_bytes(data)
+        for verifier in (unpacked(data)["verify.py"], *kept):
+            (tmp_path / "verify.py").write_bytes(verifier)
+            command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
+            ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+            assert ran.returncode == 0, ran.stdout + ran.stderr
+        return unpacked(data)
+
+    return verified
+
+
+def test_a_figure_a_day_a_decision_a_disagreement_and_a_unit_are_mended(office, accepted):  # noqa: F811
+    year = TypedYear(office).verified().heard().granted()
+    year.mend("cut", points="112.5")
+    year.mend("sheet", day=3)
+    year.mend("grant", document={"printed": "QĐ 21/QĐ-UBND"})
+    year.mend("dispute", day=23)
+    accepted(dispute="YK", events=[year.position("grant")])
+    year.mend("cut", unit=B)
+    accepted(unit=A)
+    # The cut on B's card replaces events on A's.
+    assert f"scorecard/2024/{A}" in json.loads(accepted(unit=B)["manifest.json"])["streams"]
+
+
+def test_of_two_ratings_the_later_still_counts_when_the_older_is_mended(office, accepted):  # noqa: F811
+    year = TypedYear(office).verified()
+    office.put(
+        "party-rating.certify-coverage",
+        PARTY,
+        season="2024",
+        organisation=f"DB-{B}",
+        units=[A],
+        certified_by="Quận ủy",
+        document=PAPER,
+    )
+    before = office.eligibility(A, "CITY_FLAG")
+    year.mend("rating", level="NOT_COMPLETED")
+    accepted(unit=A)
+    assert office.eligibility(A, "CITY_FLAG") == before
