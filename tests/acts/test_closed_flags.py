@@ -36,6 +36,17 @@ def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
         assert open_flags(year.ledger) == flags
 
 
+def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):
+    year = TypedYear(office).verified().granted()
+    first = year.mend("cut", points="113").events[0].position
+    office.put("event.declare-error", STANDING, position=first, reason="nhầm", along="ACT")
+    assert open_flags(year.ledger) == 0
+    flag = year.mend("cut", points="113").events[-1].position
+    office.put("event.declare-error", STANDING, position=flag, reason="nhầm")
+    year.mend("cut", points="112")
+    assert open_flags(year.ledger) == 0
+
+
 def test_a_flag_by_hand_that_moved_no_verdict_stays_open(office):
     year = TypedYear(office).verified().granted()
     cause = office.put(

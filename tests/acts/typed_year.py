@@ -2,6 +2,7 @@
 
 from datetime import date
 
+from ledger.kernel.events import standing
 from tests.acts.conftest import CITY, COUNCIL, HEAD_UNIT, PAPER, PARTY, STANDING, UNITS, A, lines
 
 B = UNITS[3]
@@ -32,7 +33,7 @@ class TypedYear:
     def position(self, name):
         """Return the present position of an entry."""
         first = self.entries[name][-1]
-        history = self.ledger.journal.history(first.stream)
+        history = standing(self.ledger.journal.history(first.stream))
         return max(
             r.position for r in history if (r.stands_at, r.topic) == (first.position, first.topic)
         )

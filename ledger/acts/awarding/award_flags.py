@@ -199,9 +199,14 @@ def _flags(
         return []
     was, now = (case_of(season, unit, histories, on) for histories in (before, after))
     rules = desk.ledger.regulations.by_id(now.regulation)
+    history = desk.ledger.journal.history(award.stream)
+    left = Award.folded(award.stream, [*history, *(r for r in made if r.stream == award.stream)])
     flags = []
     for level in (level for level in award.decisions if level in rules.rank):
         verdict = relied(now, level, award, rules)
+        grant = left.decisions.get(level)
+        if grant and not grant.moved and not verdict.differs(grant.verdict):
+            continue  # it is as it was granted, and no flag is left to close
         if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
             flags.append(_flag(award.stream, level, cause, verdict, because, rules))
     return flags

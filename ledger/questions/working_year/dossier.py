@@ -176,8 +176,6 @@ class Dossier:
     elsewhere: Sequence[AnyRecorded] = ()
     void: frozenset[int] = frozenset()
     """The positions of events that were entered in error, and not merely carried."""
-    with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
-    """The whole histories of the streams that have such events."""
     by_class: ByClass = field(default_factory=dict)
     """The events of each stream that was asked for, by their class."""
     by_id: Callable[[str], Regulation] = regulation
@@ -186,6 +184,8 @@ class Dossier:
     """What replaces issued regulations, by their ids."""
     kept_from: date | None = None
     """The day from which the council keeps the ledger, if it has said so."""
+    with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
+    """The whole histories of the streams that have void events."""
 
     @property
     def starts_on(self) -> date:
