@@ -264,6 +264,8 @@ def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> 
         yield reports_are_the_feeds
     if walk.is_over:
         yield is_verified
+    if whole and walk.twin:  # which has the corrections in place
+        yield lambda walk: walk.twin.check()
 
 
 def follows(feed: str, walk: Any) -> None:

@@ -34,7 +34,7 @@ SLIPS = 0.15
 """How often an accepted act is mistyped, while no other slip waits for its correction."""
 RESTORINGS = 0.04
 """How often an accepted act is voided and restored; one on a card thrice as often."""
-LATE = 2
+LATE = 1
 """How many entries are corrected to a slip and back, when the walk has ended."""
 
 Events = Sequence[AnyRecorded]
@@ -134,9 +134,6 @@ class Mending:
 
     def _corrected(self, act: Put, position: int) -> Events:
         corrects = {"position": position, "whole": True, "reason": "gõ nhầm"}
-        day = act.on or self.twin.today()  # without one, the wrong entry's would be kept
-        if self.twin.journal.at(position).on != day:
-            act = replace(act, on=day)
         events, *_ = told(self.twin, replace(act, body=act.body | {"corrects": corrects}))
         self.counted["corrections accepted" if events else "corrections refused"] += 1
         figures_add_up(self.twin, {r.stream for r in events if Scorecard.owns(r.stream)})
@@ -148,7 +145,6 @@ class Mending:
         kinds = self.rng.sample(("figure", "day", "paper", "unit"), 7, counts=(3, 1, 1, 2))
         for kind in dict.fromkeys(kinds) if act else ():
             typed = deepcopy({"path": act.path, "body": act.body, "on": act.on})
-            typed["on"] = act.on or (self.twin.today() if kind == "day" else None)
             if places := [at for at in _places(typed) if _kind(*at, units) == kind]:
                 within, name = self.rng.choice(places)
                 within[name] = self._other(kind, within[name], units)

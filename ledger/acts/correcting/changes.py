@@ -17,7 +17,7 @@ from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day
 
-_FOLLOWING = frozenset({"before", "total", "computed", "conflict", "wording"})
+_FOLLOWING = frozenset({"before", "figure", "total", "computed", "conflict", "wording"})
 """Fields that change with what was typed."""
 
 
@@ -33,10 +33,11 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
             f"ghi thay {r.entered_for}" if r.entered_for else "tự ghi" for r in (wrong, right)
         )
         said.append(f"{was} thành {now}")
-    if wrong.on != right.on:
-        said.append(f"ngày {viet_day(wrong.on)} thành {viet_day(right.on)}")
     for name in differing(wrong.facts, right.facts):
         said += _of_field(wrong.facts, right.facts, name)
+    days = f"{viet_day(wrong.on)} thành {viet_day(right.on)}"
+    if wrong.on != right.on and not any(says.endswith(days) for says in said):
+        said.append(f"ngày {days}")
     said += _of_papers(wrong.source, right.source)
     return tuple(dict.fromkeys(said))
 
