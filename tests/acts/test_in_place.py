@@ -425,6 +425,35 @@ def test_the_older_of_two_ratings_of_a_unit_stays_the_older_one(office):
     assert office.eligibility(A, "CITY_FLAG") == before
 
 
+def test_a_grant_whose_day_is_mended_keeps_the_verdict_that_it_went_by(office):
+    sent = opened(office, A)
+    locked(office)
+    office.granted(A)
+    wrong = office.stand.journal.at(office.stand.journal.head()[0])
+    sheet(office, A, lines=lines(I_2="119"), **mends(sent))
+    given = {"outcome": "GRANTED", "level": "CITY_FLAG", "document": PAPER, **office.of(A)}
+    receipt = office.put("award.decide", CITY, day(25), **given, **mends(wrong.position))
+    assert [r.facts for r in receipt.events if r.topic == wrong.topic] == [wrong.facts]
+
+
+def test_a_case_that_counts_for_another_unit_is_not_changed_under_that_decision(office):
+    case = {"code": "KL1", "document": PAPER, **office.of(A)}
+    record = partial(
+        office.put,
+        "conduct.record-discipline",
+        STANDING,
+        **case,
+        form="WARNING",
+        leader=True,
+        person="p-1",
+        on_behalf_of="UBQ",
+    )
+    wrong = record(day(2)).position
+    office.put("conduct.attribute", COUNCIL, day(9), **case, to=B, reason="nơi công tác cũ")
+    other = partial(record, document=MINUTES, **mends(wrong))
+    assert "Hội đồng TĐKT" in refusal(Refused, other, office)
+
+
 @pytest.fixture
 def meanwhile(monkeypatch):
     """Do something once, after a correction has read the ledger and before it records."""

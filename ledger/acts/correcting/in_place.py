@@ -220,7 +220,8 @@ class _Rewriting:
         numbers |= {position: old.position for position, old in pairs.items()}
         places = dict[str, AnyRecorded]()
         for made in right:
-            old, facts = pairs.get(made.position), renumbered(made.facts, numbers)
+            old = pairs.get(made.position)
+            facts = renumbered(made.facts, numbers).model_copy(update=_verdict_kept(old, made))
             own = {
                 "position": numbers[made.position],
                 "causation": numbers.get(made.causation or 0),
@@ -439,6 +440,14 @@ def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
             if old := next((r for r in left if key(r) == key(new)), None):
                 pairs[new.position] = left.pop(left.index(old))
     return pairs, left
+
+
+def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:
+    """Return the verdict that an entry went by, if the right one gives the same award or grade."""
+    if wrong is None or wrong.subject != right.subject or "contradicts" not in right.facts.as_known:
+        return {}
+    is_same = {"outcome", "grade"}.isdisjoint(differing(wrong.facts, right.facts))
+    return {name: getattr(wrong.facts, name) for name in right.facts.as_known if is_same}
 
 
 def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
