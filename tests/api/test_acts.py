@@ -66,7 +66,8 @@ def test_text_is_normalised_on_entry(review):
 def test_an_act_corrects_an_entry_in_its_place(review):
     wrong = review.done(review.post(ADJUSTMENTS, ADJUSTED, HEAD)).json()["position"]
     right = {**ADJUSTED, "points": "8.5", "corrects": {"position": wrong, "reason": "gõ nhầm"}}
-    corrects = review.done(review.post(ADJUSTMENTS, right, HEAD)).json()["events"][-1]["corrects"]
+    position = review.done(review.post(ADJUSTMENTS, right, HEAD)).json()["position"]
+    corrects = review.get(f"/v1/events/{position}").json()["event"]["corrects"]
     assert corrects["replaced"] == [wrong]
     assert corrects["changes"][0].endswith(" thành 8,5")
 

@@ -10,6 +10,8 @@ from api.desk.forms.paper_lines import with_details_read
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.replaying import Past
 from ledger.acts.scope import named_by_stream
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, position_written
@@ -68,6 +70,8 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
         return None
     events, past = entry_at(ledger, position, whole=given.get(WHOLE) == "1"), Past(ledger)
     past.before = events[0].order
+    # A session stores its members' names after itself, and today's roles say who sees them.
+    past.rewritten = ledger.journal.below(NameRegister.stream_prefix(), RoleBinding.stream_prefix())
     return WrongEntry(events, past.ledger)
 
 
