@@ -530,7 +530,7 @@ def test_verdicts_and_awards_are_said_without_codes(thidua, reviewed):
 
 def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
     card = ("--in", "season=2024", "--in", "unit=PX03")
-    adjust = ("act", "scorecard.adjust", "-", "--as", STANDING, *card)
+    adjust = ("act", "scorecard.adjust", "-", "--as", "p-thuongtruc:TT:STANDING_BODY", *card)
     cut = ON_THE_DAY | {"points": "8", "on_behalf_of": "PX01", "source": {"printed": "Biên bản 3"}}
     wrong = int(thidua(review, *adjust, given=json.dumps(cut))[1].split()[0])
     right = cut | {"points": "8.5", "corrects": {"position": wrong, "reason": "gõ nhầm"}}

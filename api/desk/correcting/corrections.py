@@ -30,6 +30,7 @@ from ledger.acts.correcting.spellings import name_given
 from ledger.acts.judging import Rehearsing
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
+from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
@@ -237,6 +238,7 @@ def _page(
     seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
+    flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
     whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
     return render(
         request,
@@ -254,7 +256,7 @@ def _page(
         notices=seen.notices if seen else (),
         totals=[one for one in totals_moved(ledger, events) if one.before != one.after],
         awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
-        follows=described(ledger, [r for r in events if isinstance(r.facts, DERIVED)], names),
+        flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),
         caused=(caused := findings_caused(ledger, events)),
         raised=not_among(signals_raised(ledger, events), caused),
         spelling=name_given(ledger, named),

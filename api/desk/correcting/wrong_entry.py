@@ -71,7 +71,10 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
     events, past = entry_at(ledger, position, whole=given.get(WHOLE) == "1"), Past(ledger)
     past.before = events[0].order
     # A session stores its members' names after itself, and today's roles say who sees them.
-    past.rewritten = ledger.journal.below(NameRegister.stream_prefix(), RoleBinding.stream_prefix())
+    present = (
+        s for k in (NameRegister, RoleBinding) for s in ledger.journal.streams(k.stream_prefix())
+    )
+    past.rewritten = ledger.journal.histories([*present], whole=True)
     return WrongEntry(events, past.ledger)
 
 
