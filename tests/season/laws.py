@@ -54,6 +54,7 @@ from ledger.questions.reporting.feeds import FEEDS, whole_feed
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import calendar, findings_of_season
+from ledger.questions.working_year.findings import impossible
 from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
@@ -105,6 +106,20 @@ def nothing_answers_5xx(walk: Any, near: Sequence[AnyRecorded], *, whole: bool) 
         yield partial(answers, person, address)
         if re.match(r"/desk/[^/]+/acts/", address):
             yield partial(is_checked, person, address)
+
+
+@law
+def any_step_can_be_judged(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    yield from [steps_are_judged] if walk.is_over else ()
+
+
+def steps_are_judged(walk: Any) -> None:
+    """The search for impossible streams fails on no kind of step, whatever is void before it."""
+    for step in {r.topic: r for r in standing([*walk.ledger.journal.all()])}.values():
+        then = standing(walk.ledger.journal.history(step.stream)[: step.version - 1])
+        rules = walk.ledger.regulations.by_id(step.regulation)
+        for now in (then[1:], then[:-1]) if not is_computed(step) else ():
+            impossible._refusal(step, then, now, rules)
 
 
 def is_checked(person: str, address: str, walk: Any) -> None:
