@@ -10,6 +10,8 @@ import pytest
 
 from ledger.acts.correcting import in_place
 from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Mandate
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
@@ -286,6 +288,20 @@ def test_a_successor_corrects_an_entry_and_then_that_correction(office):
         office.put("scorecard.submit", clerk, **office.of(A), **given, **mends(wrong))
         wrong = (right := office.card(A).past[0]).position
     assert (right.by, right.on, right.facts.total) == (clerk, day(2), Decimal("945.5"))
+
+
+def test_what_a_clerk_loaded_from_before_their_time_is_corrected_too(office):
+    clerk = actor("q-99", "PNV", "STANDING_BODY")
+    office.put("role.grant", ADMIN, **dict(clerk), from_day=day(10))
+    loaded = office.stand.journal.decide(
+        Unit,
+        "unit/MOI",
+        lambda u: u.register("Phường Mới", from_day=day(1)),
+        under=Mandate(by=clerk, on=day(1)),
+    )
+    given = {"code": "MOI", "name": "Phường Mới", "from_day": day(2)}
+    office.put("unit.register", clerk, **given, **mends(loaded.position))
+    assert office.stand.ledger.state(Unit, "MOI").from_day == day(2)
 
 
 def table_of_sheets(office, points, **more):

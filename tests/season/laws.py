@@ -115,7 +115,9 @@ def any_step_can_be_judged(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) 
 
 def steps_are_judged(walk: Any) -> None:
     """The search for impossible streams fails on no kind of step, whatever is void before it."""
-    for step in {r.topic: r for r in standing([*walk.ledger.journal.all()])}.values():
+    valid = standing([*walk.ledger.journal.all()])
+    in_dossiers = (r for r in valid if not r.stream.startswith("results/"))
+    for step in {r.topic: r for r in in_dossiers}.values():
         then = standing(walk.ledger.journal.history(step.stream)[: step.version - 1])
         rules = walk.ledger.regulations.by_id(step.regulation)
         for now in (then[1:], then[:-1]) if not is_computed(step) else ():

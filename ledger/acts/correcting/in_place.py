@@ -8,6 +8,7 @@ stored order gets the right state. All this is one transaction.
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from functools import partial
 from itertools import chain, count, groupby
@@ -38,7 +39,7 @@ from ledger.acts.correcting.replaying import (
     valid_from,
 )
 from ledger.acts.correcting.requests import acts_that_record
-from ledger.acts.policy import require
+from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.acts.scoring.recomputing import decision, lines_due, versions
@@ -47,7 +48,7 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.scorecard import (
     LineRecomputed,
     RecomputationFlagged,
@@ -175,6 +176,7 @@ def _decided(
     first, past = wrong[0], Past(ledger, {r.position for r in wrong})
     past.read = present.read
     past.go_to(first)
+    _date_back_the_role(past, _first_entry(ledger, first))
     try:
         return None, decide(past.ledger), past.writes
     except (Refused, Conflict, Unknown) as refusal:
@@ -188,6 +190,18 @@ def _decided(
             except (Refused, Conflict) as refusal:
                 last = refusal if refusal.field else last
     raise last
+
+
+def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
+    """Let whoever loaded a season from before their time correct it as they could enter it."""
+    if not holds_role(past.ledger, typed.by, typed.on):
+        stream = RoleBinding.stream_id(typed.by.person)
+        past.rewritten[stream] = tuple(
+            r.model_copy(update={"facts": r.facts.model_copy(update={"from_day": date.min})})
+            if isinstance(r.facts, RoleGranted) and r.facts.role is typed.by.role
+            else r
+            for r in past.history(stream)
+        )
 
 
 class _Rewriting:

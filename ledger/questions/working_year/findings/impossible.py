@@ -73,8 +73,9 @@ def _decided(state: State, step: AnyRecorded, rules: Regulation) -> Event | Ledg
     _, *parameters = inspect.signature(decision).parameters.values()
     if any(p.name not in given and p.default is p.empty for p in parameters):
         return None
+    names = (p.name for p in parameters if p.default is p.empty or given.get(p.name) is not None)
     try:
-        return decision(state, **{p.name: given[p.name] for p in parameters if p.name in given})
+        return decision(state, **{name: given[name] for name in names})
     except LedgerError as refusal:
         return refusal
 
