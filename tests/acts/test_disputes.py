@@ -183,3 +183,17 @@ def test_a_meeting_before_the_disagreement_is_recorded_with_a_warning(office, na
     ):
         said = "10/12/2024, trước ngày ý kiến được nêu (12/12/2024)"
         assert [said in says for says in receipt.notices] == [True] * warned
+
+
+@pytest.mark.parametrize("named", [0, 1])
+def test_a_decision_is_corrected_in_place_together_with_its_line(office, named):
+    def decide(points, **more):
+        effects = [EFFECT | {"points": points}]
+        return office.put("dispute.decide", COUNCIL, effects=effects, **DECISION, **OF, **more)
+
+    office.agreed(A)
+    escalated(office)
+    wrong, steps = decide("11").events[named].position, len(office.card(A).past)
+    decide("12", corrects={"position": wrong, "reason": "gõ nhầm"})
+    decision, (line,) = dispute(office).past[-1], office.card(A).past[steps - 1 :]
+    assert (decision.facts.effects[0].after, line.facts.lines[0].after) == (12, 12)
