@@ -49,7 +49,7 @@ slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis
 	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "(slow or browser) and not resting" -rsfE
 
 test-all: check ## mọi phép thử, cả những phần mà «make slow» chạy luân phiên
-	$(PYTEST) -n 3 --dist worksteal --every-act -rsfE
+	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
 seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
 	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act

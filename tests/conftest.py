@@ -24,6 +24,7 @@ from ledger.settings import Settings
 from tests import server
 from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
+from tests.preloaded import preloading
 from tests.refused import every_refusal_is_read
 from tests.season.not_played import NOT_REACHED
 from tests.seeds import MENDED, REACHED, rotate
@@ -82,6 +83,12 @@ def one_event_loop() -> Iterator[None]:
     with start_blocking_portal() as portal, pytest.MonkeyPatch.context() as patch:
         patch.setattr(TestClient, "portal", portal)
         os.register_at_fork(after_in_child=patch.undo)  # a child has no thread with that loop
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def preloaded_program() -> Iterator[None]:
+    with preloading():
         yield
 
 

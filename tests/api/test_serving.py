@@ -5,7 +5,6 @@ import os
 import signal
 import socket
 import subprocess
-import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -29,6 +28,7 @@ from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.given import SOMEBODY
 from tests.journal.putting import UNDER, rename
 from tests.opening import KEY
+from tests.preloaded import PYTHON
 
 
 @contextmanager
@@ -290,7 +290,7 @@ def test_the_service_says_when_it_is_ready_and_ends_when_it_is_told(stand, tmp_p
         "PORT": "0",
     }
     with subprocess.Popen(
-        [sys.executable, "-c", PROGRAM], env=environment, stdout=subprocess.PIPE, text=True
+        [PYTHON, "-c", PROGRAM], env=environment, stdout=subprocess.PIPE, text=True
     ) as process:
         assert process.stdout is not None
         line = process.stdout.readline()
@@ -309,7 +309,7 @@ def test_where_a_public_address_was_served_nobody_is_chosen_any_more_without_it(
             "THIDUA_APP_KEY": KEY.text(), "THIDUA_DATA": str(tmp_path),
         }  # fmt: skip
         with subprocess.Popen(
-            [sys.executable, "-c", PROGRAM],
+            [PYTHON, "-c", PROGRAM],
             env={**os.environ, **given, **more}, stdout=subprocess.PIPE, text=True,
         ) as process:  # fmt: skip
             address = process.stdout.readline().split()[-1]
@@ -336,7 +336,7 @@ def test_the_secret_of_a_calendar_s_address_is_in_nothing_that_the_service_write
         "PORT": "0",
     }
     with subprocess.Popen(
-        [sys.executable, "-c", PROGRAM],
+        [PYTHON, "-c", PROGRAM],
         env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
     ) as process:  # fmt: skip
         assert process.stdout is not None

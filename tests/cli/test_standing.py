@@ -5,7 +5,6 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
 from contextlib import ExitStack, contextmanager
@@ -25,6 +24,7 @@ from ledger.proofs.signing.signatures import verify
 from tests.log.logged import Logged, roll_back
 from tests.log.trees import LOG, ORIGIN, Tree
 from tests.opening import KEY
+from tests.preloaded import THIDUA
 from tests.proofs.merkle.test_notes import ML_DSA
 
 TREE = Tree(300)
@@ -38,7 +38,7 @@ def started(directory, *words, **more):
     kept = {k: v for k, v in os.environ.items() if not k.startswith(("THIDUA_", "DATABASE_URL"))}
     given = {"THIDUA_DATA": str(directory), "PORT": "0", "PYTHONUNBUFFERED": "1", **more}
     program = subprocess.Popen(
-        [sys.executable, "-c", "from ledger.command import main; main()", *map(str, words)],
+        [*THIDUA, *map(str, words)],
         env={**kept, **given}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
     )  # fmt: skip
     lines = Queue()
@@ -62,7 +62,7 @@ def answered(directory, *words, **more):
     """A command that ends by itself: its status and what it says."""
     kept = {k: v for k, v in os.environ.items() if not k.startswith(("THIDUA_", "DATABASE_URL"))}
     done = subprocess.run(
-        [sys.executable, "-c", "from ledger.command import main; main()", *map(str, words)],
+        [*THIDUA, *map(str, words)],
         env={**kept, "THIDUA_DATA": str(directory), "PORT": "0", **more},
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, timeout=120,
     )  # fmt: skip

@@ -2,7 +2,6 @@
 
 import shutil
 import subprocess
-import sys
 import threading
 import time
 from collections import defaultdict
@@ -19,13 +18,13 @@ from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from tests.failover.cluster import ENVIRONMENT, PATIENCE_SECONDS, until
 from tests.failover.machine import Machine
+from tests.preloaded import THIDUA
 from tests.server import CLONE
 
 ADMIN = "p-quantri"
 ROLE = {"body": "PNV", "role": "STANDING_BODY"}
 GRANT = "roles", {**ROLE, "from_day": "2024-01-01"}
 END = "role-endings", {**ROLE, "to_day": "2024-01-02"}
-THIDUA = sys.executable, "-c", "import sys; from ledger.command import main; sys.exit(main())"
 
 
 class Host(Machine):

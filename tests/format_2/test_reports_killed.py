@@ -3,13 +3,11 @@
 import os
 import signal
 import subprocess
-import sys
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import timedelta
-from pathlib import Path
 from random import Random
 from threading import Event
 
@@ -27,11 +25,11 @@ from tests.conftest import Stand
 from tests.exports.reporting.reading import ask, copied, fed, role
 from tests.format_1.conftest import Stored
 from tests.format_2.conftest import kept, load, opened
+from tests.preloaded import THIDUA
 
 pytestmark = pytest.mark.slow
 
 LOG = "thidua.example.vn/so"
-THIDUA = Path(sys.executable).with_name("thidua")
 PATIENCE_SECONDS = 60
 VIEW = """
     create view public.points as
@@ -59,7 +57,7 @@ class Program:
 
     def run(self, *words):
         ran = subprocess.run(
-            [THIDUA, *words], env=self.environment, capture_output=True, text=True,
+            [*THIDUA, *words], env=self.environment, capture_output=True, text=True,
             timeout=PATIENCE_SECONDS, check=False,
         )  # fmt: skip
         assert ran.returncode == 0, ran.stderr
@@ -67,7 +65,7 @@ class Program:
     @contextmanager
     def projecting(self):
         """Run the projection, and kill it at the end; it must not have ended by itself."""
-        with subprocess.Popen([THIDUA, "reports", "run", "--follow"], env=self.environment) as one:
+        with subprocess.Popen([*THIDUA, "reports", "run", "--follow"], env=self.environment) as one:
             try:
                 yield
             finally:

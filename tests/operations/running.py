@@ -3,7 +3,6 @@
 import os
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -13,6 +12,7 @@ from typing import Self
 
 from api.sign_in.demo_issuer import demo_issuer
 from tests.opening import KEY
+from tests.preloaded import PYTHON
 
 PROGRAM = (
     "import gc, sys; gc.set_threshold(200_000); from api.main import serve; "  # it loads faster so
@@ -66,7 +66,7 @@ def running(
     }  # fmt: skip
     with tempfile.NamedTemporaryFile("w+") as errors:
         process = subprocess.Popen(
-            [sys.executable, "-c", program],
+            [PYTHON, "-c", program],
             env=environment,
             stdout=subprocess.PIPE,
             stderr=errors,

@@ -19,6 +19,7 @@ from joserfc import jwt
 from joserfc.jwk import OKPKey
 
 from tests.operations.running import running
+from tests.preloaded import THIDUA
 from tests.server import CLONE, database
 
 DEPLOY = CLONE / "docs" / "deploy"
@@ -48,7 +49,6 @@ def test_the_guides_commands_lead_from_an_empty_database_to_the_first_backup(pos
     guide = (CLONE / "docs/operator/installing.md").read_text().partition("\n## Thiết lập\n")[0]
     copied = re.findall(r"^    (?:cp|install) .*?(docs/deploy/\S+)", guide, re.MULTILINE)
     assert [name for name in copied if not (CLONE / name).is_file()] == []
-    program = str(Path(sys.executable).with_name("thidua"))
     env = (DEPLOY / "env").read_text()
     with database(postgres) as owner:
         given = {"DATABASE_URL": owner, "THIDUA_DATA": str(tmp_path / "so")}
@@ -59,7 +59,7 @@ def test_the_guides_commands_lead_from_an_empty_database_to_the_first_backup(pos
         )
         for command in commands:
             ended = subprocess.run(
-                [program, *shlex.split(command, comments=True)],
+                [*THIDUA, *shlex.split(command, comments=True)],
                 env=environment, capture_output=True, text=True, check=False,
             )  # fmt: skip
             assert ended.returncode == 0, (command, ended.stderr)

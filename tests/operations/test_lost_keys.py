@@ -3,7 +3,6 @@
 import os
 import secrets
 import subprocess
-import sys
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -14,6 +13,7 @@ from ledger.proofs.signing.keys import Keyring
 from tests.opening import KEY
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, found, grant
+from tests.preloaded import THIDUA
 
 pytestmark = pytest.mark.slow
 
@@ -45,9 +45,8 @@ def served(place):
 
 def thidua(place, *words):
     """Run a command beside the service; what it printed."""
-    program = Path(sys.executable).with_name("thidua")
     done = subprocess.run(
-        [program, *words], env={**os.environ, **place}, capture_output=True, text=True, check=False
+        [*THIDUA, *words], env={**os.environ, **place}, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stderr
     return done.stdout

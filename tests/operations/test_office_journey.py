@@ -10,7 +10,6 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 from contextlib import contextmanager
 from datetime import datetime
@@ -25,12 +24,13 @@ from docx import Document
 from tests import server
 from tests.operations.running import PATIENCE_SECONDS, Running
 from tests.pages.test_browser import browser
+from tests.preloaded import THIDUA
 
 __all__ = ["browser"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
-PROGRAM = os.environ.get("THIDUA_PROGRAM") or str(Path(sys.executable).with_name("thidua"))
+PROGRAM = [other] if (other := os.environ.get("THIDUA_PROGRAM")) else THIDUA
 TODAY = datetime.now(ZoneInfo("Asia/Ho_Chi_Minh")).date()
 YEAR = TODAY.year
 PASSWORD = "bảy con cò đậu sau vườn nhà"
@@ -152,7 +152,7 @@ def started(**more: str):
     with (
         tempfile.NamedTemporaryFile("w+") as errors,
         subprocess.Popen(
-            [PROGRAM, "start"], env=settings, cwd=data, stdout=subprocess.PIPE, stderr=errors,
+            [*PROGRAM, "start"], env=settings, cwd=data, stdout=subprocess.PIPE, stderr=errors,
             text=True,
         ) as process,
     ):  # fmt: skip

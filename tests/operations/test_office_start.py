@@ -3,7 +3,6 @@
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from http.client import HTTPConnection
@@ -19,6 +18,7 @@ from tests.office.desk.test_ward_journey import Clerk
 from tests.opening import KEY
 from tests.operations.running import Running, running
 from tests.pages.conftest import HTML
+from tests.preloaded import PYTHON
 from tests.sign_in.test_first_start import ME, OWN
 
 pytestmark = pytest.mark.slow
@@ -82,7 +82,7 @@ def test_the_administrator_backs_up_on_a_page_and_commands_find_the_office(data,
             "import pathlib; from ledger.cli import program; "
             f"program.office_data_directory = lambda: pathlib.Path({str(data)!r}); "
         )
-        command = [sys.executable, "-c", program + PROGRAM.format(["--office", "events"])]
+        command = [PYTHON, "-c", program + PROGRAM.format(["--office", "events"])]
         listed = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
     assert "phường Mẫu" in listed.stdout
     assert f"dùng sổ của cơ quan, trong {data}" in listed.stderr
@@ -99,7 +99,7 @@ def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data)
 
     def thidua(*words: str) -> subprocess.CompletedProcess[str]:
         given = {"THIDUA_DATA": str(data), "THIDUA_APP_KEY": KEY.text(), "PORT": "0"}
-        command = [sys.executable, "-c", PROGRAM.format([*words])]
+        command = [PYTHON, "-c", PROGRAM.format([*words])]
         return subprocess.run(
             command, env=os.environ | given, capture_output=True, text=True, check=False, timeout=60
         )

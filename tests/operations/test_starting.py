@@ -4,7 +4,6 @@ import os
 import signal
 import socket
 import subprocess
-import sys
 from contextlib import closing
 
 import psycopg
@@ -13,6 +12,7 @@ from psycopg.conninfo import make_conninfo
 
 from tests.opening import KEY
 from tests.operations.running import PROGRAM, running
+from tests.preloaded import PYTHON
 
 pytestmark = pytest.mark.slow
 
@@ -25,7 +25,7 @@ def started(data, program=PROGRAM, **settings):
         **os.environ, "THIDUA_APP_KEY": KEY.text(), "THIDUA_DATA": str(data), "PORT": "0", **settings,
     }  # fmt: skip
     done = subprocess.run(
-        [sys.executable, "-c", program],
+        [PYTHON, "-c", program],
         env=environment,
         capture_output=True,
         text=True,

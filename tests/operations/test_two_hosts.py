@@ -3,7 +3,6 @@
 import os
 import shutil
 import subprocess
-import sys
 from contextlib import ExitStack, closing, contextmanager
 
 import httpx2
@@ -22,6 +21,7 @@ from tests.log.logged import LOG, WITNESS
 from tests.opening import KEY, open_ledger
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, founded, grant, own  # noqa: F401 — a fixture
+from tests.preloaded import PYTHON
 
 pytestmark = pytest.mark.slow
 
@@ -55,7 +55,7 @@ def host(data, settings):
 
 def thidua(data, settings, *words):
     given = {**os.environ, **settings, "THIDUA_APP_KEY": KEY.text(), "THIDUA_DATA": str(data)}
-    program = [sys.executable, "-c", "from ledger.cli import main; main()", *words]
+    program = [PYTHON, "-c", "from ledger.cli import main; main()", *words]
     done = subprocess.run(program, env=given, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 

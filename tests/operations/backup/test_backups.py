@@ -4,10 +4,8 @@ import gzip
 import json
 import os
 import subprocess
-import sys
 import tarfile
 from contextlib import closing
-from pathlib import Path
 
 import psycopg
 import pytest
@@ -22,6 +20,7 @@ from ledger.office.reading_passes.secret import admit
 from ledger.operations import bootstrap
 from tests.opening import open_ledger
 from tests.operations.backup.conftest import answer
+from tests.preloaded import THIDUA
 from tests.proofs.paper_signatures.signing import authority
 
 HEAD = 1519
@@ -294,9 +293,7 @@ def test_a_file_that_is_there_is_replaced_only_when_told_to(stored, thidua, tmp_
 def test_a_backup_goes_through_a_pipe(stored, elsewhere, tmp_path):
     def run(at, *words, **streams):
         told = {"THIDUA_DATA": str(at.data), "DATABASE_URL": at.owner, "PATH": os.environ["PATH"]}
-        return subprocess.Popen(
-            [Path(sys.executable).with_name("thidua"), *words], env=told, **streams
-        )
+        return subprocess.Popen([*THIDUA, *words], env=told, **streams)
 
     place = elsewhere(stored)
     with (

@@ -18,9 +18,10 @@ from ledger.journal.server.postmaster import Postmaster
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from tests.failover.cluster import ENVIRONMENT, free_ports, until
-from tests.failover.hosts import ADMIN, GRANT, THIDUA
+from tests.failover.hosts import ADMIN, GRANT
 from tests.failover.machine import Machine, _children
 from tests.journal.test_replication import Primary
+from tests.preloaded import THIDUA
 from tests.server import CLONE, place
 
 LIMIT_SECONDS = 60
