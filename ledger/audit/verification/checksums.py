@@ -1,4 +1,4 @@
-"""Checksums of the large read models, so that sound ones need not be compared row by row.
+"""Checksums of the read models, so that sound ones need not be compared row by row.
 
 A checksum is the sum of a 64-bit hash of each row's CSV, so the order of the rows does not matter.
 The hash has a secret that is drawn at start and shared with forked processes: nobody can prepare
@@ -15,16 +15,14 @@ from psycopg.abc import Buffer
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.projections.events import EVENTS
 from ledger.projections.folding import Copies
-from ledger.projections.history import HISTORIES
 from ledger.projections.projection import Rows, Table
 from ledger.projections.row_text import as_csv_rows
-from ledger.projections.scores import SCORES
+from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import LIVE, all_tables
 
-SUMMED = (SCORES, HISTORIES, EVENTS)
-"""The read models with about as many rows as there are events."""
+SUMMED = PROJECTIONS
+"""The small read models too: a temporary table for each takes longer than their rows."""
 
 _SECRET = secrets.token_bytes(16)
 _COPY = SQL(
@@ -54,12 +52,19 @@ class Checksums:
 
 
 def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
-    """Return the checksum of each live table of `SUMMED`; none if a table cannot be read so."""
+    """Return the checksum of each live table; none if a table cannot be read so."""
     try:
         with connection.transaction():
-            return {t.name: _checksum(_live_rows(connection, t)) for t in all_tables(SUMMED)}
+            tables = [t for t in all_tables(SUMMED) if _has_its_columns(connection, t)]
+            return {t.name: _checksum(_live_rows(connection, t)) for t in tables}
     except (psycopg.ProgrammingError, psycopg.DataError):  # the comparison of rows says why
         return {}
+
+
+def _has_its_columns(connection: Connection[TupleRow], table: Table) -> bool:
+    """Tell whether a live table has only the declared columns; a checksum would miss others."""
+    columns = connection.execute(SQL("table {} limit 0").format(LIVE.of(table))).description
+    return [column.name for column in columns or ()] == [*table.names]
 
 
 def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[Buffer]:

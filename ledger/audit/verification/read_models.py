@@ -24,7 +24,7 @@ def count_rows(
         )
         for table in tables
     )
-    return dict(connection.execute(counted).fetchall())
+    return dict(connection.execute(counted).fetchall()) if tables else {}
 
 
 def compare_rows(

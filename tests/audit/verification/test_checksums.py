@@ -1,4 +1,4 @@
-"""The large read models are compared by checksum, and row by row only if that differs."""
+"""The read models are compared by checksum, and row by row only if that differs."""
 
 import psycopg
 import pytest
@@ -45,3 +45,11 @@ def test_a_changed_added_or_deleted_row_is_found(scored, table, change):
         findings = check_ledger(scored.owner)
         owner.execute(f"delete from {live}; insert into {live} table kept")
     assert {(f.check, f.where.split()[0]) for f in findings} == {("read models", table)}
+
+
+def test_an_added_column_is_found(scored):
+    with psycopg.connect(scored.owner, autocommit=True) as owner:
+        owner.execute("alter table reading.score add column added text")
+        findings = check_ledger(scored.owner)
+        owner.execute("alter table reading.score drop column added")
+    assert "unreadable" in {finding.check for finding in findings}
