@@ -20,6 +20,8 @@ ONLY_LINUX = (
 )
 
 _WRONG_USAGE = 2
+_NEW_OBJECTS = 200_000
+"""Garbage is collected after so many: a command goes on to load modules, which all stay."""
 
 
 def main() -> None:
@@ -39,6 +41,7 @@ def main() -> None:
         from ledger.cli import main as run  # noqa: PLC0415 — loading this takes seconds
 
         gc.freeze()
+        gc.set_threshold(_NEW_OBJECTS)
         gc.enable()
         run()
 

@@ -1,7 +1,10 @@
 """A further process of `thidua serve`, which starts it: `python -m ledger.cli.worker`."""
 
-from api.main import work
-from ledger import demo
+import gc
 
 if __name__ == "__main__":
+    gc.set_threshold(200_000)  # all that is loaded stays, so collecting garbage would find little
+    from api.main import work
+    from ledger import demo
+
     work(demo.demo_only)
