@@ -5,6 +5,7 @@ import pytest
 from ledger.aggregates.conduct import Conduct
 from ledger.kernel.refusals import Refused
 from tests.acts.conftest import COUNCIL, PAPER, STANDING, UNITS, A, Office
+from tests.conftest import Stand, built
 
 B, E = UNITS[3], UNITS[4]
 OTHER_PAPER = {"printed": "QĐ 99/QĐ-VKS"}
@@ -12,12 +13,19 @@ EXCLUDED, FREE = "EXCLUDED", "ELIGIBLE"
 pytestmark = pytest.mark.clause("B.III.1.2-5+2")
 
 
+@pytest.fixture(scope="module")
+def template(postgres: str, template: str) -> str:
+    def qualify(stand: Stand) -> None:
+        for unit in (A, B):
+            Office(stand).verified(unit)
+            Office(stand).rated(unit)
+
+    return built(postgres, template, "two_for_a_flag", qualify)
+
+
 @pytest.fixture
 def both(office: Office) -> Office:
     """Two units with all it takes for a flag."""
-    for unit in (A, B):
-        office.verified(unit)
-        office.rated(unit)
     return office
 
 

@@ -6,7 +6,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from tests import server
-from tests.conftest import Stand
+from tests.conftest import Stand, built
 from tests.log.logged import Logged
 from tests.log.trees import Clock
 from tests.opening import open_ledger
@@ -29,6 +29,15 @@ def spoiled(postgres, template, tmp_path):
     """A log over a ledger that a test may spoil: nobody checks it at the end."""
     with spoilable(postgres, template, tmp_path) as logged:
         yield logged
+
+
+def with_events(postgres, empty, tmp_path, many):
+    """Return the name of a template with so many events, which no log has taken yet."""
+
+    def record(stand):
+        Logged(stand, tmp_path / "unused").record(many)
+
+    return built(postgres, empty, f"with_{many}_events", record)
 
 
 @contextmanager

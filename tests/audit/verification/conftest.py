@@ -4,15 +4,15 @@ import time
 
 import pytest
 
-from tests.log.conftest import spoiled
+from tests.log.conftest import spoilable, spoiled, with_events
 
 __all__ = ["logged", "spoiled"]
 
 
 @pytest.fixture
-def logged(spoiled):
+def logged(postgres, template, tmp_path):
     """Four hundred and twenty events, witnessed once, by the real time."""
-    spoiled.clock = lambda: int(time.time())
-    spoiled.record(420)
-    spoiled.round()
-    return spoiled
+    with spoilable(postgres, with_events(postgres, template, tmp_path, 420), tmp_path) as logged:
+        logged.clock = lambda: int(time.time())
+        logged.round()
+        yield logged

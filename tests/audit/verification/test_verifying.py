@@ -13,20 +13,21 @@ from ledger.log.rebuilding import rebuild
 from ledger.proofs.signing.promises import Promises
 from tests.audit.verification.lived import told, verified
 from tests.journal.putting import UNDER, rename
+from tests.log.conftest import spoilable, with_events
 from tests.log.logged import as_superuser
 from tests.opening import open_ledger
 
 
 @pytest.fixture
-def logged(spoiled):
+def logged(postgres, template, tmp_path):
     """Four hundred and twenty events, witnessed twice, by the real time."""
-    spoiled.clock = lambda: int(time.time())
-    spoiled.record(300)
-    spoiled.round()
-    spoiled.record(120)
-    spoiled.round()
-    assert spoiled.view.size() == 420
-    return spoiled
+    with spoilable(postgres, with_events(postgres, template, tmp_path, 300), tmp_path) as logged:
+        logged.clock = lambda: int(time.time())
+        logged.round()
+        logged.record(120)
+        logged.round()
+        assert logged.view.size() == 420
+        yield logged
 
 
 def test_a_sound_ledger_is_verified_up_to_its_newest_checkpoint(logged):

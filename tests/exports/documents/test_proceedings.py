@@ -18,11 +18,22 @@ from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.office.desk import letterheads, paper_drafts, papers
 from ledger.office.desk.known_documents import known_documents
 from ledger.questions.awarding.unit_years import unit_years
-from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, HEAD_UNIT, STANDING, UNITS, A, member
+from tests.acts.conftest import (
+    COUNCIL,
+    DISTRICT,
+    HEAD,
+    HEAD_UNIT,
+    STANDING,
+    UNITS,
+    A,
+    member,
+    with_office,
+)
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
+from tests.conftest import built, standing
 from tests.exports.documents.test_papers import rows, texts
-from tests.office.desk.conftest import at_desk, office, stand  # noqa: F401 — fixtures
-from tests.regulations.ward import SEASON, WARD, under
+from tests.office.desk.conftest import at_desk, office  # noqa: F401 — fixtures
+from tests.regulations.ward import SEASON, WARD, Ward, under
 
 B, C = UNITS[3:5]
 C1, YK = {"season": SEASON, "cluster": "C1"}, {"season": SEASON, "dispute": "YK"}
@@ -58,9 +69,33 @@ def cited(text):
 
 
 @pytest.fixture
-def ward(office):  # noqa: F811
+def stand(request, postgres, template):
+    of = built(postgres, with_office(postgres, template), "council_sat", _sit)
+    if "ended" in request.fixturenames:
+        of = built(postgres, of, "council_ended", lambda stand: _end(_ward(stand)))
+    with standing(postgres, of) as stand:
+        yield stand
+
+
+@pytest.fixture
+def ward(stand):
     """A ward whose council has sat, with a disagreement before it."""
-    ward = under(office.stand, WARD + GRADES)
+    return _ward(stand)
+
+
+@pytest.fixture
+def ended(ward):
+    """The ward after all votes and decisions."""
+    return ward
+
+
+def _ward(stand):
+    stand.ledger.today = lambda: date(2026, 12, 26)
+    return Ward(stand)
+
+
+def _sit(stand):
+    ward = under(stand, WARD + GRADES)
     for unit, total in ((A, 950), (B, 920), (C, 820)):
         ward.submitted(unit, I_1=str(total - 567.5))
     ward.put("cluster.open-reviews", HEAD, **C1)
@@ -81,7 +116,6 @@ def ward(office):  # noqa: F811
         absent_in_writing=["TVHD-04"],
         persons=[{"member": c, "name": n, "title": t} for c, (n, t) in PERSONS.items()],
     )  # fmt: skip
-    return ward
 
 
 def vote(ward, *opinions):
@@ -128,9 +162,7 @@ def award(ward, paper, **outcomes):
     return ward.put("award.decide-all", DISTRICT, season=SEASON, lines=lines, **cited(paper))
 
 
-@pytest.fixture
-def ended(ward):
-    """The ward after all votes and decisions."""
+def _end(ward):
     vote(ward, "FOR", "FOR", "AGAINST", "FOR")
     rule(ward, "73")
     ballot(ward)
@@ -139,7 +171,6 @@ def ended(ward):
     propose(ward, COUNCIL, "Tờ trình số 04/TTr-HĐTĐKT ngày 26/12/2026", **levels)
     award(ward, "QĐ 5", **{B: "GRANTED", C: "DEFERRED"})
     propose(ward, DISTRICT, "TTr 6", **{A: "CO-TP"})
-    return ward
 
 
 def drawn(ward, wanted, **given):
