@@ -103,6 +103,11 @@ JUDGED: dict[str, tuple[Any, ...]] = {
     "R-32": (oracle_cluster.open_season, oracle_cluster.close_season, oracle_facts.day_of_season),
 }  # fmt: skip
 """Where the oracle judges each rule card of the domain."""
+RICH = (
+    106, 121, 117, 108, 110, 100, 114, 122, 116, 123, 103, 105, 134, 150, 154, 155, 159, 169, 174,
+    180, 191, 218, 240, 243, 273, 285, 294,
+)  # fmt: skip
+"""Seeds of `MANY` that reach everything together. If they cease to, the others are played too."""
 
 
 def rehearsed(seeds: Any) -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
@@ -117,6 +122,8 @@ def rehearsed(seeds: Any) -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
                 history = before
                 told[act.name, accepted] += 1
             answered(history)
+        if sought <= called and all(told[name, so] for name in RULES for so in (True, False)):
+            break  # further seasons could only reach the same again
     return told, called
 
 
@@ -148,7 +155,8 @@ def answered(history: list[Fact]) -> None:
 
 @pytest.fixture(scope="module")
 def seasons() -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
-    return rehearsed(MANY)
+    assert {*RICH} <= {*MANY}
+    return rehearsed([*RICH, *(seed for seed in MANY if seed not in RICH)])
 
 
 @pytest.mark.slow
