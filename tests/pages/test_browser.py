@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 import uvicorn
+from starlette.datastructures import MutableHeaders
 
 from tests.pages.axe import violations
 from tests.pages.clicks import clicks_wait_for_the_whole_page, follow, from_menu
@@ -43,6 +44,21 @@ PAGES = [
 ]  # fmt: skip
 
 
+def _with_lasting_assets(app):
+    """Let a browser keep fonts, styles and scripts; asking again takes a third of a page's time."""
+
+    async def serve(scope, receive, send):
+        async def send_lasting(message):
+            if message.get("status") == 200:
+                MutableHeaders(scope=message)["Cache-Control"] = "max-age=3600"
+            await send(message)
+
+        is_asset = scope.get("path", "").startswith("/static/")
+        await app(scope, receive, send_lasting if is_asset else send)
+
+    return serve
+
+
 @pytest.fixture(scope="module")
 def address(app) -> Iterator[str]:
     """The address of the pages, served as they are in earnest."""
@@ -51,7 +67,8 @@ def address(app) -> Iterator[str]:
 
 def serving(app) -> Iterator[str]:
     listening = socket.create_server(("127.0.0.1", 0))
-    server = uvicorn.Server(uvicorn.Config(app, log_level="error"))
+    listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    server = uvicorn.Server(uvicorn.Config(_with_lasting_assets(app), log_level="error"))
     running = threading.Thread(target=server.run, kwargs={"sockets": [listening]})
     running.start()
     yield f"http://127.0.0.1:{listening.getsockname()[1]}"
