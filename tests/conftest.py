@@ -8,6 +8,7 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import date
 from pathlib import Path
+from zlib import crc32
 
 import hypothesis
 import pytest
@@ -41,6 +42,7 @@ VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 """Whether a test's ledger is verified after it. `make test` spares that; CI does not."""
 SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
 """Their tests each tamper with a whole ledger, or restore one."""
+QUICK_IN_SLOW_FOLDERS = {"test_archive.py", "test_checksums.py", "test_replaying.py"}
 SLOW_MODULES = {TESTS / line for line in (TESTS / "slow_modules.txt").read_text().splitlines()[1:]}
 
 hypothesis.settings.register_profile("untimed", deadline=None)  # machines are shared and noisy
@@ -50,12 +52,27 @@ hypothesis.settings.load_profile("untimed")
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
-        if item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS):
+        in_slow_folder = item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS)
+        if in_slow_folder and item.path.name not in QUICK_IN_SLOW_FOLDERS:
             item.add_marker(pytest.mark.slow)
         if item.path in SLOW_MODULES:
             item.add_marker(pytest.mark.slow)
     rotate(items)
-    items.sort(key=lambda item: item.path in SLOW_MODULES)  # short ones last: workers end together
+    items.sort(key=_turn)
+
+
+def _turn(item: pytest.Item) -> tuple[bool, int]:
+    """Put short slow modules last, so that workers end together, and mix the folders of the others.
+
+    Modules of one folder wait for the same template, or all for timeouts, and leave the cores idle.
+    """
+    module = item.nodeid.partition("::")[0]
+    is_long = item.path not in SLOW_MODULES and item.get_closest_marker("slow")
+    return item.path in SLOW_MODULES, crc32(module.encode()) if is_long else 0
+
+
+def pytest_collection_finish() -> None:
+    gc.freeze()  # the tests stay too
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
