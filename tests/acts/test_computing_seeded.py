@@ -200,6 +200,7 @@ def played(office, seed, acts):
 
 
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.rotates
 def test_every_line_is_what_the_oracle_computes_anew(office: Office, seed):
     oracle = played(office, seed, 30)
     assert len([t for t in oracle.told if t[2] == "submit"]) > 3

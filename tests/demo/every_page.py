@@ -31,6 +31,7 @@ _OWN_PAGE = {"act", "name", "season"}
 _SAMPLES = {"unit": 2, "cluster": 2, "dispute": 3}
 """How many pages of a kind are read, by the last part of its address; else one."""
 _FILES = re.compile(r"^/(v1|static|docs)\b|\.(xlsx|csv|svg|zip|py|json)$|/file$|/papers/.")
+_CORRECTION = re.compile(r"/corrections/\d|/events/\d+/correction")
 _UNLINKED = ("/search?q=phuong", "/nowhere", "/seasons/2024?as_of=x", "/seasons/2024?as_of=900")
 
 
@@ -42,19 +43,21 @@ class Seen(NamedTuple):
     page: Read
 
 
-def every_page(app: FastAPI) -> list[Seen]:
-    """Return a few pages of each kind. Nothing is recorded, and no form is left begun."""
-    crawl = _Crawl(app)
+def every_page(app: FastAPI) -> "Crawl":
+    """Read a few pages of each kind. Nothing is recorded, and no form is left begun."""
+    crawl = Crawl(app)
     crawl.follow(None, ["/", "/sign-in", "/seasons/2024"])
     seasons = [listed.season for listed in directory(app.state.ledger).seasons]
     events = [f"/events/{position}" for position in crawl.topics]
     for person in READERS:
         boards = [f"/desk/{hat}/seasons/{s}/work" for hat in person.acting_as for s in seasons]
         crawl.follow(person, ["/", *boards, *_UNLINKED, *events])
-    return crawl.seen
+    return crawl
 
 
-class _Crawl:
+class Crawl:
+    """The pages read so far. Corrections take longer than all others, so they are put off."""
+
     def __init__(self, app: FastAPI) -> None:
         self.app = app
         self.topics = {
@@ -64,15 +67,29 @@ class _Crawl:
         self.routes = [r for r in app.routes if not r.path.startswith("/v1")]
         self.seen: list[Seen] = []
         self.counts = Counter[tuple]()
+        self.put_off: list[tuple[Person | None, str]] = []
 
-    def follow(self, person: Person | None, addresses: list[str]) -> None:
+    def corrections(self, part: int, parts: int) -> list[Seen]:
+        """Read a part of the corrections; return them and the new kinds of pages behind them."""
+        start = len(self.seen)
+        for person, address in self.put_off[part::parts]:
+            self.follow(person, [address], correcting=True)
+        return self.seen[start:]
+
+    def follow(
+        self, person: Person | None, addresses: list[str], *, correcting: bool = False
+    ) -> None:
         client, who = TestClient(self.app, headers=HTML), person.id if person else "nobody"
         if person:
             client.post("/", data={"person": person.id}, follow_redirects=False)
         waiting, known = deque(addresses), {*addresses}
         while waiting:
             address = waiting.popleft()
-            if not self._wanted(who, address):
+            was_put_off = correcting and address in addresses
+            if not was_put_off and not self._wanted(who, address):
+                continue
+            if not correcting and _CORRECTION.search(address):
+                self.put_off.append((person, address))
                 continue
             response = client.get(address)
             if not response.headers["content-type"].startswith("text/html"):

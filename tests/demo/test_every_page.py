@@ -8,7 +8,7 @@ import pytest
 from ledger.demo.persons import INSPECTOR
 from ledger.demo.places import RUNNING, STORY
 from ledger.office.case_files import cases, pinning, questioning, remarks
-from tests.demo.every_page import Seen, every_page
+from tests.demo.every_page import Crawl, Seen, every_page
 from tests.demo.whole import demo_application, whole_demo
 from tests.demo.wording import Proofreader, passages
 from tests.pages.axe import violations
@@ -16,6 +16,7 @@ from tests.pages.reading import Node
 
 pytestmark = pytest.mark.slow
 
+PARTS = 6
 MOST_WORDS, MOST_PIXELS, MOST_PIXELS_OF_OTHERS = 450, 2_200, 4_000
 AT_A_GLANCE = re.compile(
     r"/|/seasons/{season}(/signals|/findings|/awards|/duties|/reports)?"
@@ -57,8 +58,13 @@ def app(ledger):
 
 
 @pytest.fixture(scope="module")
-def pages(app) -> list[Seen]:
+def crawl(app) -> Crawl:
     return every_page(app)
+
+
+@pytest.fixture(scope="module")
+def pages(crawl) -> list[Seen]:
+    return [*crawl.seen]
 
 
 @pytest.fixture(scope="module")
@@ -79,6 +85,10 @@ def test_the_pages_read_are_of_every_kind(pages):
 
 
 def test_no_page_has_a_code_or_says_a_word_twice(pages, proofreader):
+    _expect_no_slips(pages, proofreader)
+
+
+def _expect_no_slips(pages, proofreader):
     places = {(text, seen.route): seen.where for seen in pages for text in passages(seen.page.root)}
     slips = {
         slip: f"{where}: {text[:200]}"
@@ -139,14 +149,31 @@ def _markup(node: Node, path: str = "") -> Iterator[str]:
 
 @pytest.mark.browser
 @pytest.mark.rotates
-@pytest.mark.parametrize("third", range(3))
-def test_every_page_is_short_and_axe_finds_nothing(pages, browser, address, third):
+@pytest.mark.parametrize("part", range(PARTS))
+def test_every_page_is_short_and_axe_finds_nothing(pages, browser, address, part):
+    _expect_short_and_accessible(pages[part::PARTS], browser, address)
+
+
+@pytest.mark.browser
+@pytest.mark.rotates
+@pytest.mark.parametrize("part", range(PARTS))
+def test_the_correction_of_every_kind_of_event_is_such_a_page(
+    crawl, proofreader, browser, address, part
+):
+    pages = crawl.corrections(part, PARTS)
+    assert len(pages) >= 10
+    assert [seen.where for seen in pages if seen.page.response.is_server_error] == []
+    _expect_no_slips(pages, proofreader)
+    _expect_short_and_accessible(pages, browser, address)
+
+
+def _expect_short_and_accessible(pages, browser, address):
     """Each is measured; axe reads those that have any markup which it has not read yet."""
     faults, judged = [], set()
     with browser.new_context(viewport={"width": 1280, "height": 800}, locale="vi-VN") as context:
         window = context.new_page()
         window.goto(f"{address}/sign-in")
-        for route, where, page in pages[third::3]:
+        for route, where, page in pages:
             words, pixels = window.evaluate(_SHOW, page.response.text)
             is_filtered = {*page.response.url.params} - {"as_of", "valid_on"}
             if AT_A_GLANCE.fullmatch(route) and not is_filtered:

@@ -69,6 +69,7 @@ def seen(node: Node) -> str:
 
 
 @pytest.mark.parametrize("name", CHAPTERS)
+@pytest.mark.rotates
 def test_a_page_is_linked_from_its_work_and_names_only_what_is_there(visits, check_page, name):
     day, readers = WORK[name]
     visit, guide, pages = visits[day], f"/guide/{name}", [check_page]

@@ -141,7 +141,9 @@ def floods(route):
             yield {"files": [("units", (None, "ab\n" * 3_000_000))] * 5, "data": place}
 
 
-def test_no_route_takes_much_memory_or_fails_whatever_it_is_sent(web, settings, tmp_path):  # noqa: F811
+@pytest.mark.parametrize("part", range(6))
+@pytest.mark.rotates
+def test_no_route_takes_much_memory_or_fails_whatever_it_is_sent(web, settings, tmp_path, part):  # noqa: F811
     def capped():
         resource.setrlimit(resource.RLIMIT_DATA, (1500 * MEGABYTE,) * 2)
 
@@ -149,7 +151,7 @@ def test_no_route_takes_much_memory_or_fails_whatever_it_is_sent(web, settings, 
     assert len(routes) > 300
     with running(tmp_path, before=capped, **settings) as service, client_of(service) as client:
         client.headers.update({"Acting-As": PARTS["hat"], "Idempotency-Key": "mot-lan"})
-        for route in routes:
+        for route in routes[part::6]:
             address = re.sub(r"\{(\w+).*?\}", lambda part: PARTS.get(part[1], "X"), route.path)
             for flood in floods(route):
                 answer = client.request(min(route.methods), address, **flood)

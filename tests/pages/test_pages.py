@@ -303,6 +303,7 @@ ANSWERED = re.compile(r"/(events|seasons)/")
 @pytest.mark.parametrize(
     "cut", [{"as_of": "55"}, {"as_of": "61", "valid_on": "2024-12-20"}, {"valid_on": "2024-12-21"}]
 )
+@pytest.mark.rotates
 def test_every_link_of_a_page_leads_on_at_its_cut(visit, path, cut):
     page = visit.read(f"{path}?{urlencode(cut)}")
     earlier = page.root.all("a", class_="earlier")  # these, days and `today` lead to another time

@@ -113,6 +113,7 @@ def states(history: list[Fact]) -> list[Any]:
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, 1, 2])
 @pytest.mark.clause("C.3-2")
+@pytest.mark.rotates
 def test_a_paper_counts_once_and_its_withdrawal_is_answered_once(stands, seed):
     with stands() as stand:
         history = set_up(stand.ledger, seed)

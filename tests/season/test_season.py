@@ -43,7 +43,7 @@ def test_a_season_goes_as_the_guidance_says(walked, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(MANY, parts=67))
+@pytest.mark.parametrize("seed", rotating(MANY, parts=len(MANY)))
 def test_many_seasons_go_as_the_guidance_says(walked, seed):
     walked(Start.SHIPPED, seed)
 
