@@ -39,12 +39,12 @@ def mount(app: FastAPI) -> None:
 
 
 class _Static(StaticFiles):
-    """Static files that a browser may cache, and revalidates by their entity tag."""
+    """Static files that a browser keeps for five minutes, and then revalidates by entity tag."""
 
     def file_response(self, *args: Any, **kwargs: Any) -> Response:  # noqa: ANN401 — passed on
         """Return a file, to be kept and revalidated."""
         response = super().file_response(*args, **kwargs)
-        response.headers["Cache-Control"] = "public, no-cache"
+        response.headers["Cache-Control"] = "public, max-age=300"
         return response
 
 
