@@ -201,9 +201,11 @@ class InPlace(Value):
     """In the envelope of an event that a correction recorded where another one stood (ADR 51)."""
 
     replaced: tuple[int, ...] = ()
-    """The events that it replaces, the first entry first; none if that left it out."""
+    """The positions that it replaces, oldest first; empty if the correction added it."""
     stands_at: int
     """The position of the first entry; if it had none there, of the event that it comes after."""
+    act_from: int
+    """The first position of the act that entered the step, or omitted it."""
     first_recorded_at: datetime
     by: Actor
     """Who made the correction."""

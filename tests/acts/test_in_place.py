@@ -13,6 +13,7 @@ from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate
 from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.inspecting.entries import contested
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import (
@@ -498,6 +499,68 @@ def test_a_text_that_is_erased_during_a_correction_is_not_copied(office, meanwhi
     meanwhile(lambda: office.put("erasure.order", STANDING, positions=[first], **order))
     sheet(office, A, on=3, **mends(sent))
     assert office.stand.journal.at(office.card(A).past[-1].position).facts.reason is None
+
+
+def test_after_the_lock_points_move_to_no_other_paper_or_body_and_no_row_is_dropped(office):
+    def table(*units, **more):
+        rows = [CUT | {"unit": unit} for unit in units]
+        return office.put("cluster.adjust", STANDING, day(5), lines=rows, **C1, **FOR_HEAD, **more)
+
+    third, other = UNITS[4], {"printed": "Biên bản khác"}
+    for unit in (A, B, third):
+        opened(office, unit)
+    at = table(A, B).events[0].position
+    locked(office)
+    locked(office, B)
+    for says, work in (
+        (
+            "đã dẫn",
+            lambda: cut(office, points="9", source=other, documents=[PAPER, MINUTES], **mends(at)),
+        ),
+        ("đã dẫn", lambda: cut(office, third, source=other, **mends(at))),
+        ("vẫn phải ghi thay", lambda: cut(office, third, on_behalf_of=UNITS[2], **mends(at))),
+        ("không hề có", lambda: table(A, **mends(at, whole=True))),
+    ):
+        assert says in refusal(Refused, work, office)
+
+
+def test_a_closed_season_locks_what_it_would_refuse(office):
+    wrong = criteria(office)
+    office.put("season.close", STANDING, season="2024", reason="xong", document=PAPER)
+    assert "đã khóa" in refusal(
+        NotAllowed, lambda: criteria(office, name="Khác", **mends(wrong)), office
+    )
+
+
+def test_an_objection_outlasts_a_correction(office):
+    opened(office, A)
+    wrong = cut(office).position
+    office.put("event.object", member(HEAD_UNIT), entry=wrong, reason="không có")
+    right = cut(office, reason="thiếu.", **mends(wrong)).position
+    assert [r.position for r in contested(office.stand.ledger)] == [right]
+
+
+def test_erasing_a_wrong_text_leaves_the_right_one(office):
+    opened(office, A)
+    wrong = cut(office, reason="ông X ốm").position
+    cut(office, **mends(wrong))
+    order = {"council": "HD", "law": "Luật 91/2025", "document": PAPER, "approver": INSPECTOR}
+    office.put("erasure.order", STANDING, positions=[wrong], **order)
+    assert office.card(A).past[-1].facts.reason == "thiếu"
+
+
+def test_a_mended_cut_that_never_was_goes_without_the_wrong_one_coming_back(office):
+    opened(office, A)
+    take_back(office, cut(office, points="9", **mends(cut(office).position)).position)
+    assert office.card(A).past[2:] == ()
+
+
+def test_a_wrong_entry_that_counts_again_beside_the_right_one_is_a_finding(office):
+    opened(office, A)
+    receipt = cut(office, points="9", **mends(cut(office).position))
+    take_back(office, receipt.events[0].position, "NOTHING")
+    (says,) = impossible(office)
+    assert "có hiệu lực trở lại" in says
 
 
 # Restoring

@@ -164,7 +164,8 @@ def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_it
     year.mend("cut", points="113")
     year.mend("sheet", day=4)
     latest = entered_for(ledger, HEAD_UNIT)[0]
-    assert (latest.event.corrects.locked, latest.objected, contested(ledger)) == (True, False, [])
+    assert (latest.event.corrects.locked, latest.objected) == (True, False)
+    assert [r.position for r in contested(ledger)] == [latest.event.position]
     office.put("event.object", member(HEAD_UNIT), entry=latest.event.position, reason="vẫn sai")
     assert [r.position for r in contested(ledger)] == [year.position("cut")]
 

@@ -14,9 +14,10 @@ from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegist
 from ledger.aggregates.name_register import NameRegister
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import CouncilCode, LegalBasis
-from ledger.kernel.values import LAST_POSITION
+from ledger.questions.inspecting.corrected import copies_from
 
 APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
@@ -67,11 +68,18 @@ def order_erasure(
 
 def _copies(desk: Desk, positions: tuple[int, ...]) -> list[int]:
     """Return the other entries of the same steps, into which corrections copied their texts."""
-    journal, named = desk.ledger.journal, {*positions}
-    later = journal.since(min(named) - 1, limit=LAST_POSITION, whole=False)
-    chains = ({r.position, *r.corrects.replaced} for r in later if r.corrects)
-    copies = set[int]().union(*(chain for chain in chains if chain & named)) - named
-    return [r.position for r in journal.chosen([*copies]) if r.commitment and not r.erased]
+    journal, copies = desk.ledger.journal, set[int]()
+    steps = [{r.position, *r.corrects.replaced} for r in copies_from(desk.ledger, 1) if r.corrects]
+    for step in (step for step in steps if not step.isdisjoint(positions)):
+        texts = {r.position: _texts(r) for r in journal.chosen([*step])}
+        erased = set[object]().union(*(texts[at] for at in step.intersection(positions)))
+        copies |= {at for at, own in texts.items() if own & erased}
+    return sorted(copies.difference(positions))
+
+
+def _texts(recorded: AnyRecorded) -> set[object]:
+    values = (getattr(recorded.facts, name) for name in recorded.facts.erasable)
+    return {one for v in values if v for one in (v if isinstance(v, tuple) else (v,))}
 
 
 def _meant(

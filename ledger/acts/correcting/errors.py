@@ -148,7 +148,7 @@ def record_with_flags(
     cards: Sequence[tuple[str, str]] = (),
     beside: Sequence[Write] = (),
 ) -> Receipt:
-    """Record a correction, and flag the awards that it moves, `but` for those in some streams."""
+    """Record a correction and flag the awards that it moves, except the streams in `but`."""
     streams = dict.fromkeys(act.stream for act in acts)
     units = [card for stream in streams for card in _judged_by(desk, stream)]
     return record_of_clusters(

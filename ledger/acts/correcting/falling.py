@@ -78,8 +78,9 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     named = ledger.journal.at(position)
     if along == "NOTHING":
         return Falling((named,), {}, {}, (), {position: named})
-    meant = ledger.journal.with_its_act(named) if along == "ACT" else [named]
-    histories = ledger.journal.below(*_prefixes(meant), Overrulings.stream_prefix())
+    entered = named.corrects.act_from if named.corrects and named.corrects.replaced else position
+    meant = ledger.journal.with_its_act(ledger.journal.at(entered)) if along == "ACT" else [named]
+    histories = ledger.journal.below(*_prefixes([named, *meant]), Overrulings.stream_prefix())
     events = sorted((r for h in histories.values() for r in h), key=attrgetter("position"))
     before, in_place = voided(events), successors(standing(events))
     meant = [in_place.get(r.position, r) for r in meant]
@@ -132,7 +133,7 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     void = voided([*of.events.values()], [r.position for r in of.meant])
     declared = (r for r in of.events.values() if isinstance(r.facts, EnteredInError))
     since = {r.facts.position: r.position for r in declared}
-    # What was void before they were recorded is nothing that they went on from.
+    # An event does not depend on one that was already void when it was recorded.
     counted = [
         r for r in events if r.position not in void or since.get(r.position, 0) > min(restored)
     ]
@@ -166,7 +167,7 @@ def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
     if restores or not all({"season", "unit"} <= names.keys() for names in named):
         return [""]
     seasons = {names["season"] for names in named}
-    kinds = (kind for kind in STREAMS if kind != "scorecard")
+    kinds = (kind for kind in STREAMS if kind != "scorecard" or meant[2:])  # a row may have moved
     return [*(f"{k}/{s}" for k in kinds for s in seasons), *{r.stream for r in meant}]
 
 

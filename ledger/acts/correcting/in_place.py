@@ -15,7 +15,7 @@ from itertools import chain, count, groupby
 from operator import attrgetter
 from typing import Any
 
-from ledger.acts.act import Action, Corrects, Desk
+from ledger.acts.act import ACTIONS, Action, Corrects, Desk
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.awarding.award_flags import verdict_now
 from ledger.acts.correcting.changes import changes
@@ -56,9 +56,9 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.season import Season
-from ledger.journal.journal import Act, Mandate, Receipt
-from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing
+from ledger.journal.journal import Act, Cut, Mandate, Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing, voided
 from ledger.kernel.fields import values_in
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.topics import clause_about
@@ -66,6 +66,7 @@ from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import event_view
+from ledger.questions.inspecting.corrected import copies_from
 from ledger.questions.inspecting.entry import positions_named
 
 Steps = Sequence[AnyRecorded]
@@ -84,12 +85,14 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         raise Refused(f"sự kiện số {position} đã được sửa hoặc đã bỏ", field="corrects")
     if named.facts.nature == "DERIVED":
         raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
-    act = {r.position for r in journal.with_its_act(_first_entry(ledger, named))}
+    act = journal.with_its_act(_first_entry(ledger, named))
+    begins = act[0].position
+    act += [r for r in copies_from(ledger, begins) if r.corrects and r.corrects.act_from == begins]
+    void = voided(journal.errors([*{r.stream for r in act}], Cut(LAST_POSITION)))
     events = [
         r
-        for r in valid_from(journal, min(*act, named.stands_at))
-        if r.first_recorded_at == named.first_recorded_at and not act.isdisjoint(_places(r))
-        if r.facts.nature != "DERIVED" and acts_that_record([r])
+        for r in sorted(act, key=attrgetter("order"))
+        if r.position not in void and r.facts.nature != "DERIVED" and acts_that_record([r])
     ]
     if whole or not events[1:]:
         return events or [named]
@@ -102,14 +105,12 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     return [named]
 
 
-def _places(step: AnyRecorded) -> tuple[int, ...]:
-    return *step.order, *(step.corrects.replaced if step.corrects else ())
-
-
 def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
-    """Return an event of the act in which a step was first entered, or was left out."""
-    entries = ledger.journal.chosen(_places(step))
-    return next((r for r in entries if r.recorded_at == step.first_recorded_at), step)
+    """Return an event of the act that first entered a step, or omitted it."""
+    if (corrects := step.corrects) is None:
+        return step
+    first = ledger.journal.at((*corrects.replaced, corrects.act_from)[0])
+    return _first_entry(ledger, first)
 
 
 def correct(
@@ -136,7 +137,7 @@ def correct(
 
     gone = {r.position for r in wrong}
     later = [r for r in valid_from(ledger.journal, first.stands_at) if r.order >= first.order]
-    # Whoever corrects it now, or did so before, may have had no role then.
+    # Rights are those of the first typist: the corrector may have had no role then.
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
     then = replace(desk.mandate, by=typist, command=None)
     then = then if then.dated else replace(then, on=first.on, dated=first.dated)
@@ -147,7 +148,7 @@ def correct(
     faults.refuse()
 
     mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
-    desk = replace(desk, mandate=mandate, scope=scope)
+    desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
     rewriting = _Rewriting(desk, present, past)
     rewriting.pair(wrong, right.events, after)
     for _, steps in groupby(later, attrgetter("first_recorded_at")):
@@ -171,7 +172,7 @@ def _decided(
 ) -> tuple[AnyRecorded | None, Receipt, Any]:
     """Return the step that the right act waits for, its events, and the rows beside them.
 
-    It waits only on another unit's card that was entered later, for steps that are no younger.
+    An entry that moves to a card entered later is tried after each step there, up to its own day.
     """
     first, past = wrong[0], Past(ledger, {r.position for r in wrong})
     past.read = present.read
@@ -193,7 +194,7 @@ def _decided(
 
 
 def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
-    """Let whoever loaded a season from before their time correct it as they could enter it."""
+    """Backdate the typist's role, since the entries of a loaded season can be older than it."""
     if not holds_role(past.ledger, typed.by, typed.on):
         stream = RoleBinding.stream_id(typed.by.person)
         past.rewritten[stream] = tuple(
@@ -258,6 +259,10 @@ class _Rewriting:
         for recorded in chain(*self._mended):
             if not self._meets_the_lock(recorded) and Scorecard.owns(recorded.stream):
                 below_the_lock(self._desk, recorded)
+        if self._is_locked and left:
+            raise Refused(
+                f"phiếu đã khóa; muốn bỏ {_said(left[0])} thì chọn «Việc này không hề có»"
+            )
         if not self._mended:
             raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
         for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
@@ -383,7 +388,7 @@ class _Rewriting:
         return facts
 
     def _meets_the_lock(self, changed: AnyRecorded) -> bool:
-        """Tell whether an event that changes is locked; then all must go by the paper."""
+        """Tell whether the correction meets a lock. Refused: it does, and leaves the paper."""
         if not self._is_locked and _is_locked(self._desk, changed):
             self._is_locked = True
             for wrong, right in self._mended:
@@ -438,7 +443,9 @@ class _Rewriting:
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
         earlier = old.corrects.replaced if old and old.corrects else ()
+        act_from = (place.corrects or place).act_from
         return InPlace(
+            act_from=act_from or self._desk.ledger.journal.with_its_act(place)[0].position,
             replaced=(*earlier, old.position) if old else (),
             stands_at=place.stands_at,
             first_recorded_at=place.first_recorded_at,
@@ -447,7 +454,7 @@ class _Rewriting:
 
 
 def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
-    """Return the wrong event by the position of each right one that has one, and those left."""
+    """Pair right and wrong events by subject, then topic; also return the unpaired wrong ones."""
     left, pairs = [*wrong], dict[int, AnyRecorded]()
     for key in map(attrgetter, ("subject", "topic")):
         for new in (r for r in right if r.position not in pairs):
@@ -477,13 +484,19 @@ def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
 
 
 def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
-    """Tell whether an event is on a locked card, or is a meeting that locked one."""
+    """Tell whether an event is locked: by its season, its card, or a card agreed at it."""
+    season = desk.scope.season_state
+    if (
+        season
+        and season.closed
+        and (ACTIONS[str(desk.scope.act)].ends_with_season or Scorecard.owns(recorded.stream))
+    ):
+        return True
     if isinstance(recorded.facts, MeetingHeld):
         return desk.mandate.by.role not in ABOVE_THE_LOCK and bool(agreed_at(desk, recorded)[0])
     if not Scorecard.owns(recorded.stream):
         return False
-    card = desk.state(Scorecard, recorded.stream)
-    return card.stage in LOCKED or bool(desk.ledger.state(Season, card.code(1)).closed)
+    return desk.state(Scorecard, recorded.stream).stage in LOCKED
 
 
 def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> None:
@@ -496,12 +509,15 @@ def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) ->
     if not has:
         raise Refused("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
     names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
-    if not had <= has and _figures(wrong.facts, names) != _figures(right.facts, names):
+    before, after = ((r.subject, _figures(r.facts, names)) for r in (wrong, right))
+    sources = {r.source.printed for r in (wrong, right) if r.source}
+    if before != after and (len(sources) > 1 or not had <= has):
         raise Refused(
             f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {'; '.join(sorted(had))}",
             under=under,
         )
-    if wrong.stream == right.stream and wrong.entered_for not in {None, right.entered_for}:
+    moves_own_sheet = wrong.stream != right.stream and wrong.represented in {None, Role.MEMBER}
+    if wrong.entered_for not in {None, right.entered_for} and not moves_own_sheet:
         says = f"phiếu đã khóa, nên vẫn phải ghi thay {wrong.entered_for}. {TO_THE_COUNCIL}"
         raise Refused(says, under=under, field="on_behalf_of")
 

@@ -179,7 +179,7 @@ def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
     """Return what a step says in another past. LedgerError: only there it would be refused."""
     action, was = reproduced(step, present)
     facts: Event = step.facts
-    # Verifiers add up a card at each event that has a total, so none is copied unseen.
+    # On a rewritten card `total` is always computed again, because verifiers check it.
     summed = {"total"} & vars(facts).keys() if step.stream in other.rewritten else set()
     if action is None and summed:
         action = reproduced(step, other)[0] or acts_that_record([step])[0]
@@ -221,7 +221,7 @@ def running(facts: Event) -> tuple[str, ...]:
 
 
 def renumbered(record: R, positions: Mapping[int, int]) -> R:
-    """Return facts that name other positions, but for what they keep as it was known."""
+    """Return a copy with other positions, except in the fields `as_known`."""
 
     def moved(value: Any, name: str) -> Any:  # noqa: ANN401 — any field
         if isinstance(value, tuple):

@@ -56,7 +56,7 @@ def weighed(
             if any(step.position > known.position for known in history.baselines[1:2]):
                 if weight := _weight(record, step, ordinary):
                     groups[weight].append(step)
-            elif _replaces_card(step) and not step.corrector:
+            elif _replaces_card(step) and (not step.corrector or step.author.role in _INTERESTED):
                 late = any(step.position > at for at in notified[history.cluster])
                 groups["INTERESTED" if late else "SENT_AGAIN"].append(step)
         if groups:

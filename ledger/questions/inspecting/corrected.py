@@ -9,6 +9,7 @@ from operator import attrgetter
 from ledger.aggregates.inquiry import ReasonVolunteered
 from ledger.journal.journal import Journal
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.ledger import Ledger
 
 
 def carried_from(recorded: AnyRecorded) -> int | None:
@@ -17,6 +18,14 @@ def carried_from(recorded: AnyRecorded) -> int | None:
     return (
         corrects.replaced[-1] if corrects and corrects.replaced and not corrects.changes else None
     )
+
+
+def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
+    """Return the events, void ones too, that corrections put at a position or after it."""
+    query = "select at_position from reading.event where stands_at >= %s and voids is null"
+    with ledger.glancing() as connection:
+        positions = [at for (at,) in connection.execute(query, (position,))]
+    return ledger.journal.chosen(positions)
 
 
 def superseded(history: Sequence[AnyRecorded]) -> set[int]:
@@ -44,7 +53,7 @@ def as_corrected(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
 
 
 def mistaken(history: Sequence[AnyRecorded]) -> set[int]:
-    """Return the positions of void events, but for those of which a carried copy counts."""
+    """Return void positions, except those with a valid carried copy."""
     gone = {*voided(history)}
     for r in reversed(history) if gone else ():
         if r.position not in gone and (position := carried_from(r)):

@@ -72,8 +72,9 @@ def objections_to(ledger: Ledger, position: int, cut: Cut) -> list[EventView]:
     if (body := recorded.entered_for) is None:
         return []
     past = ledger.state(Objections, body, until=cut).past
-    entry = first_of_entry(ledger.journal, recorded) if past else None
-    raised = ledger.journal.chosen([r.position for r in past if r.facts.entry == entry])
+    versions = ledger.journal.chosen(_versions(recorded)) if past else ()
+    entries = {first_of_entry(ledger.journal, r) for r in versions}
+    raised = ledger.journal.chosen([r.position for r in past if r.facts.entry in entries])
     return [*map(event_view, raised)]
 
 
@@ -84,8 +85,12 @@ def contested(ledger: Ledger) -> list[AnyRecorded]:
         return []
     streams = sorted({recorded.stream for recorded in ledger.journal.chosen(named)})
     valid = [r for history in ledger.journal.histories(streams).values() for r in standing(history)]
-    typed = as_typed(ledger.journal, valid)
-    return ledger.journal.chosen([at for at, entry in typed.items() if entry.position in named])
+    return ledger.journal.chosen([r.position for r in valid if {*_versions(r)} & {*named}])
+
+
+def _versions(step: AnyRecorded) -> list[int]:
+    """Return the positions that a step has had; an objection outlasts its correction."""
+    return [*(step.corrects.replaced if step.corrects else ()), step.position]
 
 
 def _void(ledger: Ledger, events: Sequence[AnyRecorded]) -> frozenset[int]:

@@ -48,6 +48,8 @@ def impossible_streams(of: Dossier) -> Iterator[Finding]:
 
 def _refusal(step: AnyRecorded, then: History, now: History, rules: Regulation) -> str:
     """Return why an aggregate would refuse a step only now, or lock a card at another total."""
+    if step.corrects and any(r.position in step.corrects.replaced for r in now):
+        return "lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại"
     kind = STREAMS[kind_of(step.stream)]
     was, decided = (_decided(kind.folded(step.stream, past), step, rules) for past in (then, now))
     if isinstance(decided, LedgerError) and isinstance(was, Event):
