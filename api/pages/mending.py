@@ -60,6 +60,16 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
     return ledger.kept.answer((), ("meant", position), ask)
 
 
+def undone_by(ledger: Ledger, position: int) -> str:
+    """Return the changes of the correction that a declaration undoes; empty if it undoes none."""
+    meant, restores = meant_by(ledger, position)
+    if restores or not meant.corrects:
+        return ""
+    act = ledger.journal.with_its_act(ledger.journal.at(position))
+    declared = (meant_by(ledger, r.position) for r in act if isinstance(r.facts, EnteredInError))
+    return "; ".join(meant.corrects.changes) if any(back for _, back in declared) else ""
+
+
 def role_to_mend(
     ledger: Ledger, person: str, stream: str, by: Author | None, *, in_place: bool = False
 ) -> PresentRole | None:

@@ -26,7 +26,7 @@ from starlette.responses import HTMLResponse
 
 from api.pages import words
 from api.pages.inspecting.facts import rows
-from api.pages.mending import COMPUTED, entry_of, meant_by, origin_of, role_to_mend
+from api.pages.mending import COMPUTED, entry_of, meant_by, origin_of, role_to_mend, undone_by
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
 from api.pages.scoring.waterfall import signed
@@ -518,6 +518,7 @@ def mend_link(
         takes_back = topic == EnteredInError.topic and not meant_by(ledger, position)[1]
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
+        says += " lần sửa" if takes_back and not is_void and undone_by(ledger, position) else ""
     if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
         return Markup()
     return _MEND.format(position, "?whole=1" if whole else "", says)
@@ -706,6 +707,7 @@ def _environment() -> Environment:
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),
+        undone_by=lambda position: undone_by(_DRAWN.get().ledger, position),
         meant_by=lambda position: meant_by(_DRAWN.get().ledger, position),
         clause_link=clause_link,
         event_clause=event_clause,

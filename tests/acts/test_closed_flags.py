@@ -34,6 +34,8 @@ def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
     for points, flags in (("113", 1), ("114", 2), ("112", 0), ("111", 1)):
         year.mend("cut", points=points)
         assert open_flags(year.ledger) == flags
+    findings = findings_of_season(year.ledger, "2024").findings
+    assert sum(f.finding == "MOVED_AFTER_AWARD" for f in findings) == 3
 
 
 def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):

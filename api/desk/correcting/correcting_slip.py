@@ -15,6 +15,8 @@ from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
+from ledger.aggregates.scorecard import ReprimandApplied
+from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
@@ -68,6 +70,7 @@ def correcting_slip(
         event=event_view(first),
         unit=next(filter(None, map(unit_of, wrong.events)), None),
         corrected_at=first.act_from if first.corrects and first.corrects.changes else None,
+        paper_at=_forwarded_at(ledger, first.facts),
         in_form=len(wrong.events),
         in_its_act=len(entry_at(ledger, first.position, whole=True)),
         is_whole=bool(filled.value(WHOLE)),
@@ -78,6 +81,15 @@ def correcting_slip(
         wrong=[*wrong_fields([*fields, reason])],
         is_for_council=is_for_council,
     )
+
+
+def _forwarded_at(ledger: Ledger, facts: Event) -> int | None:
+    """Return the position of the entry of the reprimand for which an event takes points."""
+    if isinstance(facts, ReprimandApplied):
+        for r in standing(ledger.journal.history(facts.reprimand)):
+            if any(one.code == facts.reprimand_code for one in getattr(r.facts, "documents", ())):
+                return r.position
+    return None
 
 
 def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:

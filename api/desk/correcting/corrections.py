@@ -36,7 +36,7 @@ from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, standing, successors
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
@@ -246,6 +246,10 @@ def _page(
     names = _names(ledger, of.restored)
     flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
     whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
+    undoes = along == "ACT" and not (named.corrects and named.corrects.replaced)
+    copies = [r for r in whole_act if r.corrects and undoes]
+    histories = ledger.journal.histories([*{r.stream for r in copies}]).values()
+    replaced = successors([r for history in histories for r in standing(history)])
     return render(
         request,
         "desk/correction.html",
@@ -267,9 +271,8 @@ def _page(
         raised=not_among(signals_raised(ledger, events), caused),
         spelling=name_given(ledger, named),
         has_form=_form(ledger, hat, named, whole=False) is not None,
-        undone=described(ledger, [r for r in of.meant if r.corrects and r.corrects.changes], names)
-        if along == "ACT"
-        else (),
+        undone=described(ledger, [r for r in copies if r.corrects and r.corrects.changes], names),
+        corrected_since=any(r.position in replaced for r in copies),
         filled=filled,
         mark=_mark(seen) if seen else "",
         id=new_id(),

@@ -13,7 +13,7 @@ from ledger.acts.scope import named_by_stream
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, successors
 from ledger.kernel.values import DocumentRef, position_written
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Typed
@@ -76,6 +76,20 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
     )
     past.rewritten = ledger.journal.histories([*present], whole=True)
     return WrongEntry(events, past.ledger)
+
+
+def left_as_typed(ledger: Ledger, typed: Typed, changed: Sequence[AnyRecorded]) -> int:
+    """Return how many other entries of the same act keep a paper or day that a form corrects."""
+    given, right = dict(typed), successors(changed)
+    if given.get(WHOLE) or not (position := position_written(given.get(POSITION, ""))):
+        return 0
+
+    def grounds(recorded: AnyRecorded) -> set[object]:
+        return {recorded.on, *_papers(recorded).values()}
+
+    act = {r.position: grounds(r) for r in entry_at(ledger, position, whole=True)}
+    wrong = {one for at in act.keys() & right for one in act[at] - grounds(right[at])}
+    return sum(bool(act[at] & wrong) for at in act.keys() - right)
 
 
 def _papers(value: object) -> dict[str, DocumentRef]:

@@ -222,7 +222,7 @@ def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> 
         return batch_named(code)
     if name == "group":
         return group_named(code)
-    if name in WITHIN_UNIT or name == "person":
+    if name in WITHIN_UNIT or name in {"person", "organisation"}:
         known = (g.names[code] for g in choices.of(name) if code in g.names)
         return next(known, member_called(code) or code)
     if name in {"dispute", "complaint"} and (said := choices.names(name).get(code)):

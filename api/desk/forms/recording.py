@@ -13,7 +13,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.correcting.wrong_entry import is_correction
+from api.desk.correcting.wrong_entry import is_correction, left_as_typed
 from api.desk.disagreements.onward import IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.cited_again import with_details
@@ -220,6 +220,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         roll=roll_checked(found.typed),
         events=described(ledger, own, names),
         net=net_described(ledger, events, names) if corrects else None,
+        left_as_typed=left_as_typed(ledger, form.typed, own),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),

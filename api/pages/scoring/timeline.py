@@ -66,6 +66,7 @@ _CHANGES = {
     "fact.entered-in-error": _MILESTONES["fact.entered-in-error"],
 }
 _ANY_CHANGE, _ANY_GROUND = Milestone("pen", "Đổi điểm"), Milestone("warning", "Căn cứ xét")
+_CORRECTED = Milestone("pen", "Đã sửa")
 _MEETINGS = {
     MeetingKind.PREPARATORY: "Họp trừ bị",
     MeetingKind.YEAREND: "Tổng kết",
@@ -128,11 +129,13 @@ def rows_of(
     grounds: Container[int],
     begun: str,
     way: Sequence[TotalStep] = (),
+    corrected: Container[int] = (),
 ) -> list[TimelineRow]:
     """Return what is not routine, by day.
 
     `grounds` are the events that stand against an award; `begun` names the first score. `way` has
-    the totals as they were, where those are not the card's own.
+    the totals as they were, where those are not the card's own. `corrected` are steps that were
+    corrected, and perhaps carried along since.
     """
     rows: list[TimelineRow] = []
     if card and (way := way or card.way):
@@ -149,6 +152,8 @@ def rows_of(
             continue
         if event.position in grounds:
             rows.append(TimelineRow(event, (_mark(event) or _ANY_GROUND)._replace(listed=True)))
+        elif event.position in corrected or (event.corrects and event.corrects.changes):
+            rows.append(TimelineRow(event, (_mark(event) or _CORRECTED)._replace(listed=True)))
         elif marked := _mark(event):
             rows.append(TimelineRow(event, marked))
     return sorted(rows, key=lambda row: (row.event.on, row.event.order))
@@ -166,7 +171,7 @@ def months_of(
         if row.move
     ]
     marks = [
-        (-1 if row.event.position in grounds else _ORDER[_kind(row.event)], n)
+        (-1 if row.event.position in grounds else _ORDER.get(_kind(row.event), len(_ORDER)), n)
         for n, row in enumerate(listed)
         if row.total is None
     ]
@@ -230,7 +235,7 @@ def days_of(
             moved = abs(row.move.total.delta) if row.move else Decimal("Infinity")
             moved = Decimal(0) if position in slips else moved
         void_until = max(void_until, row.voided.on) if row.voided else void_until
-        if (on := row.event.on) >= begun:
+        if (on := row.event.on) >= begun and row.mark != _CORRECTED:
             day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
             note(day, moved, _ORDER.get(_kind(row.event), 0))
     for event in later:

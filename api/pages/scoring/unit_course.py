@@ -27,6 +27,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
+from ledger.office.desk.corrected import corrections_of
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView
 from ledger.questions.awarding.placing import lost_ties
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -148,7 +149,8 @@ def course_of(
     # Up to a day before its declaration, a card is shown as if the error had never been made.
     too_early = bool(declared and valid_on and valid_on < max(declared))
     way = way_as_it_was(whole.history) if declared and not too_early else ()
-    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way)
+    corrected = {at for at, said in corrections_of(ledger, events).items() if said}
+    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, corrected)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground = against[-1] if against else None
     disagreements: tuple[OwnDisagreement, ...] = ()

@@ -96,6 +96,9 @@ def _findings(
     )
     elsewhere = findings_shown(signalled, asked._replace(first=1), answer.on, str)
     counts = Counter(kind_of(finding).code for finding in answer.findings)
+    cured = {k.code for k in KINDS if k.serious}
+    cured -= {kind_of(finding).code for finding in serious(answer.findings)}
+    to_see = (finding for finding in answer.findings if kind_of(finding).code not in cured)
     return render(
         request,
         "findings.html",
@@ -107,7 +110,8 @@ def _findings(
         heading=heading,
         serious=len(serious(answer.findings)),
         topics=first_to_see(answer.findings),
-        spread=spread(answer.findings, by_unit=bool(answer.cluster)),
+        cured=cured,
+        spread=spread(to_see, by_unit=bool(answer.cluster)),
         topic_name=topic_name,
         elsewhere=elsewhere,
         signalled=signalled,

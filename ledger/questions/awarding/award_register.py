@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from fractions import Fraction
+from itertools import groupby
 from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import (
@@ -33,7 +34,7 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import DocumentRef, Points, Value, viet_day
+from ledger.kernel.values import VIETNAM, DocumentRef, Points, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
     Answer,
@@ -130,7 +131,7 @@ class AwardProgress:
     cancels it, and `decided_on` the day of that decision.
     `points` are those of the cut, in force since `points_on`; `points_then` those that the last
     nomination, proposal or decision went by, on its day `points_then_on`. `moved_by` is the event
-    that gave the present points, if they are others than then; `flagged` are those that ask for
+    or correction that gave the present points, if they differ; `flagged` are those that ask for
     another look at a granted award. `papers` says what became of documents that acts on this award
     rest on. `granted_by`, `steps` and `beside` are what the regulation in force says of the award;
     nobody grants one that it no longer has. `allowed` is what the last act's verdict allowed.
@@ -577,7 +578,7 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         status_at=max((act.position for act in (judged, decided) if act), default=None),
         points_then=verdict.points if verdict else None,
         points_then_on=judged.on if judged else None,
-        moved_by=scored if verdict and verdict.points != points else None,
+        moved_by=_moved_by(known, unit) if verdict and verdict.points != points else None,
         flagged=known.flagged.get((unit, level), ()) if flagged else (),
         decision=decided.document if decided else None,
         decided_on=decided.on if decided else None,
@@ -591,6 +592,28 @@ def _award(known: _Known, unit: str, level: Level, structure: Structure) -> Awar
         verdict_now=now,
         lapsed=_lapsed(known, unit, judged) if judged and is_unmet else None,
     )
+
+
+def _moved_by(known: _Known, unit: str) -> AwardReason | None:
+    """Return the correction that last moved a unit's points, or else the step that gave them."""
+    stream = Scorecard.stream_id(known.season.code(1), unit)
+    history, now = known.cards[stream], known.scores.get(unit, NO_SCORE).figure
+    is_corrected = any(r.corrects for r in history)
+    for _, events in groupby(reversed(history) if is_corrected else (), lambda r: r.act):
+        act = [*events]
+        history = history[: -len(act)]
+        if scores_of([(stream, history)]).get(unit, NO_SCORE).figure == now:
+            continue
+        last = next((r for r in act if r.corrects and r.corrects.changes), act[0])
+        if not last.corrects:
+            break
+        what = "; ".join(last.corrects.changes) or "điểm được tính lại"
+        return AwardReason(
+            position=last.position,
+            on=last.recorded_at.astimezone(VIETNAM).date(),
+            says=f"{last.corrects.by.body} sửa sai, {what}",
+        )
+    return known.scored.get(unit)
 
 
 def _verdict_then(act: AnyRecorded, void: tuple[int, ...]) -> AwardVerdict:

@@ -54,7 +54,7 @@ from ledger.kernel.events import AnyRecorded, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
-from ledger.questions.working_year.findings import READING, findings
+from ledger.questions.working_year.findings.year import READING, findings_to_seal
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
 Read = Callable[[Sequence[str]], Histories]
@@ -120,7 +120,7 @@ def procedure_heard(
         reading=READING,
         findings=tuple(
             FindingHeard(**asdict(f) | {"rule": f.rule or None})
-            for f in findings(of)
+            for f in findings_to_seal(of)
             if f.unit in matter.parties or positions & {*f.positions}
         ),
     )

@@ -15,6 +15,7 @@ from ledger.aggregates.award import (
     AwardDecided,
     AwardNominated,
     AwardProposed,
+    AwardReviewClosed,
     AwardReviewFlagged,
 )
 from ledger.aggregates.dispute import Dispute
@@ -70,6 +71,8 @@ class AwardOnCard:
     points: Points | None = None
     flagged: int | None = None
     why: str = ""
+    reviewed: bool = False
+    """Whether it was looked at again, and kept."""
 
 
 _AROUND = frozenset({"season", "dispute", "reprimand"})
@@ -205,6 +208,8 @@ def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
             )
         elif level in found and isinstance(facts, AwardReviewFlagged) and at not in closed:
             found[level] = replace(found[level], flagged=at, why=facts.why())
+        elif level in found and isinstance(facts, AwardReviewClosed):
+            found[level] = replace(found[level], reviewed=True)
         elif level in found and isinstance(facts, AwardCancelled):
             found[level] = replace(found[level], position=at, on=on)
     return tuple(found[level] for level in rules.in_order(found))

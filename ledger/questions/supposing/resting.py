@@ -127,7 +127,7 @@ def _differing(
     """
     at = recorded.position
     found, because_of = [], None
-    for criterion, layer in lines:
+    for criterion, layer in lines if left else ():
         before, instead = (path.figure(criterion, layer, recorded) for path in (was, would))
         if before != instead:
             moved = [r for r in left if criterion in _moved(r)] or left
@@ -158,7 +158,7 @@ def _summing(
     layer = _TOTALS.get(type(facts))
     if isinstance(facts, ResultNotified) and facts.told not in out:
         layer = was.layer(recorded)
-    if layer is None:
+    if layer is None or not left:
         return {}
     before, instead = (path.total(layer, recorded) for path in (was, would))
     if before == instead:

@@ -2,10 +2,11 @@
 
 import pytest
 
+from ledger.kernel.values import VIETNAM, viet_day
 from ledger.office.desk import forms
-from tests.acts.conftest import COUNCIL, HEAD, STANDING, A
+from tests.acts.conftest import COUNCIL, HEAD, STANDING, A, lines, member
 from tests.conftest import standing
-from tests.office.desk.mistakes import mend, resent, step, with_clerks_year
+from tests.office.desk.mistakes import MINUTES, UNSCORED, mend, resent, step, with_clerks_year
 from tests.office.desk.test_recording import confirm
 
 CARD, OF_A = f"scorecard/2024/{A}", f"/seasons/2024/units/{A}"
@@ -57,7 +58,7 @@ def test_the_check_and_the_receipt_show_the_net_effect_and_it_can_be_undone(offi
         assert "Tuyên bố" not in page.main.text
     undoing = clerk.read(next(link for link in receipt.links if link.endswith("along=ACT")))
     assert "934,00 933,50" in undoing.main.one(class_="totals").text
-    assert "đánh dấu để xem xét lại" not in undoing.main.text
+    assert "đánh dấu" not in undoing.main.text.lower()
     resent(clerk, undoing, {"reason": "8 mới đúng"})
     assert office.card(A).past == before
 
@@ -120,6 +121,9 @@ def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, cut):
     assert not ways(at_desk(HEAD.person))
     confirm(clerk, resent(clerk, clerk.read(way), {"reason": "Vẫn đủ điểm", "corrects.reason": ""}))
     assert not ways(clerk)
+    assert not [
+        p for p in clerk.read(f"{OF_A}/scorecard").main.all(class_="warn") if "934" in p.text
+    ]
 
 
 def test_the_list_of_work_answers_after_only_the_opening_of_its_season_was_voided(office, clerk):
@@ -128,3 +132,77 @@ def test_the_list_of_work_answers_after_only_the_opening_of_its_season_was_voide
     clerk.read("/")
     clerk.read("/desk/PNV:STANDING_BODY/work")
     assert "ghi nhầm" in clerk.read("/desk/PNV:STANDING_BODY/seasons/2024/work", 404).main.text
+
+
+def way(page, says):
+    return next(a.attributes["href"] for a in page.main.all("a") if says in a.text)
+
+
+def test_a_correction_is_named_at_the_award_and_mended_again_after_another(office, clerk, cut):
+    receipt = confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
+    confirm(clerk, checked(clerk, step(office, CARD, "submitted").position, {"on": "03/12/2024"}))
+    day = viet_day(office.stand.journal.head()[1].astimezone(VIETNAM).date())
+    awards = clerk.read("/seasons/2024/awards").main.text
+    assert f"{day}: Phòng Nội vụ sửa sai, 8 thành 8,5" in awards
+    undoing = clerk.read(way(receipt, "Trở lại như trước"))
+    assert "Bỏ lần sửa" in undoing.main.one("h1").text
+    assert "đã được sửa tiếp" in undoing.main.text
+    form = clerk.read(undoing.main.one(class_="mend").attributes["href"])
+    assert "8,5 thành 8" in resent(clerk, form, {"points": "8"}).main.text
+
+
+@pytest.mark.parametrize("right", [{"on": "08/12/2024"}, {"source.printed": "Biên bản số 4/BB"}])
+def test_the_check_tells_of_entries_that_keep_the_old_day_or_paper(office, clerk, right):
+    check = checked(clerk, step(office, CARD, "completed").position, right)
+    assert "1 việc khác của cùng lần ghi" in check.main.text
+    whole = resent(clerk, clerk.read(way(check, "Sửa cả lần ghi")), right)
+    assert "cùng lần ghi" not in whole.main.text
+    confirm(clerk, whole)
+    assert "đã sửa" in clerk.read(f"{OF_A}/scorecard").main.one(class_="story").text
+
+
+def test_an_undone_correction_of_a_grant_does_not_read_as_a_void_grant(office, clerk):
+    grant = step(office, f"award/2024/{A}", "decided").position
+    receipt = confirm(clerk, checked(clerk, grant, {"on": "19/12/2024"}))
+    resent(clerk, clerk.read(way(receipt, "Trở lại như trước")), {"reason": "18 mới đúng"})
+    story = clerk.read(f"{OF_A}/scorecard").main.one(class_="story").text
+    assert "Lần sửa đã bỏ: ngày 18/12/2024 thành 19/12/2024" in story
+    assert "Bỏ vì ghi nhầm" not in story
+
+
+def test_a_corrected_rating_is_named_and_is_no_routine(office, clerk):
+    rating = step(office, f"party-rating/2024/DB-{A}", "recorded").position
+    check = checked(clerk, rating, {"on": "09/12/2024"})
+    assert f"DB-{A}" not in check.main.text
+    confirm(clerk, check)
+    assert "đã sửa" in clerk.read(f"{OF_A}/scorecard").main.one(class_="story").text
+
+
+def test_a_deduction_leads_to_the_correction_of_its_reprimand(office, clerk):
+    of = office.of(UNSCORED)
+    paper = {"printed": "Công văn 9/UBND", "date": "2024-10-05"}
+    forwarded = office.put(
+        "reprimand.forward", STANDING, season="2024", batch="2024-10", month="2024-10",
+        documents=[{"code": "VB2", "kind": "PHE_BINH", "document": paper, "units": [UNSCORED]}],
+        on_behalf_of="VP", source=MINUTES,
+    )  # fmt: skip
+    office.put("scorecard.submit", member(UNSCORED), lines=lines(), **of)
+    office.put("scorecard.open-review", HEAD, **of)
+    applied = office.put(
+        "scorecard.apply-reprimand", STANDING, batch="2024-10", document="VB2", criterion="II.4",
+        points="15", seen="20", on_behalf_of=HEAD.body, source=MINUTES, **of,
+    )  # fmt: skip
+    form = mend(clerk, applied.position)
+    assert way(form, "Sửa số, ngày") == f"/events/{forwarded.position}/correction"
+
+
+def test_a_kind_of_findings_that_are_all_cured_says_so(clerk, cut, monkeypatch):
+    confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
+    confirm(clerk, checked(clerk, cut, {"points": "8"}))
+    # This year left out steps before its award.
+    monkeypatch.setattr(
+        "ledger.questions.working_year.findings.awards.contradictions", lambda *_: ()
+    )
+    page = clerk.read("/seasons/2024/findings").main
+    assert "Khen thưởng chưa đúng: đã khắc phục" in page.one(class_="kinds").text
+    assert "Khen thưởng" not in page.one(class_="spread").text

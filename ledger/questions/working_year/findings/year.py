@@ -83,6 +83,15 @@ _ONE_DAY = timedelta(days=1)
 
 
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+    """Return the findings, without the flags that only bring an award's verdict back."""
+    return tuple(
+        one
+        for one in findings_to_seal(of, known)
+        if one.code != "MOVED_AFTER_AWARD" or {*one.cured_by}.isdisjoint(one.positions)
+    )
+
+
+def findings_to_seal(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
     owed = duties(of) if known is None else known
     found = [*missed(owed), *(finding for part in PARTS for finding in part(of))]
