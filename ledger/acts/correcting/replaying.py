@@ -31,6 +31,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Cut, Journal, Mandate, Receipt
+from ledger.journal.kept import Kept
 from ledger.journal.statements import Write
 from ledger.kernel.events import STREAMS, AnyRecorded, Event, standing
 from ledger.kernel.fields import EVENT, STATED, STREAM, fields_with, values_in
@@ -54,7 +55,7 @@ class Past(Judging):
         self._cut = Cut(upto or self._head[0])
         self._below: dict[str, Sequence[str]] = {}
         self.stored, self.ledger = ledger, copy(ledger)
-        self.ledger.journal, self.ledger.kept = self, copy(ledger.kept)  # a copy caches nothing
+        self.ledger.journal, self.ledger.kept = self, Kept(self._recorder)
         self.before = (0, 0)
         self.read: Histories = {}
         """The streams that were read, as they are stored."""
