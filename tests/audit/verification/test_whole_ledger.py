@@ -86,7 +86,7 @@ EDIT = "update ledger.events set state = %s where notification_id = %s"
 
 @pytest.mark.parametrize("quick", [False, True])
 def test_an_edited_payload_that_is_no_longer_canonical(sound, found, quick):
-    state = canonical(event(sound, 6)).replace(b'{"by"', b'{ "by"')
+    state = canonical(event(sound, 6)).replace(b'"by":', b'"by": ')
     assert found(EDIT, params=(state, 6), quick=quick) == [
         ("entries", "vị trí 6", "bản ghi không ở dạng chuẩn")
     ]
@@ -107,7 +107,7 @@ def test_an_entry_that_cannot_be_read_is_found_and_nothing_is_built_on_it(found,
 def test_what_the_database_cannot_read_hides_nothing_else(sound, found, quick):
     entry = event(sound, 3)
     entry["command"] = "\0"
-    state = canonical(entry).replace(b'{"by"', b'{ "by"')
+    state = canonical(entry).replace(b'"by":', b'"by": ')
     findings = found(EDIT, params=(state, 3), quick=quick)
     assert ("entries", "vị trí 3", "bản ghi không ở dạng chuẩn") in findings
     assert any("không đọc được JSON" in says for _, _, says in findings)
