@@ -201,11 +201,13 @@ def clone(  # noqa: PLR0913 — each is a field of the body
     from_cluster: Annotated[
         ClusterCode | None,
         Called("Chép từ cụm, khối", "Bỏ trống nếu chép của chính cụm, khối này.", "CUM-06"),
+        JUDGES_OTHERS,
     ] = None,
     from_group: Annotated[
         Code | None,
         Called("Chép từ nhóm", "Mã nhóm của bộ tiêu chí cũ; bỏ trống nếu cùng nhóm.", "CHUNG"),
         CodeOf("group"),
+        JUDGES_OTHERS,
     ] = None,
     from_version: SetVersion | None = None,
     units: Annotated[
