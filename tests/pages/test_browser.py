@@ -24,6 +24,8 @@ CHROMIUM = (
 QUIET = [
     "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
     "--disable-component-update", "--disable-sync",
+    # A new frame for every page takes a sixth of its time. This list replaces Playwright's.
+    "--disable-features=RenderDocument,PaintHolding,AvoidUnnecessaryBeforeUnloadCheckSync",
 ]  # fmt: skip
 STANDINGS = "/seasons/2024/clusters/C1/standings"
 CARD = "/seasons/2024/units/PA/scorecard"

@@ -48,7 +48,7 @@ def compared(ledger):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", rotating(range(2)))
 def test_a_season_is_worked_out_again_alike(stands, seed):
     with stands() as stand:
         for _ in play(stand, seed, ACTS):

@@ -131,13 +131,8 @@ def silent(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> set[str]:
 
 
 @pytest.mark.slow
-def test_no_act_takes_a_code_that_names_nothing(stands, monkeypatch):
-    assert silent(stands, 0, monkeypatch) == set()
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(1, 40)))
-def test_no_act_of_many_seasons_takes_one(stands, monkeypatch, seed):
+@pytest.mark.parametrize("seed", rotating(range(40)))
+def test_no_act_takes_a_code_that_names_nothing(stands, monkeypatch, seed):
     assert silent(stands, seed, monkeypatch) == set()
 
 

@@ -83,11 +83,6 @@ def untrue(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> list[Any]
 
 
 @pytest.mark.slow
-def test_of_an_act_that_was_right_only_what_cannot_be_read_is_refused(stands, monkeypatch):
-    assert untrue(stands, 0, monkeypatch) == []
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(1, 20)))
-def test_so_it_is_in_many_seasons(stands, monkeypatch, seed):
+@pytest.mark.parametrize("seed", rotating(range(20)))
+def test_of_an_act_that_was_right_only_what_cannot_be_read_is_refused(stands, monkeypatch, seed):
     assert untrue(stands, seed, monkeypatch) == []

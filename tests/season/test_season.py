@@ -37,7 +37,7 @@ def walked(stands, record_property):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [*rotating([1, 2, 3]), 188])  # 188: a ballot outside a session
+@pytest.mark.parametrize("seed", rotating([1, 2, 3, 188]))  # 188: a ballot outside a session
 def test_a_season_goes_as_the_guidance_says(walked, seed):
     walked(Start.SHIPPED, seed)
 

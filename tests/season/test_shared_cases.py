@@ -14,6 +14,7 @@ from tests.season.oracle_conduct import record_of
 from tests.season.oracle_facts import Fact, counting
 from tests.season.playing import set_up, step
 from tests.season.world import actor
+from tests.seeds import rotating
 
 ACTS = 60
 
@@ -70,7 +71,7 @@ class Cases(Season):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, 1, 2, 23])
+@pytest.mark.parametrize("seed", rotating([0, 1, 2, 23]))
 @pytest.mark.clause("B.III.1.2-5+2")
 def test_a_case_is_one_on_every_record(stands, seed):
     with stands() as stand:
