@@ -7,19 +7,12 @@ from typing import TypeVar
 from ledger.acts.act import Desk
 from ledger.acts.days import must_not_precede
 from ledger.acts.scope import cluster_of, stands
-from ledger.aggregates.body import BodyRegistered
-from ledger.aggregates.cluster import ClusterEstablished
-from ledger.aggregates.complaint import ComplaintReceived
-from ledger.aggregates.council import CouncilEstablished
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
-from ledger.aggregates.party_organisation import PartyOrganisationRegistered
 from ledger.aggregates.scorecard import Conflicted, Leaves
-from ledger.aggregates.season import SeasonOpened
-from ledger.aggregates.unit import Unit, UnitRegistered
+from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Receipt
-from ledger.kernel.events import AnyRecorded, Event, State, viet_stream
+from ledger.kernel.events import TOPICS, AnyRecorded, Event, State, viet_stream
 from ledger.kernel.refusals import Conflict, Faults, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import is_code, viet_day
@@ -44,16 +37,7 @@ def conflict(desk: Desk, unit: str) -> Conflicted:
     return "OWN_UNIT" if desk.mandate.by.body == unit else None
 
 
-BEGINNINGS = (
-    BodyRegistered,
-    ClusterEstablished,
-    ComplaintReceived,
-    CouncilEstablished,
-    DisagreementRaised,
-    PartyOrganisationRegistered,
-    SeasonOpened,
-    UnitRegistered,
-)
+BEGINNINGS = tuple(kind for kind in TOPICS.values() if kind.begins)
 """The events that register something under a code."""
 
 
@@ -71,7 +55,7 @@ def new(decision: Callable[[S], E]) -> Callable[[S], E]:
     """
 
     def beginning(state: S) -> E:
-        if any(isinstance(recorded.facts, BEGINNINGS) for recorded in state.past):
+        if any(recorded.facts.begins for recorded in state.past):
             raise taken(state.stream)
         return decision(state)
 

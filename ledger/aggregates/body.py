@@ -82,6 +82,7 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
 
     name: Name
     kind: KindOfBody

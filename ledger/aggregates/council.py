@@ -41,6 +41,7 @@ class CouncilEstablished(
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
 
     name: Name
     level: LevelOfCouncil

@@ -101,6 +101,7 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
     """The decision that stands, and its position; None and 0 before the first."""
 
     of_members = True
+    review_cause = "GRADE_MOVED"
 
     decided: GradeDecided | None = None
     position: int = 0

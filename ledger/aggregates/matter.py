@@ -103,6 +103,8 @@ class Matters(
 ):
     """The matters of a unit in a season, by code."""
 
+    review_cause = "CONDUCT_MOVED"
+
     matters: Mapping[str, Verified] = field(default_factory=dict)
 
     def open(

@@ -48,6 +48,7 @@ class PartyOrganisationRegistered(
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
 
     name: Name
     managed_by: ManagingBody

@@ -213,6 +213,8 @@ class PartyRating(
 ):
     """The current rating of an organisation; None before the first one and after a cancellation."""
 
+    review_cause = "PARTY_RATING_MOVED"
+
     rating: Rating | None = None
 
     def record(  # noqa: PLR0913 — each is a fact of the event

@@ -68,6 +68,7 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
 
     name: Name
     kind: KindOfSeason

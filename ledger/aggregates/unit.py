@@ -96,6 +96,9 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
+    known_by_name = True
+    enrols = True
 
     name: Name
     kind: KindOfUnit = UnitKind.OTHER

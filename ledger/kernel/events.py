@@ -74,6 +74,16 @@ class Event(Value):
     """
     registers: ClassVar[bool] = False
     """Whether it registers its stream's code, so that events which name the code need it."""
+    begins: ClassVar[bool] = False
+    """Whether it takes its stream's code, so that no second such event may count there."""
+    known_by_name: ClassVar[bool] = False
+    """Whether the same body's event with the same `name` replaces it, even under another code."""
+    enrols: ClassVar[bool] = False
+    """Whether a unit's cards and awards go by it, from its `from_day` to its `to_day`, if any."""
+    goes_by_lines: ClassVar[str] = ""
+    """The layer of its card in which its author saw the lines that it sets."""
+    goes_by_total: ClassVar[str] = ""
+    """The layer of its card whose total it confirms."""
     as_known: ClassVar[tuple[str, ...]] = ()
     """The fields that say what was known at the time; they stay true after any correction."""
     asked_as: ClassVar[tuple[tuple[str, str], ...]] = ()
@@ -386,6 +396,8 @@ class State:
     """The Vietnamese name of such a stream; the numbers stand for the codes in its id."""
     final: ClassVar[str] = ""
     """If its events cannot be declared errors: why, and what to do instead, in Vietnamese."""
+    review_cause: ClassVar[str] = ""
+    """If verdicts on awards go by its events: the cause that a flag names when they change."""
     of_members: ClassVar[bool] = False
     """Whether the units that its events name must be members of a cluster in the season."""
 

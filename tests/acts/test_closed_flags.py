@@ -32,7 +32,8 @@ def open_flags(ledger):
 def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
     year = TypedYear(office).verified().granted()
     for points, flags in (("113", 1), ("114", 2), ("112", 0), ("111", 1)):
-        year.mend("cut", points=points)
+        flag = year.mend("cut", points=points).events[-1]
+        assert ("Đánh dấu xem xét lại" in flag.facts.words()) == bool(flags)
         assert open_flags(year.ledger) == flags
     findings = findings_of_season(year.ledger, "2024").findings
     assert sum(f.finding == "MOVED_AFTER_AWARD" for f in findings) == 3

@@ -1,10 +1,13 @@
-"""The two laws of mending. They are played on the twin, so a seed gives the same walk without them.
+"""The laws of mending. They are played on the twin, so a seed gives the same walk without them.
 
 Correcting: the twin gets an act with a slip of the hand, then the walk's next acts, then the
 correction in place. If that is accepted, its events are those of the walk's own ledger.
 
 Restoring: the twin voids an act X and gets another, Y. It may then restore X only if the walk's own
 ledger, in which X counted all along, accepts Y.
+
+Locks: an accepted correction of a locked card is of an entry from a paper, and cites one. No
+correction changes points that another body recorded itself.
 """
 
 from collections import Counter, defaultdict
@@ -21,9 +24,13 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.judging import NotRehearsed, rehearsing
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.fields import values_in
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
+from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
 from tests.season.laws import alike, decided, is_computed
 from tests.season.oracle import Put
@@ -137,7 +144,25 @@ class Mending:
         events, *_ = told(self.twin, replace(act, body=act.body | {"corrects": corrects}))
         self.counted["corrections accepted" if events else "corrections refused"] += 1
         figures_add_up(self.twin, {r.stream for r in events if Scorecard.owns(r.stream)})
+        self._keeps_the_locks(events)
         return events
+
+    def _keeps_the_locks(self, events: Events) -> None:
+        journal = self.twin.journal
+        steps = [r for r in events if r.corrects and r.corrects.replaced and not is_computed(r)]
+        pairs = [(journal.at(r.corrects.replaced[-1]), r) for r in steps]
+        moved = [(old, r) for old, r in pairs if r.corrects.changes or _points(old) != _points(r)]
+        for old, new in moved:
+            assert old.by.body == new.corrects.by.body, f"another body's\n{old}\nbecomes\n{new}"
+        cards = {r.stream for pair in moved for r in pair if Scorecard.owns(r.stream)}
+        before = (
+            Scorecard.folded(s, journal.history(s, Cut(events[0].position - 1))) for s in cards
+        )
+        if any(card.stage in {"AGREED", "VERIFIED", "CLOSED"} for card in before):
+            self.counted["corrections after the lock"] += 1
+            for old, new in (pair for pair in moved if pair[1].corrects.changes):
+                assert old.entered_for or event_view(old).documents, f"from no paper:\n{old}"
+                assert event_view(new).documents, f"cites no paper:\n{new}"
 
     def _mistyped(self, act: Put | None) -> Iterator[Put]:
         """Yield an act with a wrong figure, day, paper or unit, one of each if it has such."""
@@ -211,6 +236,12 @@ class Mending:
 
 def _can_be_corrected(act: Put) -> bool:
     return act.name in ACTIONS and bool(ACTIONS[act.name].records)
+
+
+def _points(step: AnyRecorded) -> list[Decimal]:
+    """Return the points in an event, but for the running total beside a line that it sets."""
+    running = {"total"} if lines_set(step.facts) else ()
+    return [v for _, name, v in values_in(step.facts) if type(v) is Decimal and name not in running]
 
 
 def _places(value: Any) -> Iterator[tuple[Any, Any]]:

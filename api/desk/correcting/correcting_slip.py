@@ -15,7 +15,7 @@ from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
-from ledger.aggregates.scorecard import ReprimandApplied
+from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
 from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
@@ -27,6 +27,8 @@ from ledger.questions.supposing.foreseen import unit_of
 
 _MOVABLE = frozenset({"unit", "organisation", "cluster", "dispute"})
 """The parts of a place that a correction lets its author choose again."""
+_OFTEN_WRONG = frozenset({"unit", "units", "organisation", "level", "kind"})
+"""The choices that are shown as open lists."""
 
 
 def correcting_slip(
@@ -57,6 +59,7 @@ def correcting_slip(
     reason = FormField(
         REASON, "line", "Nhầm ở chỗ nào?", required=True, value=filled.value(REASON),
         faults=tuple(filled.faults.get(REASON, ())),
+        focused=not (filled.faults or filled.value(REASON)),
     )  # fmt: skip
     is_for_council = any(TO_THE_COUNCIL in says for of in filled.faults.values() for says in of)
     return render(
@@ -79,6 +82,7 @@ def correcting_slip(
         reason=reason,
         general=elsewhere([*fields, reason], filled),
         wrong=[*wrong_fields([*fields, reason])],
+        is_sheet=isinstance(first.facts, SelfScoreSubmitted),
         is_for_council=is_for_council,
     )
 
@@ -107,6 +111,7 @@ def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:
         kind="area" if field.kind == "line" and "\n" in field.value else field.kind,
         seldom=field.seldom and field.kind != "hidden",
         groups=groups,
+        is_open=len(given) == 1 and field.name.rpartition(".")[2] in _OFTEN_WRONG,
         parts=tuple(_losing_nothing(part, names) for part in field.parts),
         rows=tuple(
             row._replace(fields=tuple(_losing_nothing(one, names) for one in row.fields))

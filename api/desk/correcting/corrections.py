@@ -31,12 +31,21 @@ from ledger.acts.judging import Rehearsing
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, standing, successors
+from ledger.kernel.events import (
+    AnyRecorded,
+    EnteredInError,
+    NameCorrected,
+    Spelling,
+    spellings,
+    standing,
+    successors,
+)
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
@@ -188,7 +197,17 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         totals=_totals_moved_by(ledger, events) if in_place else (),
         net=net_described(ledger, events, names) if in_place else None,
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
+        misspelt=_still_misspelt(ledger, events[0]),
     )
+
+
+def _still_misspelt(ledger: Ledger, mended: AnyRecorded) -> list[Spelling]:
+    """Return the names of party organisations that end with a name as it was misspelt."""
+    if not isinstance(e := mended.facts, NameCorrected):
+        return []
+    histories = ledger.journal.below(PartyOrganisation.stream_prefix())
+    given = (one for s, h in histories.items() if s != mended.stream for one in spellings(h))
+    return [one for one in given if one.name.lower().endswith(e.before.lower())]
 
 
 @router.post(_PATH + "/{position}/form")

@@ -18,7 +18,6 @@ from ledger.acts.correcting.requests import (
     row_model,
     typed_into,
 )
-from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.standing_in import OWN_PAPERS
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard import SelfScored
@@ -44,7 +43,7 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
     role = own[0].represented if own and own[0].source else None
     theirs = [a for a in acts if hat.enters(a.name) and any(r.role is role for r in a.may)]
     acts = theirs or [a for a in acts if hat.may(a.name)]
-    if own[1:] and isinstance(own[0].facts, BEGINNINGS) and own[0].stream != own[-1].stream:
+    if own[1:] and own[0].facts.begins and own[0].stream != own[-1].stream:
         return None
     return next(iter(acts), None)
 

@@ -120,6 +120,10 @@ class FormField:
     """The kinds of things that are chosen in it, such as `unit`, or the topics of events."""
     sometimes: bool = False
     """Whether some cases require it; its hint says which."""
+    focused: bool = False
+    """Whether it has the cursor when the page opens."""
+    is_open: bool = False
+    """Whether its choices stand in an open list, where one click replaces what is chosen."""
 
     @property
     def id(self) -> str:

@@ -66,7 +66,7 @@ _CHANGES = {
     "fact.entered-in-error": _MILESTONES["fact.entered-in-error"],
 }
 _ANY_CHANGE, _ANY_GROUND = Milestone("pen", "Đổi điểm"), Milestone("warning", "Căn cứ xét")
-_CORRECTED = Milestone("pen", "Đã sửa")
+_CORRECTED, _UNDONE = Milestone("pen", "Đã sửa"), Milestone("pen", "Bỏ lần sửa")
 _MEETINGS = {
     MeetingKind.PREPARATORY: "Họp trừ bị",
     MeetingKind.YEAREND: "Tổng kết",
@@ -208,12 +208,16 @@ def _slips(rows: Iterable[TimelineRow]) -> set[int]:
 
 
 def days_of(
-    rows: Sequence[TimelineRow], later: Iterable[HistoryEntry] = (), keep: Container[date] = ()
+    rows: Sequence[TimelineRow],
+    later: Iterable[HistoryEntry] = (),
+    keep: Container[date] = (),
+    undoing: Container[int] = (),
 ) -> list[TimelineDay]:
     """Return the days of the chart from the first score on; none before there is one.
 
     `later` are the events after the day asked for, whose days can be chosen too. Where there are
-    too many days, the quietest go, and the next day shown carries their change.
+    too many days, the quietest go, and the next day shown carries their change. `undoing` are the
+    declarations that undo a correction.
     """
     days: dict[date, TimelineDay] = {}
     weights: dict[date, tuple[Decimal, int]] = {}
@@ -221,8 +225,9 @@ def days_of(
     if begun is None:
         return []
 
-    def note(day: TimelineDay, moved: Decimal, order: int) -> None:
-        weight = (moved, -order)
+    def note(day: TimelineDay, moved: Decimal, event: EventView) -> None:
+        day = day._replace(mark=_UNDONE) if event.position in undoing else day
+        weight = (moved, -_ORDER.get(_kind(event), 0))
         if day.on in weights and weights[day.on] >= weight:
             day, weight = day._replace(mark=days[day.on].mark), weights[day.on]
         days[day.on], weights[day.on] = day, weight
@@ -237,12 +242,12 @@ def days_of(
         void_until = max(void_until, row.voided.on) if row.voided else void_until
         if (on := row.event.on) >= begun and row.mark != _CORRECTED:
             day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
-            note(day, moved, _ORDER.get(_kind(row.event), 0))
+            note(day, moved, row.event)
     for event in later:
         moved = abs(event.after - event.before) if event.after and event.before else Decimal(0)
         mark = _CHANGES.get(_kind(event)) if moved else _mark(event)
         if mark and not event.voided_by:
-            note(TimelineDay(event.on, mark), moved, _ORDER.get(_kind(event), 0))
+            note(TimelineDay(event.on, mark), moved, event)
     ends = {begun, rows[-1].event.on, max(days)}
     ranked = sorted(days, key=lambda on: (on in ends, on in keep, weights[on]), reverse=True)
     chosen = [days[on] for on in sorted(ranked[:MOST_DAYS])]

@@ -9,6 +9,7 @@ from decimal import Decimal
 from functools import cache
 from typing import NamedTuple, TypeVar
 
+from api.pages.mending import undone_by
 from api.pages.rendering import PageCut
 from api.pages.scoring.dots import thresholds
 from api.pages.scoring.step_chart import Claim, StepChart, step_chart
@@ -172,7 +173,8 @@ def course_of(
         if not (too_early and _is_about_a_void_figure(row, card))
     ]
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
-    days = days_of(rows, later, keep)
+    errors = (e.position for e in (*events, *later) if e.topic == EnteredInError.topic)
+    days = days_of(rows, later, keep, {at for at in errors if undone_by(ledger, at)})
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
     limits = dict(thresholds(rules, out_of))
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot

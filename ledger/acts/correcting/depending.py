@@ -1,11 +1,10 @@
-"""Find what depends on a membership or a registration that is declared an error."""
+"""The notice of a narrow declaration: what a void membership or registration leaves behind."""
 
 from collections.abc import Iterator
 
 from ledger.acts.act import Desk
-from ledger.aggregates.cluster import Cluster, ClusterEstablished, MemberAdmitted
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
-from ledger.aggregates.unit import UnitRegistered
 from ledger.kernel.events import AnyRecorded, standing, viet_stream
 from ledger.projections.directory import memberships
 from ledger.rulebook.binding import Binding
@@ -13,20 +12,18 @@ from ledger.rulebook.binding import Binding
 
 def depending(desk: Desk, meant: AnyRecorded) -> tuple[str, ...]:
     """Return in words what still depends on an event: clusters, members, cards and awards."""
-    code = meant.stream.rpartition("/")[2]
-    match meant.facts:
-        case MemberAdmitted() as e:
-            return tuple(_scored(desk, e.unit, Binding(e.unit, e.from_day, e.to_day)))
-        case UnitRegistered() as e:
-            with desk.ledger.reading() as connection:
-                clusters = dict.fromkeys(m.cluster for m in memberships(connection, code))
-            of = [f"đơn vị là thành viên của {cluster}" for cluster in clusters]
-            return (*of, *_scored(desk, code, Binding(code, e.from_day)))
-        case ClusterEstablished():
-            members = dict.fromkeys(b.what for b in desk.state(Cluster, meant.stream).members)
-            return (f"các thành viên {', '.join(members)}",) if members else ()
-        case _:
-            return ()
+    e, code, left = meant.facts, meant.stream.rpartition("/")[2], list[str]()
+    if e.registers and Cluster.owns(meant.stream):
+        members = dict.fromkeys(b.what for b in desk.state(Cluster, meant.stream).members)
+        left += [f"các thành viên {', '.join(members)}"] if members else []
+    if e.registers and e.enrols:
+        with desk.ledger.reading() as connection:
+            clusters = dict.fromkeys(m.cluster for m in memberships(connection, code))
+        left += [f"đơn vị là thành viên của {cluster}" for cluster in clusters]
+    if e.enrols:
+        unit = code if e.registers else e.unit
+        left += _scored(desk, unit, Binding(unit, e.from_day, vars(e).get("to_day")))
+    return tuple(left)
 
 
 def _scored(desk: Desk, unit: str, member: Binding[str]) -> Iterator[str]:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain, product
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any, NamedTuple, cast
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
@@ -19,7 +19,6 @@ from ledger.acts.correcting.replaying import (
     is_near,
     valid_from,
 )
-from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.needed import Reason
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
@@ -68,14 +67,7 @@ from ledger.rulebook.steps import stages_under
 
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED, CardStage.CLOSED})
 ABOVE_THE_LOCK = frozenset({Role.COUNCIL, Role.STANDING_BODY})
-CAUSES: dict[str, ReviewCause] = {
-    "scorecard": "SCORE_MOVED",
-    "party-rating": "PARTY_RATING_MOVED",
-    "conduct": "CONDUCT_MOVED",
-    "matter": "CONDUCT_MOVED",
-    "grade": "GRADE_MOVED",
-}
-
+CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
 FINAL = {kind: state.final for kind, state in STREAMS.items() if state.final}
 """Kinds of streams whose events cannot be declared errors, with the reason and the alternative."""
 
@@ -345,10 +337,10 @@ def _begun_once(desk: Desk, meant: AnyRecorded) -> None:
     declared = meant
     while isinstance(declared.facts, EnteredInError):
         declared = desk.ledger.journal.at(declared.facts.position)
-    if declared is meant or not isinstance(declared.facts, BEGINNINGS):
+    if declared is meant or not declared.facts.begins:
         return
     history = desk.ledger.journal.histories([meant.stream])[meant.stream]
-    others = (r for r in standing(history) if isinstance(r.facts, BEGINNINGS))
+    others = (r for r in standing(history) if r.facts.begins)
     again = next((r.position for r in others if r.position != declared.position), None)
     desk.faults.check(
         again is None,

@@ -15,13 +15,9 @@ from pydantic import BaseModel
 
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
-from ledger.aggregates.cluster import (
-    ClusterEstablished,
-    MemberAdmitted,
-)
+from ledger.aggregates.cluster import MemberAdmitted
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.aggregates.season import SeasonOpened
-from ledger.aggregates.unit import UnitRegistered
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import (
     STREAMS,
@@ -156,7 +152,7 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
 def _things(recorded: AnyRecorded) -> Iterator[Key]:
     """Yield what an event is about, as far as one that replaces it is about the same."""
     yield recorded.subject
-    if isinstance(recorded.facts, UnitRegistered | ClusterEstablished):  # perhaps under a new code
+    if recorded.facts.known_by_name:
         yield recorded.topic, recorded.by.body, recorded.facts.name
 
 

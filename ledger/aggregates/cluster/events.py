@@ -42,6 +42,8 @@ class ClusterEstablished(
     identity = ()
     rests_on = ()
     registers = True
+    begins = True
+    known_by_name = True
 
     name: Name
     kind: KindOfCluster
@@ -129,6 +131,7 @@ class MemberAdmitted(
 
     identity = ("unit",)
     rests_on = (mentions("cluster.member-left"),)
+    enrols = True
 
     unit: UnitCode
     from_day: FromDay

@@ -74,6 +74,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
     happened = "received_on"
     identity = ()
     rests_on = ()
+    begins = True
 
     received_on: ReceivedOn
     known_on: KnownOn

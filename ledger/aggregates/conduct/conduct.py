@@ -71,6 +71,8 @@ class Conduct(
 ):
     """A unit's grounds, with the decisions that add to them."""
 
+    review_cause = "CONDUCT_MOVED"
+
     # Decisions on inspections
 
     def open_inspection(

@@ -142,6 +142,7 @@ class DisagreementRaised(
         ),
     )
     as_known = ("disputed",)
+    begins = True
 
     figure: CurrentPoints | None = None
     claimed: ClaimedPoints | None = None

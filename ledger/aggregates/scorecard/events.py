@@ -297,6 +297,7 @@ class CriterionAdjusted(
     identity = ("criterion",)
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)
+    goes_by_lines = "AGREED"
 
     criterion: CriterionCode
     layer: Annotated[AdjustedLayer, Called("Bước chấm")] = "REVIEW"
@@ -353,6 +354,7 @@ class ReprimandApplied(
         *steps(*follows),
     )
     asked_as = (("after", "points"),)
+    goes_by_lines = "AGREED"
 
     criterion: CriterionCode
     before: PointsBefore | None = None
@@ -393,6 +395,7 @@ class ReprimandReversed(
     identity = ("reprimand", "reprimand_code")
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)
+    goes_by_lines = "AGREED"
 
     criterion: CriterionCode
     before: PointsBefore
@@ -431,6 +434,7 @@ class ReviewCompleted(
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
+    goes_by_total = "REVIEW"
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
@@ -617,6 +621,7 @@ class ScoresAgreed(
     follows = (SelfScoreSubmitted, ReviewCompleted)
     identity = ()
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
+    goes_by_total = "AGREED"
 
     meeting: MeetingNamed | None = None
     total: TotalPoints | None = None
@@ -646,6 +651,7 @@ class ScoreVerified(
         ON_THE_SELF_SCORE,
         *steps(*follows),
     )
+    goes_by_total = "COUNCIL"
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
@@ -693,6 +699,7 @@ class CouncilScoreDetermined(
     )
     nature = "DECISION"
     asked_as = (("after", "points"),)
+    goes_by_lines = "COUNCIL"
 
     lines: Annotated[tuple[Figure, ...], Called("Từng tiêu chí"), Field(min_length=1)]
     total: TotalPoints | None = None

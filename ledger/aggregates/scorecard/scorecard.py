@@ -89,6 +89,7 @@ class Scorecard(
     """The card's current state, with every decision on it."""
 
     of_members = True
+    review_cause = "SCORE_MOVED"
 
     @property
     def notified_layer(self) -> Layer:

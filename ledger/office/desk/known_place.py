@@ -61,7 +61,13 @@ STREAMS: Mapping[str, str] = {
     "batch": ReprimandBatch.stream_prefix("{season}"),
 }
 """Things with a stream of their own, which is told by its first event."""
-_BEGIN = (*BEGINNINGS, MeetingArranged, MeetingHeld, MeetingProposed, ReprimandBatchForwarded)
+_BEGIN: tuple[type, ...] = (
+    *BEGINNINGS,
+    MeetingArranged,
+    MeetingHeld,
+    MeetingProposed,
+    ReprimandBatchForwarded,
+)
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
 """Acts on what happens in a season, by the first part of their names."""
 

@@ -28,27 +28,33 @@ def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
     return ledger.journal.chosen(positions)
 
 
-def superseded(history: Sequence[AnyRecorded]) -> set[int]:
+def superseded(history: Sequence[AnyRecorded], *, with_undone: bool = True) -> set[int]:
     """Return the positions that no history shows.
 
     These are replaced events, the copies of an undone correction, and the declarations on both.
+    `with_undone`, the entry that an undone correction changed is still shown.
     """
     if not (copies := [r for r in history if r.corrects]):
         return set()
     gone, declared = voided(history), [r for r in history if type(r.facts) is EnteredInError]
     hidden = {r.facts.position for r in declared if r.corrects and r.position not in gone}
     hidden |= gone & {r.position for r in copies if (at := carried_from(r)) and at not in hidden}
+    undone = {r.act for r in declared if r.corrects and r.position in gone}
+    left = (r for r in copies if r.act in undone and r.position in gone)
+    hidden |= {r.position for r in left if carried_from(r) or not with_undone}
     for r in declared:
         if r.corrects or r.facts.position in hidden:
             hidden.add(r.position)
     return hidden
 
 
-def as_corrected(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+def as_corrected(
+    history: Sequence[AnyRecorded], *, with_undone: bool = True
+) -> Sequence[AnyRecorded]:
     """Return a stored history with each step once, as it reads now and where it first stood."""
     if not any(r.corrects for r in history):
         return history
-    hidden = superseded(history)
+    hidden = superseded(history, with_undone=with_undone)
     return sorted((r for r in history if r.position not in hidden), key=attrgetter("order"))
 
 

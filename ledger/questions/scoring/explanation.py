@@ -263,7 +263,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     A declaration of error is a step too: to the total without the event, or with it again. It names
     the criterion if the event set only one. A void self-score's total stays until the next is sent.
     """
-    history = as_corrected(history)
+    history = as_corrected(history, with_undone=False)
     recorded = {r.position: r for r in history}
 
     def known(events: Sequence[AnyRecorded]) -> list[TotalStep]:

@@ -13,20 +13,9 @@ from typing import NamedTuple
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, PartyRatingRevised
-from ledger.aggregates.scorecard import (
-    CouncilScoreDetermined,
-    CriterionAdjusted,
-    Layer,
-    ReprimandApplied,
-    ReprimandReversed,
-    ResultNotified,
-    ReviewCompleted,
-    Scorecard,
-    ScoresAgreed,
-    ScoreVerified,
-)
+from ledger.aggregates.scorecard import Layer, ResultNotified, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
-from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
@@ -102,16 +91,8 @@ def _path(stream: str, history: History, out: Collection[int]) -> _Path:
 
 def _lines(recorded: AnyRecorded) -> Iterator[tuple[str, Layer]]:
     """Yield the lines whose points a decision was based on, each with its layer."""
-    match recorded.facts:
-        case (
-            CriterionAdjusted(criterion=c)
-            | ReprimandApplied(criterion=c)
-            | ReprimandReversed(criterion=c)
-        ):
-            yield c, Layer.AGREED
-        case CouncilScoreDetermined(lines=lines):
-            for figure in lines:
-                yield figure.criterion, Layer.COUNCIL
+    if layer := recorded.facts.goes_by_lines:
+        yield from ((move.criterion, Layer(layer)) for move in lines_set(recorded.facts))
 
 
 def _differing(
@@ -139,14 +120,6 @@ def _differing(
     return {at: ExclusionCause(because_of, "; ".join(found))} if found else {}
 
 
-_TOTALS: dict[type[Event], Layer] = {
-    ReviewCompleted: Layer.REVIEW,
-    ScoresAgreed: Layer.AGREED,
-    ScoreVerified: Layer.COUNCIL,
-}
-"""Events that are based on a total, not on lines, each with the layer of the total."""
-
-
 def _summing(
     recorded: AnyRecorded, was: _Path, would: _Path, left: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
@@ -155,7 +128,7 @@ def _summing(
     A notice is one of them unless the very event it told of is out, which is said anyway.
     """
     at, facts = recorded.position, recorded.facts
-    layer = _TOTALS.get(type(facts))
+    layer = Layer(facts.goes_by_total) if facts.goes_by_total else None
     if isinstance(facts, ResultNotified) and facts.told not in out:
         layer = was.layer(recorded)
     if layer is None or not left:

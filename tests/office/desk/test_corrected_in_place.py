@@ -168,6 +168,38 @@ def test_an_undone_correction_of_a_grant_does_not_read_as_a_void_grant(office, c
     story = clerk.read(f"{OF_A}/scorecard").main.one(class_="story").text
     assert "Lần sửa đã bỏ: ngày 18/12/2024 thành 19/12/2024" in story
     assert "Bỏ vì ghi nhầm" not in story
+    assert "Ghi nhầm" not in clerk.read(f"{OF_A}/scorecard").main.text
+
+
+def test_an_undone_correction_moves_no_total_in_the_story(clerk, cut):
+    receipt = confirm(clerk, checked(clerk, cut, {"points": "9"}))
+    resent(clerk, clerk.read(way(receipt, "Trở lại như trước")), {"reason": "không phải 9"})
+    confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
+    story = clerk.read(f"{OF_A}/scorecard").main.one(class_="story")
+    assert [total.text for total in story.all(class_="after")] == ["934,00", "936,00", "947,50"]
+    assert not story.all(class_="undone")
+    assert "Bỏ vì ghi nhầm" not in story.text
+
+
+def test_a_reviewed_sheet_of_the_wrong_unit_is_led_to_two_entries(office, clerk):
+    refused = checked(clerk, step(office, CARD, "submitted").position, {"o.unit": UNSCORED})
+    assert "rà soát" in refused.main.one(class_="faults").text
+    for right in ({"document.printed": "Báo cáo số 8/UBND"}, {"lines.0.points": "381"}):
+        confirm(clerk, resent(clerk, clerk.read(way(refused, "tự chấm thật")), right))
+    assert office.card(A).stage == "VERIFIED"
+    assert f"Phường {UNSCORED}" in clerk.read(way(refused, "ghi điểm tự chấm")).main.text
+
+
+def test_a_mended_name_leads_to_that_of_the_party_organisation(office, clerk):
+    party, unit = (
+        step(office, s, "registered") for s in (f"party-organisation/DB-{A}", f"unit/{A}")
+    )
+    for r, name in ((party, f"Tổ chức đảng {unit.facts.name}"), (unit, "Phường Hoa Sữa")):
+        mended = office.put(
+            "event.correct-name", STANDING, position=r.position, name=name, reason="sai"
+        )
+    receipt = clerk.read(f"/desk/PNV:STANDING_BODY/corrections/{mended.position}/receipt")
+    assert "viết sai tên «Tổ chức đảng" in clerk.read(way(receipt, "Sửa cả tên này")).main.text
 
 
 def test_a_corrected_rating_is_named_and_is_no_routine(office, clerk):

@@ -63,21 +63,37 @@ def address(stand):
 
 @pytest.fixture
 def page(open_page):
-    return open_page(person=STANDING.person, scripts=True)
+    page = open_page(person=STANDING.person, scripts=True)
+    page.add_init_script(
+        "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
+    )
+    return page
+
+
+def clicks(page):
+    """Return how often the browser saw the mouse pressed."""
+    return int(page.evaluate("sessionStorage.clicks"))
+
+
+def write(field, text):
+    """Type over a field's text, after a click unless the cursor is there. Keys do nothing else."""
+    field.evaluate("() => new Promise(requestAnimationFrame)")  # autofocus comes with a frame
+    if not field.evaluate("field => field === document.activeElement"):
+        field.click()
+    field.page.keyboard.press("ControlOrMeta+A")
+    field.page.keyboard.insert_text(text)
 
 
 def put_right(page, name, value):
-    """Change a field in at most two clicks: a list is opened and picked from, a tick is moved."""
+    """Change a field by mouse; an option of a closed list cannot be clicked."""
     field = page.locator(f"[name='{name}']").first
     match field.evaluate("field => field.type"):
-        case "select-one":
-            field.select_option(value)
-        case "radio" | "checkbox":
-            for ticked in page.locator(f"[type=checkbox][name='{name}']:checked").all():
-                ticked.click()
-            page.check(f"[name='{name}'][value='{value}']")
+        case "select-one" | "select-multiple":
+            field.locator(f"[value='{value}']").click()
+        case "radio":
+            page.click(f"[name='{name}'][value='{value}']")
         case _:
-            field.fill(value)
+            write(field, value)
 
 
 @pytest.mark.parametrize(
@@ -87,16 +103,17 @@ def put_right(page, name, value):
 def test_a_slip_is_mended_in_four_clicks(office, page, entry, name, value, says):
     page.goto(f"/events/{step(office, *ENTRIES[entry]).position}")
     page.click("a.mend")
+    write(page.get_by_label("Nhầm ở chỗ nào?"), "Gõ nhầm")
     put_right(page, name, value)
-    page.get_by_label("Nhầm ở chỗ nào?").fill("Gõ nhầm")
     with page.expect_navigation():
-        page.keyboard.press("Enter")
+        page.click(".bar button")
     assert not page.locator(".faults").all_inner_texts()
     assert says in page.inner_text(".will b")
     with page.expect_navigation():
         page.click("button:text('Ghi vào sổ')")
     assert "Đã sửa sai" in page.inner_text("h1")
     assert says in page.inner_text(".will b")
+    assert clicks(page) == 4
 
 
 @pytest.mark.parametrize("unit", [A, B, UNSCORED])
@@ -107,9 +124,10 @@ def test_a_name_is_mended_from_any_card(page, unit):
         card := f"/bodies/{unit}" if unit == UNSCORED else f"/seasons/2024/units/{unit}/scorecard"
     )
     page.click("text=sai tên?")
-    page.get_by_label("Tên viết đúng").fill("Phường Hoa Sữa")
+    write(page.get_by_label("Tên viết đúng"), "Phường Hoa Sữa")
     with page.expect_navigation():
         page.click("button:text('Sửa tên')")
+    assert clicks(page) <= 4
     page.goto(card)
     assert "Hoa Sữa" in page.inner_text("h1")
 
