@@ -29,6 +29,7 @@ from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.judging import rehearsing
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.exports.documents.drawing import Drawing, WantedPaper
@@ -244,8 +245,9 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     head, at = ledger.journal.head()
     found = tried(ledger, Form("", by, act, place, typed, 0, at, None, head))
     assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"
+    again = [r for r in made if not NameRegister.owns(r.stream)]  # names stay stored
     both = (
-        [decided(r) for r in one if not is_computed(r)] for one in (found.rehearsal.events, made)
+        [decided(r) for r in one if not is_computed(r)] for one in (found.rehearsal.events, again)
     )
     alike(f"{mistake.name} {{ opened as {act}", *both)
 
