@@ -230,7 +230,8 @@ class AwardReviewFlagged(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         if not self.after.differs(self.before):
-            return f"Kết quả xét {self.said.award(self.level)} nay đúng như khi tặng; {self.why()}"
+            award = self.said.award(self.level)
+            return f"Xem lại {award} vì {self.why()}. Kết quả xét nay đúng như khi tặng"
         return (
             f"Đánh dấu xem xét lại {self.said.award(self.level)} (tặng tại sự "
             f"kiện số {self.decided}) vì "
