@@ -90,7 +90,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     terminal.write_line(f"\nthe walks put {len(reached & ACTIONS.keys())} acts; never: {missed}")
     mended = sum((Counter(counted) for name, counted in told if name == MENDED), Counter())
     terminal.write_line(", ".join(f"{n} {what}" for what, n in sorted(mended.items())))
-    if missed or len(mended) < 5:  # each kind of mending that the walks count
+    if missed or len(mended) < 6:  # each kind of mending that the walks count
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 

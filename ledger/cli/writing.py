@@ -150,6 +150,8 @@ def _say_receipt(receipt: Receipt) -> None:
             changes = "; ".join(event.corrects.changes)
             note = f" [đã sửa: {changes}]" if changes else " [tính lại]"
         say(f"{event.position:>7}  {event.stream}  {event.says}{note}")
+    if any(recorded.corrects for recorded in receipt.events):
+        say(f"muốn trở lại như trước: bỏ cả lần ghi của sự kiện số {receipt.events[0].position}")
     for notice in receipt.notices:
         say(f"chú ý: {notice}")
 

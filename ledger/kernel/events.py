@@ -237,7 +237,7 @@ class Recorded(Value, Generic[E]):
     `represented` is that body's role, and `source` the paper from which it was entered.
 
     `act_from` is the first position of its transaction; events before format 5 have none. An event
-    that `corrects` another has `by`, `on` and `source` of the step that it stands for. The
+    that `corrects` another has the body, role, day and paper of the step that it stands for. The
     declaration that voids a replaced event has `corrects` too, with nothing `replaced`.
     """
 

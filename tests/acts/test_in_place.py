@@ -12,8 +12,10 @@ from ledger.acts.correcting import in_place
 from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate
+from ledger.kernel.events import standing
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.inspecting.entries import contested
+from ledger.questions.inspecting.entry import entry
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import (
@@ -532,11 +534,13 @@ def test_a_closed_season_locks_what_it_would_refuse(office):
     )
 
 
-def test_an_objection_outlasts_a_correction(office):
+@pytest.mark.parametrize("unit", [A, B])
+def test_an_objection_outlasts_a_correction(office, unit):
     opened(office, A)
+    opened(office, B)
     wrong = cut(office).position
     office.put("event.object", member(HEAD_UNIT), entry=wrong, reason="không có")
-    right = cut(office, reason="thiếu.", **mends(wrong)).position
+    right = cut(office, unit, reason="thiếu.", **mends(wrong)).position
     assert [r.position for r in contested(office.stand.ledger)] == [right]
 
 
@@ -661,3 +665,34 @@ def test_commands_without_a_key_are_three_acts_though_they_have_one_time(office)
     assert {r.recorded_at for r in sent} == {at}
     take_back(office, sent[-1].position)
     assert [office.card(unit).stage for unit in UNITS[:3]] == ["SUBMITTED", "SUBMITTED", "EMPTY"]
+
+
+@pytest.mark.parametrize("right", [{"code": "C3"}, {"from_day": day(2)}], ids=["code", "day"])
+def test_a_mended_registration_is_undone(office, right):
+    given = {"code": "C2", "name": "Cụm 2", "kind": "CUM", "council": "HD", "from_day": day(1)}
+    establish = partial(office.put, "cluster.establish", CITY, document=PAPER, **given)
+    wrong = establish().position
+    take_back(office, establish(**right, **mends(wrong)).events[0].position)
+    assert [r.position for r in standing(office.stand.journal.since(wrong - 1))] == [wrong]
+
+
+def test_an_undone_correction_leaves_no_copy_of_a_flag(office):
+    office.verified(A)
+    office.granted(A)
+    grant = office.stand.journal.at(office.stand.journal.head()[0])
+    office.rated(A, "NOT_COMPLETED")
+    given = {"level": grant.facts.level, **office.of(A)}
+    office.put("award.close-review", STANDING, reason="đã xem", **given)
+    before = standing(office.stand.journal.history(grant.stream))
+    given |= {"outcome": "GRANTED", "document": MINUTES, **mends(grant.position)}
+    take_back(office, office.put("award.decide", CITY, **given).events[0].position)
+    assert standing(office.stand.journal.history(grant.stream)) == before
+
+
+@pytest.mark.parametrize("command", [None, "sua"])
+def test_a_carried_step_of_another_person_shows_the_act_that_recorded_it(office, command):
+    wrong = opened(office, A)
+    locked(office, by_the_head=True)
+    events = sheet(office, A, on=3, command=command, **mends(wrong)).events
+    shown = entry(office.stand.ledger, next(r.position for r in events if r.by == HEAD))
+    assert shown.act == (events[0].position, events[-1].position)

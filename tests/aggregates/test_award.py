@@ -280,6 +280,11 @@ def flag(because_of=99, level="CITY_FLAG"):
     return lambda a: a.flag_review(level, because_of=because_of, cause="SCORE_MOVED", now=UNFIT)
 
 
+def test_a_flag_says_when_the_verdict_is_that_of_the_grant():
+    same = FLAGGED.model_copy(update={"after": FLAGGED.before})
+    assert ["đúng như khi tặng" in e.words() for e in (FLAGGED, same)] == [False, True]
+
+
 def test_a_figure_that_moves_after_the_grant_flags_the_award_which_stands():
     award(*GRANTED).when(flag()).then(FLAGGED)
     held = state(*GRANTED, FLAGGED)

@@ -538,3 +538,4 @@ def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
         status, said, complaint = thidua(review, *words, given=json.dumps(right))
         assert not complaint
         assert (status, said.count("đã sửa: 8 thành 8,5"), "vô hiệu" in said) == (0, 1, False)
+        assert (f"bỏ cả lần ghi của sự kiện số {wrong + 1}" in said) == (words is adjust)

@@ -134,10 +134,21 @@ class Mending:
                 continue
             head, before = self.twin.journal.head()[0], _since(self.twin, self.walk.begun)
             changed = [r for r in self._corrected(wrong, at) if r.corrects and r.corrects.changes]
+            if changed:
+                self._undo(head, before)
             if changed and self._corrected(right, changed[0].position):
                 after = _since(self.twin, self.walk.begun)
                 alike(f"{right}\ncorrected to\n{wrong}\nand back", _steps(before), _steps(after))
             rewind(self.twin, head)
+
+    def _undo(self, head: int, before: Events) -> None:
+        """Undoing the correction after `head` leaves the steps before it, and none of its copies."""
+        corrected = self.twin.journal.head()[0]
+        if self._declared(head + 1):
+            self.counted["corrections undone"] += 1
+            assert [r for r in _since(self.twin, head) if r.corrects] == []
+            alike("undone", _steps(before), _steps(_since(self.twin, self.walk.begun)))
+        rewind(self.twin, corrected)
 
     def _corrected(self, act: Put, position: int) -> Events:
         corrects = {"position": position, "whole": True, "reason": "gõ nhầm"}

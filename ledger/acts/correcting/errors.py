@@ -302,7 +302,7 @@ def _guarded(
     positions: Mapping[str, Sequence[int]],
 ) -> dict[str, int]:
     """Return the versions on which it relies that an event may be declared an error."""
-    _begun_once(desk, meant)
+    _begun_once(desk, meant, positions[meant.stream])
     stream = meant.stream
     own = Act(Chronicle, stream, _declaring(positions[stream], "ghi nhầm"))
     match kind_of(stream):
@@ -332,7 +332,7 @@ def _judged_by(desk: Desk, stream: str) -> list[tuple[str, str]]:
     ]
 
 
-def _begun_once(desk: Desk, meant: AnyRecorded) -> None:
+def _begun_once(desk: Desk, meant: AnyRecorded, falling_too: Container[int]) -> None:
     """Refuse to restore an erroneous registration if there has been a new one since."""
     declared = meant
     while isinstance(declared.facts, EnteredInError):
@@ -340,7 +340,7 @@ def _begun_once(desk: Desk, meant: AnyRecorded) -> None:
     if declared is meant or not declared.facts.begins:
         return
     history = desk.ledger.journal.histories([meant.stream])[meant.stream]
-    others = (r for r in standing(history) if r.facts.begins)
+    others = (r for r in standing(history) if r.facts.begins and r.position not in falling_too)
     again = next((r.position for r in others if r.position != declared.position), None)
     desk.faults.check(
         again is None,
@@ -365,6 +365,7 @@ def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int
     if not (acts := [one for one in acts if Cluster.owns(one.stream)]):
         return {}
     histories, made = desk.ledger.journal.below(Cluster.stream_prefix()), imagined(desk, acts)
+    histories = {one.stream: () for one in acts} | histories
     after = {
         stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
         for stream, history in histories.items()

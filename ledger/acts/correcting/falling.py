@@ -79,9 +79,11 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     histories = ledger.journal.below(*_prefixes([named, *meant]), Overrulings.stream_prefix())
     events = sorted((r for h in histories.values() for r in h), key=attrgetter("position"))
     before, in_place = voided(events), successors(standing(events))
-    meant = [in_place.get(r.position, r) for r in meant]
-    others = (r for r in meant if r.position not in {position, *before})
-    meant = [named, *(r for r in others if not isinstance(r.facts, DERIVED))]
+    # A correction's copy of a derived event falls with it, since the original comes back.
+    meant = [
+        in_place.get(r.position, r) for r in meant if r.corrects or r.facts.nature != "DERIVED"
+    ]
+    meant = [named, *(r for r in meant if r.position not in {position, *before})]
     after = voided(events, [r.position for r in meant])
     told = [r for r in events if not isinstance(r.facts, (EnteredInError, *DERIVED))]
     restored = tuple(r for r in told if r.position in before and r.position not in after)

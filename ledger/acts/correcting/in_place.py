@@ -66,7 +66,7 @@ from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import event_view
-from ledger.questions.inspecting.corrected import copies_from
+from ledger.questions.inspecting.corrected import copies_from, first_acts
 from ledger.questions.inspecting.entry import positions_named
 
 Steps = Sequence[AnyRecorded]
@@ -151,7 +151,7 @@ def correct(
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
     rewriting = _Rewriting(desk, present, past)
     rewriting.pair(wrong, right.events, after)
-    for _, steps in groupby(later, attrgetter("first_recorded_at")):
+    for _, steps in groupby(later, first_acts(later)):
         for step in steps:
             rewriting.take(step, is_wrong=step.position in gone)
         rewriting.recompute()

@@ -7,6 +7,7 @@ from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.actors import Role
 from ledger.kernel.events import standing
+from ledger.questions.inspecting.corrected import first_acts
 
 OWN_CLUSTER = SignalKind(
     "OWN_CLUSTER",
@@ -25,7 +26,7 @@ def own_cluster(record: SeasonRecord) -> Iterator[SignalView]:
         cluster, of = record.clusters[unit.cluster], record.dossier(unit.cluster)
         ours = {cluster.code, *(member.unit for member in of.members)}
         entered = {
-            r.position: r.first_recorded_at
+            r.position: r
             for stream, events in of.streams.items()
             for r in events
             if r.entered_for and r.by.body == unit.code
@@ -35,10 +36,11 @@ def own_cluster(record: SeasonRecord) -> Iterator[SignalView]:
         }
         if not entered:
             continue
+        acts = {*map(first_acts(entered.values()), entered.values())}
         moved = [c for one in cluster.units for c in one.changes if c.position in entered]
         yield OWN_CLUSTER.seen(
             f"{unit.name} là Thường trực Hội đồng, cùng thi đua ở {cluster.name} và đã ghi thay "
-            f"{len({*entered.values()})} việc ở đây"
+            f"{len(acts)} việc ở đây"
             + (f", trong đó có {len(moved)} lần đổi điểm." if moved else "."),
             cluster=cluster.code,
             units=[unit.code],

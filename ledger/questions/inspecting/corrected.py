@@ -3,7 +3,7 @@
 A replaced event is void, but its step did happen. A copy that only followed the mistake is carried.
 """
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from operator import attrgetter
 
 from ledger.aggregates.inquiry import ReasonVolunteered
@@ -76,14 +76,23 @@ def as_typed(journal: Journal, events: Sequence[AnyRecorded]) -> dict[int, AnyRe
     return {r.position: typed[r.position] for r in events}
 
 
+def first_acts(events: Iterable[AnyRecorded]) -> Callable[[AnyRecorded], object]:
+    """Return what tells, among some events, the act that first entered a step.
+
+    A copy names its act by position, which events before format 5 do not know; it has their time.
+    """
+    older = {r.recorded_at: r.act for r in events if not r.act_from}
+    return lambda r: older.get(r.first_recorded_at, (r.corrects.act_from,)) if r.corrects else r.act
+
+
 def reasoned_acts(events: Iterable[AnyRecorded]) -> set[object]:
-    """Return the commands, and their times, whose author gave a reason on the check page."""
+    """Return the commands and acts whose author gave a reason on the check page."""
     reasons = (r for r in events if type(r.facts) is ReasonVolunteered)
-    return {key for r in reasons for key in (r.command, r.first_recorded_at) if key}
+    return {key for r in reasons for key in (r.command, r.act_from or r.recorded_at) if key}
 
 
 def is_reasoned(recorded: AnyRecorded, acts: Collection[object]) -> bool:
-    """Tell whether an event is of one of the `reasoned_acts`; a copy keeps only its act's time."""
-    if recorded.corrects and recorded.first_recorded_at in acts:
+    """Tell whether an event is of one of the `reasoned_acts`, or a copy of such an event."""
+    if (copy := recorded.corrects) and (copy.act_from in acts or copy.first_recorded_at in acts):
         return True
     return recorded.command in acts and not carried_from(recorded)

@@ -8,7 +8,7 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view, voiders
-from ledger.questions.inspecting.corrected import as_typed, carried_from
+from ledger.questions.inspecting.corrected import as_typed, carried_from, copies_from
 from ledger.questions.supposing.foreseen import unit_of
 
 _BODIES = (
@@ -83,7 +83,9 @@ def contested(ledger: Ledger) -> list[AnyRecorded]:
     named = [entry for of_body in ledger.states(Objections).values() for entry in of_body.entries]
     if not named:
         return []
-    streams = sorted({recorded.stream for recorded in ledger.journal.chosen(named)})
+    entries = ledger.journal.chosen(named)
+    entries += copies_from(ledger, min(r.stands_at for r in entries))  # perhaps on another card
+    streams = sorted({r.stream for r in entries if {*_versions(r)} & {*named}})
     valid = [r for history in ledger.journal.histories(streams).values() for r in standing(history)]
     return ledger.journal.chosen([r.position for r in valid if {*_versions(r)} & {*named}])
 

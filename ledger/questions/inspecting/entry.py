@@ -67,11 +67,13 @@ def entry(
             "select convert_from(state, 'UTF8'), first, last from ledger.events"
             " left join ledger.commands c on c.person = %s and c.id = %s"
             " where notification_id = %s",
-            (recorded.by.person, recorded.command, position),
+            ((recorded.corrects or recorded).by.person, recorded.command, position),
         ).fetchone()
     if row is None:
         raise Unknown(f"không có sự kiện số {position}")
     stored, first, last = row
+    if first is None and recorded.act_from:  # an act without a key
+        first, last = recorded.act_from, ledger.journal.with_its_act(recorded)[-1].position
     histories = ledger.journal.histories(_streams_near(recorded))
     needed = _needed(histories[recorded.stream])
     before = _before(ledger, recorded, needed[position])
