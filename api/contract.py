@@ -7,6 +7,7 @@ from typing import Any
 
 from fastapi import FastAPI
 from fastapi.openapi.utils import get_openapi
+from fastapi.routing import APIRoute
 
 from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
 from api.sign_in.guard import OPEN, OPEN_BELOW
@@ -86,13 +87,23 @@ NEXT = 'trang sau, với rel="next"; không có ở trang cuối'
 READ = errors(403, 404, 422)
 """The error responses that a query may give."""
 
+_DESCRIPTIONS: dict[tuple[str, ...], str] = {}
+"""As JSON, by the operations described. One takes seconds, and a service may have many ledgers."""
+
 
 def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
     """Return the function that describes the application; it computes the description once."""
 
     def describe() -> dict[str, Any]:
         if app.openapi_schema is None:
-            app.openapi_schema = _described(app)
+            routes = (route for route in app.routes if isinstance(route, APIRoute))
+            operations = tuple(route.unique_id for route in routes if route.include_in_schema)
+            if operations not in _DESCRIPTIONS:
+                _DESCRIPTIONS[operations] = json.dumps(_described(app))
+            description: dict[str, Any] = json.loads(_DESCRIPTIONS[operations])
+            if public := app.state.identity.public:
+                description["servers"] = [{"url": public}]
+            app.openapi_schema = description
         return app.openapi_schema
 
     return describe
@@ -102,8 +113,6 @@ def _described(app: FastAPI) -> dict[str, Any]:
     description = get_openapi(
         title=app.title, version=app.version, description=app.description, routes=app.routes
     )
-    if public := app.state.identity.public:
-        description["servers"] = [{"url": public}]
     parts = description.setdefault("components", {})
     schemas = parts.setdefault("schemas", {})
     for model in (FieldProblem, ClauseCited, Problem):
