@@ -46,7 +46,7 @@ EVERYTHING = StreamSpan("", "\U0010ffff")
 def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[StreamSpan, ...]:
     """Return spans with about the same number of events, which together cover all streams.
 
-    They divide a sample of evenly spaced positions.
+    They divide a sample of evenly spaced positions. Few streams give fewer than `many` spans.
     """
     rows = connection.execute(
         "select originator_id from ledger.events where notification_id = any(%s) order by 1",
@@ -54,7 +54,7 @@ def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[Str
     ).fetchall()
     inner = [rows[len(rows) * n // many][0] for n in range(1, many)] if rows else []
     bounds = [EVERYTHING.after, *inner, EVERYTHING.last]
-    return tuple(StreamSpan(*ends) for ends in pairwise(bounds))
+    return tuple(StreamSpan(after, last) for after, last in pairwise(bounds) if after != last)
 
 
 def estimated(connection: Connection[TupleRow], upto: int, kinds: Sequence[str]) -> int:
