@@ -17,7 +17,7 @@ KEY = AppKey.parse(
     "PRIVATE+KEY+thidua.example.vn/thu/app+b5057618+AeUhqLsdx0s83DsMPPggeEV7fwVQpcHluyo2AButl5Oo"
 )
 KEYS = Keyring(Path("/nonexistent"), {APP: KEY.text()})
-_VERIFY = lru_cache(100_000)(verify)
+VERIFY_ONCE = lru_cache(100_000)(verify)
 ENTRIES = SignedEntries(KEYS.app)
 
 
@@ -50,4 +50,4 @@ def check_ledger(owner: str, *, quick: bool = False) -> list[Discrepancy]:
 
     What was verified once in a run is known: the steps of a season are checked again and again.
     """
-    return verification.check_ledger(owner, [KEY.verifier], quick=quick, verify_fn=_VERIFY)
+    return verification.check_ledger(owner, [KEY.verifier], quick=quick, verify_fn=VERIFY_ONCE)

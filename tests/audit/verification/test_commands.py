@@ -5,7 +5,7 @@ import pytest
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import streams
 from ledger.journal.journal import Act
-from tests.audit.verification.lived import told, verified
+from tests.audit.verification.lived import copy_of, told, verified, witnessed
 from tests.journal.putting import rename, under
 from tests.log.logged import as_superuser
 
@@ -47,15 +47,25 @@ FAULTS = {
 }  # fmt: skip
 
 
-@pytest.fixture
-def commanded(logged):
+@pytest.fixture(scope="module")
+def with_commands(postgres, template, tmp_path_factory):
     """A ledger whose last four events answer two commands; witnessed."""
+    with witnessed(postgres, template, tmp_path_factory.mktemp("original"), _command) as logged:
+        yield logged
+
+
+@pytest.fixture
+def commanded(postgres, with_commands, tmp_path):
+    with copy_of(postgres, with_commands, tmp_path) as logged:
+        yield logged
+
+
+def _command(logged):
     logged.stand.journal.record([Act(Unit, "unit/U1", rename)], under=under("c-1"), content=b"1")
     acts = [Act(Unit, f"unit/U{n}", rename) for n in (2, 3, 4)]
     logged.stand.journal.record(acts, under=under("c-2"), content=b"2")
     logged.round()
     assert verified(logged).code == 0
-    return logged
 
 
 @pytest.mark.parametrize("processes", [1, 2])

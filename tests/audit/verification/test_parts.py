@@ -9,7 +9,7 @@ from ledger.journal.journal import Act
 from ledger.kernel.events import Chronicle
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.signing.entry import committed
-from tests.audit.verification.lived import told, verified
+from tests.audit.verification.lived import copy_of, told, verified, witnessed
 from tests.journal.putting import UNDER, rename
 from tests.log.logged import as_superuser
 
@@ -51,15 +51,25 @@ FAULTS = {
 }  # fmt: skip
 
 
-@pytest.fixture
-def parted(logged):
+@pytest.fixture(scope="module")
+def with_parts(postgres, template, tmp_path_factory):
     """A ledger whose last three events have parts, each of a stream of its own; witnessed."""
+    with witnessed(postgres, template, tmp_path_factory.mktemp("original"), _add_parts) as logged:
+        yield logged
+
+
+@pytest.fixture
+def parted(postgres, with_parts, tmp_path):
+    with copy_of(postgres, with_parts, tmp_path) as logged:
+        yield logged
+
+
+def _add_parts(logged):
     for stream in ("unit/U1", "unit/U2", "unit/U3"):
         logged.stand.journal.record([Act(Chronicle, stream, _declared)], under=UNDER)
     logged.round()
     assert logged.view.size() == _OTHER
     assert verified(logged).code == 0
-    return logged
 
 
 def _declared(chronicle):

@@ -2,7 +2,6 @@
 
 import shutil
 import threading
-import time
 
 import pytest
 
@@ -11,23 +10,23 @@ from ledger.audit.verification import streams
 from ledger.journal.journal import Act
 from ledger.log.rebuilding import rebuild
 from ledger.proofs.signing.promises import Promises
-from tests.audit.verification.lived import told, verified
+from tests.audit.verification.lived import told, verified, witnessed
 from tests.journal.putting import UNDER, rename
-from tests.log.conftest import spoilable, with_events
 from tests.log.logged import as_superuser
 from tests.opening import open_ledger
 
 
-@pytest.fixture
-def logged(postgres, template, tmp_path):
+@pytest.fixture(scope="module")
+def original(postgres, template, tmp_path_factory):
     """Four hundred and twenty events, witnessed twice, by the real time."""
-    with spoilable(postgres, with_events(postgres, template, tmp_path, 300), tmp_path) as logged:
-        logged.clock = lambda: int(time.time())
-        logged.round()
-        logged.record(120)
-        logged.round()
-        assert logged.view.size() == 420
+    with witnessed(postgres, template, tmp_path_factory.mktemp("original"), _go_on, 300) as logged:
         yield logged
+
+
+def _go_on(logged):
+    logged.record(120)
+    logged.round()
+    assert logged.view.size() == 420
 
 
 def test_a_sound_ledger_is_verified_up_to_its_newest_checkpoint(logged):

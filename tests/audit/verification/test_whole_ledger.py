@@ -4,10 +4,12 @@ The hand that corrupts is a superuser's, who switches the database's own refusal
 """
 
 import json
+from contextlib import closing
 from datetime import date
 
 import psycopg
 import pytest
+from psycopg.conninfo import make_conninfo
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonOpened
@@ -17,14 +19,23 @@ from ledger.journal.journal import Act
 from ledger.journal.mapper import canonical
 from ledger.kernel.events import Chronicle
 from ledger.rulebook.regulation import regulation
-from tests.conftest import Stand
+from tests import server
+from tests.conftest import Stand, built
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit, under
-from tests.opening import check_ledger
+from tests.opening import check_ledger, open_ledger
 
 
 @pytest.fixture
-def sound(stand):
-    """A ledger of seven events; what a test corrupts is put back, for the fixture checks at its end."""
+def sound(postgres, template):
+    """A copy of a checked ledger of seven events, which a test may corrupt."""
+    checked = built(postgres, template, "seven_events", _record_seven)
+    with server.database(postgres, checked) as owner:
+        service = make_conninfo(owner, user="thidua_app")
+        with closing(open_ledger(service, pool=2)) as ledger:
+            yield Stand(owner, service, ledger)
+
+
+def _record_seven(stand):
     journal = stand.journal
     journal.decide(Scorecard, CARD, submit, under=UNDER)  # 1
     journal.decide(Scorecard, CARD, open_review, under=UNDER)  # 2
@@ -37,9 +48,7 @@ def sound(stand):
         owner.execute(
             "insert into ledger.files values (encode(sha256('x'), 'hex'), 'text/plain', 'x')"
         )
-    assert check_ledger(stand.owner) == []
     assert check_ledger(stand.owner, quick=True) == []
-    return stand
 
 
 def corrupt(stand: Stand, *statements: str, params=()):
@@ -52,25 +61,17 @@ def corrupt(stand: Stand, *statements: str, params=()):
 
 @pytest.fixture
 def found(sound):
-    """Corrupt the ledger, say what is found, and put everything back.
+    """Corrupt the ledger, and say what is found.
 
     What the signed entry says of it beside the rest is in test_entry_check.
     """
-    kept = ("ledger.events", "ledger.erasable", "ledger.commands", "ledger.files", "ledger.head")
-    kept += ("reading.score", "reading.unit", "reading.history")
-    with psycopg.connect(sound.owner, autocommit=True) as owner:
-        for table in kept:
-            owner.execute(f"create table public.{table.replace('.', '_')} as table {table}")
 
     def finding(*statements, params=(), quick=False):
         corrupt(sound, *statements, params=params)
         told = check_ledger(sound.owner, quick=quick)
         return [(f.check, f.where, f.says) for f in told if f.check != SIGNED]
 
-    yield finding
-    for table in kept:
-        copy = f"public.{table.replace('.', '_')}"
-        corrupt(sound, f"delete from {table}", f"insert into {table} table {copy}")
+    return finding
 
 
 def event(stand: Stand, position: int) -> dict:
