@@ -8,6 +8,7 @@ from collections.abc import Callable
 from datetime import date
 from decimal import Decimal
 from enum import Enum
+from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
@@ -126,6 +127,7 @@ DAYS = st.dates(date(2024, 1, 1), date(2025, 6, 30))
 COUNTS = st.integers(1, 40)
 
 
+@cache
 def any_of(kind: type[BaseModel]) -> st.SearchStrategy[Any]:
     """Return a strategy of the model with any of its optional fields left out."""
     required = {}

@@ -1,11 +1,15 @@
 """Verdicts on stored files, and the findings and the signal that follow from them."""
 
+from contextlib import ExitStack, nullcontext
+from functools import cache
+
 import pytest
 
 from api import desk, pages
 from ledger.demo.authority import painted_over
 from ledger.journal import certificates
 from ledger.journal.certificates import Certificates
+from ledger.proofs.paper_signatures.reader import pdf_reader
 from tests.api.office import ADJUSTED, CARD, HEAD, UNIT, Web, application
 from tests.api.test_disputes import RAISED
 from tests.exports.documents.test_issuing import ISSUES, OFFICE, SETTINGS, change, keep
@@ -20,6 +24,15 @@ from tests.proofs.paper_signatures.signing import (
     revocations,
     sign,
 )
+
+
+@pytest.fixture(scope="module", autouse=True)
+def lasting_readers():
+    """Keep one reading process for each set of certificates; a start takes over a second."""
+    with ExitStack() as stack, pytest.MonkeyPatch.context() as patch:
+        reader = cache(lambda trust: nullcontext(stack.enter_context(pdf_reader(trust))))
+        patch.setattr(certificates, "pdf_reader", reader)
+        yield
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ from ledger.settings import Settings
 from tests.api.office import Web
 from tests.api.test_acts import problem
 from tests.conftest import Stand
-from tests.format_1.conftest import stored  # noqa: F401 — a fixture
+from tests.format_1.conftest import upgraded  # noqa: F401 — a fixture
 from tests.opening import open_ledger
 
 pytestmark = pytest.mark.slow
@@ -26,11 +26,11 @@ SCORES = 2_196
 
 
 @pytest.fixture
-def season(stored, app, people):  # noqa: F811 — the fixture of that name
-    settings = Settings(_env_file=None, database_url=stored.owner, data=stored.data)
-    service = bootstrap.prepare(stored.owner, settings)
+def season(upgraded, app, people):  # noqa: F811 — the fixture of that name
+    settings = Settings(_env_file=None, database_url=upgraded.owner, data=upgraded.data)
+    service = bootstrap.prepare(upgraded.owner, settings)
     ledger = open_ledger(service, pool=2)
-    yield Web(Stand(stored.owner, service, ledger), people, app)
+    yield Web(Stand(upgraded.owner, service, ledger), people, app)
     ledger.close()
 
 

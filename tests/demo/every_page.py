@@ -3,6 +3,7 @@
 import re
 from collections import Counter, deque
 from collections.abc import Iterator
+from functools import cache
 from typing import NamedTuple
 from urllib.parse import parse_qsl, urljoin, urlsplit
 
@@ -65,6 +66,7 @@ class Crawl:
             for recorded in app.state.ledger.journal.all()
         }
         self.routes = [r for r in app.routes if not r.path.startswith("/v1")]
+        self._route = cache(self._route)  # each reader meets the same links
         self.seen: list[Seen] = []
         self.counts = Counter[tuple]()
         self.put_off: list[tuple[Person | None, str]] = []

@@ -3,6 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Iterator
+from functools import cache
 
 from ledger.acts.act import ACTIONS
 from ledger.kernel.code_names import every_name
@@ -85,6 +86,7 @@ class Proofreader:
         return found
 
 
+@cache
 def _is_foreign(token: str) -> bool:
     """Tell whether a word is no Vietnamese syllable; abbreviations and numbers are no words."""
     if token.isupper() or any(letter.isdigit() for letter in token):

@@ -36,10 +36,27 @@ class Stored:
 @pytest.fixture
 def stored(postgres, template, tmp_path):
     """A copy of the ledger of format 1, not opened by this release yet; `template` made its role."""
-    data = tmp_path / "data"
-    unpack([lzma.decompress((HERE / "data.tar.xz").read_bytes())], data)
     with server.database(postgres, server.template(postgres, _load, "format_1")) as owner:
-        yield Stored(owner, data)
+        yield _with_data(owner, tmp_path / "data")
+
+
+@pytest.fixture
+def upgraded(postgres, template, tmp_path):
+    """A copy of it after this release has opened it."""
+
+    def upgrade(owner):
+        data = _with_data(owner, tmp_path / "first").data
+        prepare(owner, Settings(_env_file=None, database_url=owner, data=data))
+
+    old = server.template(postgres, _load, "format_1")
+    new = server.template(postgres, upgrade, "format_1_opened", old)
+    with server.database(postgres, new) as owner:
+        yield _with_data(owner, tmp_path / "data")
+
+
+def _with_data(owner: str, data: Path) -> Stored:
+    unpack([lzma.decompress((HERE / "data.tar.xz").read_bytes())], data)
+    return Stored(owner, data)
 
 
 def _load(owner: str) -> None:

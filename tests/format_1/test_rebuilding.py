@@ -1,6 +1,7 @@
 """A rebuild of the read models changes no answer: each route and page gives the same bytes after it."""
 
 from datetime import date, datetime
+from functools import cache
 from hashlib import sha256
 from urllib.parse import urlencode
 
@@ -9,6 +10,7 @@ from starlette.testclient import TestClient
 
 from api.app import create_app
 from ledger.acts.act import ACTIONS, put
+from ledger.exports.documents import folder
 from ledger.kernel.actors import Actor, Role
 from ledger.operations.bootstrap import keyring, log_view, open_ledger, prepare, rebuild
 from ledger.settings import Settings
@@ -83,7 +85,9 @@ def addresses(app):
     yield from MORE
 
 
-def test_a_rebuild_changes_no_answer(opened):
+def test_a_rebuild_changes_no_answer(opened, monkeypatch):
+    for name in ("printed", "written"):  # a folder has many papers; equal ones are drawn once
+        monkeypatch.setattr(folder, name, cache(getattr(folder, name)))
     client, ledger, owner = opened
     clerk = {"Authorization": f"Bearer {PEOPLE.token(CLERK.person)}", "Acting-As": CLERK.role}
     clerk["X-Request-ID"] = "one-for-all"  # it stands in every refusal

@@ -25,6 +25,11 @@ LAWFULLY_ERASED = 5
 
 
 @pytest.fixture
+def stored(upgraded):
+    return upgraded
+
+
+@pytest.fixture
 def act(thidua, tmp_path):
     """Record one event on the command line; its status and what was complained of."""
     body = tmp_path / "act.json"

@@ -174,13 +174,18 @@ def seeded(seed):
     )
 
 
+@pytest.fixture(scope="module")
+def profile(tmp_path_factory):
+    """LibreOffice's option for a profile of these tests; its first start makes it."""
+    return f"-env:UserInstallation={tmp_path_factory.mktemp('profile').as_uri()}"
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("lowriter"), reason="apt-get install libreoffice-writer")
-def test_each_cell_is_what_libreoffice_shows(tmp_path):
+def test_each_cell_is_what_libreoffice_shows(tmp_path, profile):
     files = [tmp_path / f"{seed}.docx" for seed in range(20)]
     for seed, file in enumerate(files):
         file.write_bytes(seeded(seed))
-    profile = f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"
     command = ["soffice", profile, "--headless", "--convert-to", "xhtml:XHTML Writer File", *files]
     subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, timeout=300)
     for file in files:
@@ -198,9 +203,8 @@ def test_each_cell_is_what_libreoffice_shows(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("localc"), reason="apt-get install libreoffice-calc")
-def test_a_note_mark_is_no_digit_in_libreoffices_own_format(tmp_path):
+def test_a_note_mark_is_no_digit_in_libreoffices_own_format(tmp_path, profile):
     (tmp_path / "a.xlsx").write_bytes(rich_text(inline=False))
-    profile = f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"
     command = ["soffice", profile, "--headless", "--convert-to", "ods", "a.xlsx"]
     subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, timeout=300)
     (sheet,) = open_sheets("a", (tmp_path / "a.ods").read_bytes()).sheets

@@ -76,7 +76,7 @@ class Log:
     def read(self, level: int, n: int, width: int) -> bytes:
         """Give a tile, cut from a fuller one where need be; remember that it was asked for."""
         self.reads.append(Tile(level, n, width))
-        fullest = max(w for w in range(width, WIDTH + 1) if Tile(level, n, w) in self.tiles)
+        fullest = next(w for w in range(WIDTH, width - 1, -1) if Tile(level, n, w) in self.tiles)
         return self.tiles[Tile(level, n, fullest)][: width * HASH_BYTES]
 
     def leaf(self, index: int) -> bytes:
