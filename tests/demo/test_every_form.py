@@ -17,7 +17,9 @@ pytestmark = pytest.mark.slow
 LONGEST = 40
 
 
-def test_no_list_of_choices_is_long_without_headings(postgres, template):
+@pytest.mark.parametrize("part", range(6))
+@pytest.mark.rotates
+def test_no_list_of_choices_is_long_without_headings(postgres, template, part):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
         visit, seen, too_long = Visit(ledger, client.app, client), set(), {}
@@ -27,6 +29,8 @@ def test_no_list_of_choices_is_long_without_headings(postgres, template):
                 act = link.partition("/acts/")[2]
                 if act and act not in seen:
                     seen.add(act)
+                    if len(seen) % 6 != part:
+                        continue
                     too_long |= {
                         f"{act} {name}": count
                         for main in steps(visit, link)

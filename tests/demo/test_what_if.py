@@ -160,9 +160,11 @@ def test_an_adjustment_left_out_and_the_decision_that_rests_on_it(demo):  # noqa
         )
 
 
-def test_what_falls_out_has_its_cause_and_told_by_name_changes_nothing_more(demo):  # noqa: F811
+@pytest.mark.rotates
+@pytest.mark.parametrize("part", range(6))
+def test_what_falls_out_has_its_cause_and_told_by_name_changes_nothing_more(demo, part):  # noqa: F811
     head = demo.ledger.journal.head()[0]
-    for position in range(head % 61 + 1, head, 61):
+    for position in range(head % 61 + 1, head, 61)[part::6]:
         _, told = asked(demo, without=[position], units=["PA"])
         out = {position}
         for c in told.consequences:
@@ -174,15 +176,15 @@ def test_what_falls_out_has_its_cause_and_told_by_name_changes_nothing_more(demo
         assert (again.clusters, again.resting) == (told.clusters, told.resting)
 
 
-def test_every_event_from_one_on_left_out_is_the_ledger_as_of_before_it(demo):  # noqa: F811
-    head = demo.ledger.journal.head()[0]
-    for day in ("2024-12-13", "2024-12-19", "2024-12-21", "2024-12-26"):
-        known = demo.known(day)
-        units, told = asked(demo, without=list(range(known + 1, head + 1)), units=["PA", "PM01"])
-        assert (told.consequences, told.resting) == ((), ())
-        for unit, case in units.items():
-            then = eligibility(demo.ledger, "2024", unit, as_of=known)
-            assert (case.after.figure, case.after.verdicts) == (then.points, then.verdicts)
+@pytest.mark.rotates
+@pytest.mark.parametrize("day", ["2024-12-13", "2024-12-19", "2024-12-21", "2024-12-26"])
+def test_every_event_from_one_on_left_out_is_the_ledger_as_of_before_it(demo, day):  # noqa: F811
+    head, known = demo.ledger.journal.head()[0], demo.known(day)
+    units, told = asked(demo, without=list(range(known + 1, head + 1)), units=["PA", "PM01"])
+    assert (told.consequences, told.resting) == ((), ())
+    for unit, case in units.items():
+        then = eligibility(demo.ledger, "2024", unit, as_of=known)
+        assert (case.after.figure, case.after.verdicts) == (then.points, then.verdicts)
 
 
 def test_a_departure_left_out(demo):  # noqa: F811

@@ -103,13 +103,15 @@ def put(journal, step, recorded):
 
 
 @pytest.mark.slow
+@pytest.mark.rotates
+@pytest.mark.parametrize("batch", range(3))
 @given(steps=STEPS)
 @settings(
-    max_examples=40,
+    max_examples=14,
     deadline=None,
     suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow, HealthCheck.data_too_large],
 )  # fmt: skip
-def test_written_rebuilt_and_in_memory_are_the_same(postgres, template, steps):
+def test_written_rebuilt_and_in_memory_are_the_same(postgres, template, batch, steps):
     with server.database(postgres, template) as owner:
         ledger = open_ledger(owner, pool=2)  # some events only the owner may record
         recorded, then = [], {}

@@ -3,6 +3,7 @@
 import tomllib
 from decimal import Decimal
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -73,9 +74,12 @@ def grounds(drawn):
     }
 
 
-@settings(max_examples=600)
-@given(st.sampled_from([0, 1, 2, 3, 3, 3]), st.data())
-def test_two_programs_give_one_answer(which, data):
+@pytest.mark.rotates
+@pytest.mark.parametrize("other", range(3), ids=["ward", "province", "schools"])
+@settings(max_examples=200)
+@given(data=st.data())
+def test_two_programs_give_one_answer(other, data):
+    which = data.draw(st.sampled_from([other, TEXTS.index(EVERY_RULE)]))
     rules, draw = from_text(TEXTS[which]), data.draw
     scale = Decimal(draw(st.sampled_from([100, 120, 1000])))
     share = draw(st.sampled_from([100, 95, 93, 90, 85, 80, 70, 10, None]))

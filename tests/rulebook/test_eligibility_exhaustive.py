@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from decimal import Decimal
-from itertools import product
+from itertools import islice, product
 from typing import get_args
 
 import pytest
@@ -22,6 +22,7 @@ from ledger.rulebook.eligibility import assess
 from ledger.rulebook.regulation import MatterKind, regulation
 from tests.rulebook.oracle import judge
 
+PARTS = 5
 RULES = regulation("ha-dong-2024")
 CONSTRUCTED = regulation("sau-2025-07")
 REQUESTS = ("GOV_FLAG", "CITY_FLAG", "CITY_MERIT")
@@ -68,16 +69,18 @@ def cases() -> Iterator[Facts]:
 @pytest.mark.clause("B.III.1.2-4")
 @pytest.mark.clause("B.III.1.2-5+1")
 @pytest.mark.clause("B.III.1.2-5+2")
-def test_code_and_oracle_agree_on_every_case():
+@pytest.mark.rotates
+@pytest.mark.parametrize("part", range(PARTS))
+def test_code_and_oracle_agree_on_every_case(part):
     judged = 0
-    for case in cases():
+    for case in islice(cases(), part, None, PARTS):
         judged += 1
         answer = assess(case, RULES)
         found = sorted((f.clause, f.effect) for f in answer.findings)
         ours = (answer.headline, answer.award, answer.merit, found)
         assert ours == judge(case), case
         assert answer.requested_met == (answer.award == case.requested)
-    assert judged > 150_000
+    assert judged > 150_000 / PARTS
 
 
 OF_ISSUED_REGULATIONS = Facts._fields[Facts._fields.index("scale") :]
