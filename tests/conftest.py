@@ -7,9 +7,11 @@ from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import date
+from functools import cache
 from pathlib import Path
 from zlib import crc32
 
+import httpcore2
 import hypothesis
 import pytest
 from anyio.from_thread import start_blocking_portal
@@ -34,6 +36,9 @@ __all__ = ["every_refusal_is_read"]
 
 gc.freeze()  # the imported program stays; searching it for unused objects again and again takes long
 gc.set_threshold(50_000, 20, 50)  # as in the service
+
+# Each new HTTP client would read all root certificates, which takes longer than most requests.
+httpcore2.default_ssl_context = cache(httpcore2.default_ssl_context)
 
 os.environ.setdefault("THIDUA_WORKERS", "1")  # a service of a test that is not about several
 

@@ -36,9 +36,16 @@ THIDUA = (
     "import sys; sys.argv[0] = 'thidua'; from ledger.command import main; main()",
 )
 
-_READ_AT_START = ("PYTHON", "LD_", "LC_", "LANG", "TZ", "TMPDIR", "FAKETIME", "HOME", "XDG_")
+_READ_AT_START = ("PYTHON", "LD_", "LC_", "LANG", "TZ", "TMPDIR", "FAKETIME")
 """Processes are copies of the same original only if they agree in these variables."""
-_NEED_A_NEW_START = ("preexec_fn", "pass_fds", "uid", "gid", "start_new_session")
+_AS_IF_UNSET = {
+    ("LANG", "C.UTF-8"),
+    ("LC_ALL", "C.UTF-8"),
+    ("PYTHONPATH", str(Path(__file__).resolve().parents[1])),
+    ("PYTHONUNBUFFERED", "1"),
+}
+"""These need no original of their own: they change nothing, or `_run` applies them."""
+_NEED_A_NEW_START = ("preexec_fn", "pass_fds", "uid", "gid")
 _PIPE_ENDS = ("p2cread", "p2cwrite", "c2pread", "c2pwrite", "errread", "errwrite")
 _PR_SET_CHILD_SUBREAPER = 36
 _MESSAGE_BYTES = 200_000
@@ -59,9 +66,12 @@ def preloading() -> Iterator[None]:
             return
         environment = dict(os.environ if given["env"] is None else given["env"])
         fixed = frozenset(
-            item for item in environment.items() if item[0].startswith(_READ_AT_START)
+            item
+            for item in environment.items() - _AS_IF_UNSET
+            if item[0].startswith(_READ_AT_START)
         )
-        request = [words[2:], environment, Path(given["cwd"] or ".").absolute()]
+        directory = Path(given["cwd"] or ".").absolute()
+        request = [words[2:], environment, directory, given["start_new_session"]]
         ends = given["p2cread"], given["c2pwrite"], given["errwrite"]
         streams = [inherited if end == -1 else end for inherited, end in enumerate(ends)]
         with lock:
@@ -109,6 +119,7 @@ def _load() -> None:
     for module in ("api.main", "api.pages.mounting", "api.sign_in.pages", "api.desk"):
         import_module(module)
     import_module("api.routes.acts").routes()
+    import_module("holidays.countries.vietnam")
     gc.freeze()
     gc.enable()
 
@@ -133,14 +144,17 @@ def _copy_on_request() -> tuple[bytes, list[int]]:
 
 def _run(request: bytes, streams: list[int]) -> None:
     """Go on as `python -c` would."""
-    (code, *words), environment, directory = json.loads(request)
+    (code, *words), environment, directory, new_session = json.loads(request)
+    if new_session:
+        os.setsid()
     for number, stream in enumerate(streams):
         os.dup2(stream, number)
         os.close(stream)
     os.chdir(directory)
     os.environ.update(environment)
     sys.argv = ["-c", *words]
-    sys.path.insert(0, "")
+    sys.path[:0] = dict.fromkeys(["", *os.environ.get("PYTHONPATH", "").split(os.pathsep)])
+    sys.stdout.reconfigure(line_buffering="PYTHONUNBUFFERED" in os.environ or os.isatty(1))
     exec(code, {"__name__": "__main__"})  # noqa: S102 — a test's own program
 
 
