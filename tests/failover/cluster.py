@@ -32,14 +32,15 @@ _IPC_RMID = 0
 
 def until(what, so):
     """Return the first true result of a function; a server that is away is asked again."""
-    end, last = time.monotonic() + PATIENCE_SECONDS, None
+    end, last, pause = time.monotonic() + PATIENCE_SECONDS, None, 0.2
     while time.monotonic() < end:
         try:
             if last := so():
                 return last
         except _AWAY as away:
             last = away
-        time.sleep(0.2)
+        time.sleep(pause)
+        pause = min(pause * 1.1, 0.5)
     raise AssertionError(f"waited in vain until {what}: {last!r}")
 
 
@@ -209,6 +210,7 @@ def cluster(directory, ports):
 
             etcd = dict(line.split("=", 1) for line in documented("etcd.env", name).split())
             etcd["ETCD_DATA_DIR"] = str(home / "etcd")
+            etcd["GOMAXPROCS"] = "1"  # further threads would spin at each heartbeat
             members.append(Machine([INSTALLED.absolute() / "etcd"], etcd, home / "etcd-output"))
 
             settings = yaml.safe_load(documented("patroni.yml", name))

@@ -173,11 +173,11 @@ class Clients:
         enough, give_up = threading.Event(), threading.Event()
 
         def write(own, other):
-            while not enough.wait(0.3):
+            while not enough.wait(0.8):
                 person, hosts = f"p-{next(self._numbers)}", [own, other]
                 while not (hosts[0].on and self.attempt(hosts[0], GRANT, person)):
                     hosts.reverse()
-                    if give_up.wait(0.2):
+                    if give_up.wait(0.5):
                         return
 
         with ThreadPoolExecutor(4) as pool:
@@ -199,7 +199,7 @@ def watching(hosts):
     roots, enough = defaultdict(set), threading.Event()
 
     def watch(host):
-        while not enough.wait(0.2):  # the log signs once a second at most
+        while not enough.wait(0.4):  # the log signs once a second at most
             with suppress(httpx2.TransportError):
                 if host.on and (checkpoint := host.checkpoint()):
                     roots[checkpoint.size].add(checkpoint.root)

@@ -22,6 +22,9 @@ class Machine:
     def __init__(self, command, environment, output, account=None):
         ids = f"{account.uid}:{account.gid}" if account else ""
         self._command = [sys.executable, "-I", __file__, ids, *map(str, command)]
+        if [*command[:2]] == [sys.executable, "-c"] and not account:  # it may be preloaded
+            keeper = f"import runpy; runpy.run_path({__file__!r})['_keep_fork']()\n"
+            self._command = [*command[:2], keeper + command[2], *command[3:]]
         self._environment, self.output = environment, output
         self._keeper = None
 
@@ -105,6 +108,21 @@ def _keep(ids, *command):
     program = subprocess.Popen(
         command, stdin=subprocess.DEVNULL, user=uid, group=gid, extra_groups=() if ids else None
     )
+    _kill_all_at_end_of_input()
+    program.poll()
+
+
+def _keep_fork():
+    """Return in a fork of this process, which goes on as the program."""
+    assert ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
+    if os.fork():
+        _kill_all_at_end_of_input()
+        os._exit(0)
+    with Path(os.devnull).open("rb") as nothing:
+        os.dup2(nothing.fileno(), 0)
+
+
+def _kill_all_at_end_of_input():
     # An ended PostgreSQL must not stay a zombie: Patroni would take it for running.
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     sys.stdin.read()
@@ -114,7 +132,6 @@ def _keep(ids, *command):
             os.kill(child, signal.SIGKILL)
         for child in children:
             os.waitpid(child, 0)
-    program.poll()
 
 
 if __name__ == "__main__":
