@@ -23,6 +23,7 @@ from ledger.journal.server import embedded as module
 from ledger.journal.server.embedded import Server, ServerUnavailable, embedded
 from ledger.journal.server.postmaster import Postmaster
 from ledger.journal.server.programs import Programs, ServerAccount, account_for
+from tests.journal.clusters import with_cluster
 from tests.server import CLONE, place
 
 pytestmark = pytest.mark.slow
@@ -61,6 +62,14 @@ def directory() -> Iterator[Path]:
     left = [p for p in made.rglob("postgres") if p.is_dir() and Postmaster.of(p)]
     shutil.rmtree(made)
     assert left == []
+
+
+@pytest.fixture
+def cluster(directory: Path) -> None:
+    with_cluster(directory)
+
+
+started_before = pytest.mark.usefixtures("cluster")
 
 
 def user_of(directory: Path, **options) -> subprocess.Popen:
@@ -123,6 +132,7 @@ def test_a_new_cluster_is_in_utf8_with_checksums_and_folds_vietnamese_letters(di
     assert told == ("thidua", "UTF8", "on", "UTC", "", "ĐẨƯ", True)
 
 
+@started_before
 def test_nobody_else_may_enter_the_socket_directory_and_it_goes_with_the_server(directory):
     with embedded(directory, fsync=False):
         sockets = Path((directory / "socket").read_text())
@@ -150,6 +160,7 @@ def test_a_deep_path_and_one_with_spaces_and_letters_is_no_error(directory):
         assert rows(conninfo) == 1
 
 
+@started_before
 def test_the_last_user_stops_the_server_and_not_the_first(directory):
     with another_user(directory) as (process, conninfo), embedded(directory) as joined:
         assert joined == conninfo
@@ -162,6 +173,7 @@ def test_the_last_user_stops_the_server_and_not_the_first(directory):
     assert Postmaster.of(directory / "postgres") is None
 
 
+@started_before
 def test_a_forked_child_does_not_stop_its_parents_server(directory):
     server = Server(directory, fsync=False)
     with server:
@@ -173,6 +185,7 @@ def test_a_forked_child_does_not_stop_its_parents_server(directory):
         write_rows(server.conninfo(), 1)
 
 
+@started_before
 def test_what_was_committed_is_there_after_python_was_killed(directory):
     with another_user(directory) as (process, conninfo):
         write_rows(conninfo, 10)
@@ -181,6 +194,7 @@ def test_what_was_committed_is_there_after_python_was_killed(directory):
         assert rows(conninfo) == 10
 
 
+@started_before
 def test_what_was_committed_is_there_after_python_and_postmaster_were_killed(directory):
     with another_user(directory) as (process, conninfo):
         write_rows(conninfo, 2000)
@@ -203,6 +217,7 @@ def leave_a_stale_pid_file(directory: Path, pid: int) -> None:
     (directory / "postgres" / "postmaster.pid").write_text("\n".join(lines) + "\n")
 
 
+@started_before
 def test_a_foreign_process_under_the_stale_pid_is_neither_trusted_nor_killed(directory):
     with subprocess.Popen(["sleep", "20"]) as foreign:
         leave_a_stale_pid_file(directory, foreign.pid)
@@ -212,6 +227,7 @@ def test_a_foreign_process_under_the_stale_pid_is_neither_trusted_nor_killed(dir
         foreign.kill()
 
 
+@started_before
 def test_a_zombie_under_the_stale_pid_is_not_taken_for_a_server(directory):
     with subprocess.Popen(["true"]) as zombie:
         os.waitid(os.P_PID, zombie.pid, os.WEXITED | os.WNOWAIT)
@@ -222,12 +238,13 @@ def test_a_zombie_under_the_stale_pid_is_not_taken_for_a_server(directory):
 
 def test_another_clusters_postgres_under_the_stale_pid_is_left_running(directory):
     with embedded(directory / "other", fsync=False) as other:
-        leave_a_stale_pid_file(directory / "this", server_of(directory / "other").pid)
+        leave_a_stale_pid_file(with_cluster(directory / "this"), server_of(directory / "other").pid)
         with embedded(directory / "this", fsync=False) as conninfo:
             write_rows(conninfo, 1)
         write_rows(other, 1)
 
 
+@started_before
 def test_a_server_that_lost_its_socket_directory_is_started_anew(directory):
     with another_user(directory) as (process, conninfo):
         write_rows(conninfo, 1)
@@ -237,6 +254,7 @@ def test_a_server_that_lost_its_socket_directory_is_started_anew(directory):
         assert rows(conninfo) == 1
 
 
+@started_before
 def test_a_server_that_dies_under_its_users_is_started_again_at_the_address_they_know(
     directory, capfd
 ):
@@ -248,11 +266,13 @@ def test_a_server_that_dies_under_its_users_is_started_again_at_the_address_they
         deadline = time.monotonic() + 60
         while (found := Postmaster.of(directory / "postgres")) is None or not found.ready:
             assert time.monotonic() < deadline
+            time.sleep(0.01)
         assert rows(conninfo) == 3
     assert "đã chết, đang khởi động lại" in capfd.readouterr().err
     assert Postmaster.of(directory / "postgres") is None
 
 
+@started_before
 def test_a_user_who_could_not_look_for_a_moment_goes_on_looking(directory, monkeypatch, capfd):
     """As where the process has no room for another open file."""
     look, looked = Postmaster.of, []
@@ -269,11 +289,13 @@ def test_a_user_who_could_not_look_for_a_moment_goes_on_looking(directory, monke
         deadline = time.monotonic() + 10
         while len(looked) < 2:
             assert time.monotonic() < deadline
+            time.sleep(0.01)
         write_rows(conninfo, 1)
     assert "Too many open files" in capfd.readouterr().err
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+@started_before
 def test_the_server_outlives_the_signal_until_the_program_has_closed(directory, number):
     with another_user(directory) as (process, _):
         os.killpg(process.pid, number)
@@ -282,6 +304,7 @@ def test_the_server_outlives_the_signal_until_the_program_has_closed(directory, 
     assert Postmaster.of(directory / "postgres") is None
 
 
+@started_before
 def test_an_impatient_second_signal_does_not_keep_the_server_from_being_stopped(directory):
     with another_user(directory, stderr=subprocess.DEVNULL) as (process, _):
         process.send_signal(signal.SIGINT)
@@ -319,6 +342,7 @@ def test_an_empty_environment_is_enough(directory):
         assert process.wait() == 0
 
 
+@started_before
 def test_data_of_another_major_version_is_refused_by_name(directory):
     with embedded(directory, fsync=False):
         pass
@@ -463,6 +487,7 @@ def test_a_first_start_killed_at_any_moment_leaves_nothing_half_made(directory, 
     assert list(directory.glob("postgres-new-*")) == []
 
 
+@started_before
 def test_a_server_that_comes_up_while_what_is_left_of_one_is_waited_for_is_joined(directory):
     """A killed start may still bring up its server, whose pid file is written a moment later."""
     with embedded(directory, fsync=False) as conninfo:
@@ -488,6 +513,7 @@ def test_a_signal_during_the_start_leaves_no_process(directory, after_seconds, n
     deadline = time.monotonic() + 10
     while any(_works_in(entry, directory) for entry in Path("/proc").glob("[0-9]*")):
         assert time.monotonic() < deadline
+        time.sleep(0.01)
 
 
 def _works_in(process: Path, directory: Path) -> bool:

@@ -20,6 +20,7 @@ from ledger.kernel.refusals import Conflict
 from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server as place
+from tests.journal.clusters import with_cluster
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit, under
 from tests.opening import check_ledger, open_ledger
 
@@ -33,7 +34,7 @@ class Restarting:
     """A server of the test's own, which is brought down and up again under its users."""
 
     def __init__(self, directory: Path) -> None:
-        self.server = Server(directory / "data")
+        self.server = Server(with_cluster(directory / "data"))
         self.door = directory / "door"
         self.start()
         self.owner = make_conninfo(self.server.conninfo(), host=str(self.door))

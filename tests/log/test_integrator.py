@@ -12,7 +12,7 @@ import pytest
 from ledger.log.alarm import Alarm
 from ledger.log.checker_processes import Checkers
 from ledger.log.entry_checks import Trust
-from ledger.log.integrator import RUN, Elsewhere
+from ledger.log.integrator import Elsewhere
 from ledger.log.tree_state import Growing, growing_file
 from ledger.proofs.merkle.reading import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
@@ -23,6 +23,9 @@ from tests.conftest import built
 from tests.log.conftest import spoilable
 from tests.log.logged import TRUST, Logged, as_superuser
 from tests.opening import KEY
+
+RUN = 256
+"""Events to a batch in the tests of several processes: whole tiles, as in the program."""
 
 
 def integrated(logged, **more):
@@ -53,8 +56,9 @@ def test_the_root_is_known_between_integration_and_the_next_checkpoint(logged):
 
 
 def test_many_waiting_are_checked_by_several_processes(logged, monkeypatch):
-    monkeypatch.setattr("ledger.log.integrator.MANY", 3000)
-    head = logged.record(RUN + 1500, units=50)
+    monkeypatch.setattr("ledger.log.integrator.MANY", 100)
+    monkeypatch.setattr("ledger.log.integrator.RUN", RUN)
+    head = logged.record(RUN + 150, units=50)
     assert integrated(logged, processes=2) == head
     logged.round()
     logged.sound()
@@ -376,17 +380,18 @@ def many(postgres, template, tmp_path):
     """A log that a test may spoil, over more events than one process checks at a time."""
 
     def record(stand):
-        Logged(stand, tmp_path / "unused").record(RUN + 1500, units=50)
+        Logged(stand, tmp_path / "unused").record(RUN + 150, units=50)
 
     with spoilable(postgres, built(postgres, template, "many", record), tmp_path) as logged:
         yield logged
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("position", [1, RUN, RUN + 1, RUN + 1200])
+@pytest.mark.parametrize("position", [1, RUN, RUN + 1, RUN + 120])
 def test_several_processes_stop_at_the_first_fault(many, monkeypatch, position):
     monkeypatch.setattr("ledger.log.integrator.MANY", 100)
-    for spoilt in (position, RUN + 1400):
+    monkeypatch.setattr("ledger.log.integrator.RUN", RUN)
+    for spoilt in (position, RUN + 140):
         as_superuser(
             many.stand,
             f"update ledger.events set on_day = on_day - 1 where notification_id = {spoilt}",

@@ -41,10 +41,11 @@ class Running:
         return [line for line in self.said().splitlines() if word in line]
 
     def until(self, so: Callable[[Self], object]) -> None:
-        end = time.monotonic() + PATIENCE_SECONDS
+        end, pause = time.monotonic() + PATIENCE_SECONDS, 0.05
         while not so(self):
             assert time.monotonic() < end, self.said()
-            time.sleep(0.05)
+            time.sleep(pause)
+            pause = min(pause * 1.1, 0.25)
 
     def bearer(self, person: str) -> dict[str, str]:
         """The credentials of a person, from the demo's issuer."""

@@ -1,6 +1,5 @@
 """Clients that connect and ask nothing, or ask slowly: others are served, and one line is written."""
 
-import resource
 import socket
 import subprocess
 from contextlib import ExitStack, closing
@@ -18,10 +17,7 @@ IMPATIENT = (
 )
 """Waits as the service does, and not as long."""
 HEAD = b"POST /v1/assessments HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
-
-
-def few_files():
-    resource.setrlimit(resource.RLIMIT_NOFILE, (256, 256))
+FEW_FILES = "import resource; resource.setrlimit(resource.RLIMIT_NOFILE, (256, 256));"
 
 
 def connected(service):
@@ -38,7 +34,7 @@ def closed(connection):
 
 def test_three_hundred_idle_connections_leave_room_for_who_asks_and_one_line(stand, tmp_path):
     where = {"DATABASE_URL": stand.owner, "THIDUA_APP_URL": stand.service}
-    with running(tmp_path, before=few_files, **where) as service, ExitStack() as idle:
+    with running(tmp_path, program=FEW_FILES + PROGRAM, **where) as service, ExitStack() as idle:
         quiet = service.lines()
         for _ in range(3):
             for _ in range(100):

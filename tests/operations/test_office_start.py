@@ -60,6 +60,7 @@ def test_every_process_serves_the_offices_ledger(data, monkeypatch):
         end = time.monotonic() + 10  # the second process needs some seconds to start
         while time.monotonic() < end:
             statuses.add(status(service, path))
+            time.sleep(0.1)
     assert statuses == {200}
 
 
