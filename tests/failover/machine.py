@@ -51,9 +51,12 @@ class Machine:
         if keeper is not None:
             keeper.communicate()
 
+    def pids(self):
+        return _below(self._keeper.pid)
+
     def signal(self, pid, number):
         """Send a signal to one of this machine's processes."""
-        assert pid in _below(self._keeper.pid)
+        assert pid in self.pids()
         os.kill(pid, number)
 
     def frozen(self):

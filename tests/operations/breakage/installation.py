@@ -31,7 +31,7 @@ AUDIENCE = "thidua-ledger"
 class Installation:
     """Running until `stack` is closed. The name "" stands for the service itself, or its only ledger.
 
-    `spare`: the database's address names a second server, which `failover` starts.
+    `spare`: the database's address names a second server, which `failover` starts; the disk never fails.
     """
 
     def __init__(self, stack, *, many, spare=False):
@@ -62,10 +62,12 @@ class Installation:
             "DATABASE_URL": database,
             "THIDUA_WORKERS": "2",
             "THIDUA_MONITOR_SECRET": secrets.token_hex(16),
-            "LD_PRELOAD": self._build_faulty_disk(),
         }
+        if not spare:
+            self._environment["LD_PRELOAD"] = self._build_faulty_disk()
         self._found(invitation)
         self.service = self._machine("serve", self._environment)
+        until("the second worker serves", lambda: any(map(_is_serving_worker, self.service.pids())))
         self._client = stack.enter_context(
             httpx2.Client(
                 base_url=_address(self._environment),
@@ -250,6 +252,15 @@ class Installation:
             yield
         finally:
             self._witness.start()
+
+
+def _is_serving_worker(pid):
+    """A worker handles SIGTERM once it has opened the ledger; a fault before that would end it."""
+    with suppress(FileNotFoundError, ProcessLookupError):
+        if b"ledger.cli.worker" in Path(f"/proc/{pid}/cmdline").read_bytes():
+            handled = Path(f"/proc/{pid}/status").read_text().partition("SigCgt:")[2].split()[0]
+            return bool(int(handled, 16) & 1 << signal.SIGTERM - 1)
+    return False
 
 
 def _address(environment):
