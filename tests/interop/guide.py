@@ -62,6 +62,7 @@ def shell(
     script = "".join(block for label in labels for block in blocks()[label])
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     env = {"PATH": path, "HOME": str(folder), "SOCAI": str(REPOSITORY), "LC_ALL": "C.UTF-8", **more}
+    env["GOCACHE"] = str(JUDGES.absolute() / "go-cache")
     return subprocess.run(
         ["bash", "-c", script], cwd=folder, env=env, capture_output=True, text=True, timeout=300, check=False
     )  # fmt: skip

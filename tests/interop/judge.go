@@ -133,12 +133,18 @@ func judgeEntry(policy *policy, entry, proof []byte) {
 // tiles reads what tlog.TileHashReader asks for; C2SP leaves the height out of the path.
 type tiles struct{ place string }
 
+// fetched holds the tiles of the one log that a run reads; tlog checks them at every use.
+var fetched = map[tlog.Tile][]byte{}
+
 func (t *tiles) Height() int                     { return height }
 func (t *tiles) SaveTiles([]tlog.Tile, [][]byte) {}
 func (t *tiles) ReadTiles(asked []tlog.Tile) ([][]byte, error) {
 	var data [][]byte
 	for _, tile := range asked {
-		data = append(data, t.read(tile)[:tile.W*tlog.HashSize])
+		if fetched[tile] == nil {
+			fetched[tile] = t.read(tile)[:tile.W*tlog.HashSize]
+		}
+		data = append(data, fetched[tile])
 	}
 	return data, nil
 }

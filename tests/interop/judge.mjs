@@ -1,8 +1,8 @@
-// Judges one entry and its .tlog-proof with @sigstore/verify 3.1.1 (npm), the verifier of npm's own
+// Judges entries and their .tlog-proof with @sigstore/verify 3.1.1 (npm), the verifier of npm's own
 // provenance: the log's signature on the checkpoint, and the entry's place under its root.
 // It knows no cosignatures: what the witnesses say is judged by the other programs.
 //
-//	node judge.mjs LOG_VKEY ENTRY PROOF      run where "npm install @sigstore/verify@3.1.1" was
+//	node judge.mjs LOG_VKEY ENTRY PROOF [ENTRY PROOF]…      run where "npm install @sigstore/verify@3.1.1" was
 //
 // Exit status: 0 accepted, 1 refused. Needs node 20.17 or newer.
 import { createPublicKey } from "node:crypto";
@@ -15,7 +15,7 @@ const inside = (name) => join(process.cwd(), "node_modules/@sigstore/verify/dist
 const { verifyCheckpoint } = from(inside("checkpoint.js"));
 const { verifyMerkleInclusion } = from(inside("merkle.js"));
 
-const [vkey, entry, proof] = process.argv.slice(2);
+const [vkey, ...files] = process.argv.slice(2);
 const ED25519 = Buffer.from("302a300506032b6570032100", "hex"); // RFC 8410, before the key's 32 bytes
 
 function log(text) {
@@ -28,7 +28,7 @@ function log(text) {
   };
 }
 
-try {
+function judge(entry, proof) {
   const text = readFileSync(proof, "utf-8");
   const blank = text.indexOf("\n\n");
   const [heading, ...lines] = text.slice(0, blank).split("\n");
@@ -47,6 +47,11 @@ try {
   if (checkpoint.origin !== known.baseURL) throw new Error("a checkpoint of another log");
   verifyMerkleInclusion(judged, checkpoint);
   console.log(`ACCEPTED: entry ${judged.inclusionProof.logIndex} of ${checkpoint.logSize}`);
+}
+
+try {
+  do judge(files.shift(), files.shift());
+  while (files.length);
 } catch (error) {
   console.error(`REFUSED: ${error.message}`);
   process.exit(1);

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import httpx2
 
-from tests import server
+from tests import preloaded, server
 
 THIDUA = Path(sys.executable).with_name("thidua")
 PATIENCE_SECONDS = 120
@@ -35,7 +35,7 @@ class Office:
     def thidua(self, *words: str, into: Path) -> str:
         """Run a command of the ledger in a folder; what it says."""
         done = subprocess.run(
-            [THIDUA, *words], cwd=into, env=self.environment, capture_output=True, text=True, check=False
+            [*preloaded.THIDUA, *words], cwd=into, env=self.environment, capture_output=True, text=True, check=False
         )  # fmt: skip
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
@@ -70,7 +70,7 @@ def office(**settings: str) -> Iterator[Office]:
     environment = {**os.environ, "THIDUA_DATA": str(data / "so"), "PORT": "0", **settings}
     try:
         with subprocess.Popen(
-            [THIDUA, "serve"], env=environment, stdout=subprocess.PIPE, text=True
+            [*preloaded.THIDUA, "serve"], env=environment, stdout=subprocess.PIPE, text=True
         ) as process:
             try:
                 assert process.stdout is not None

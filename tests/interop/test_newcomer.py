@@ -20,6 +20,7 @@ from tests import server
 from tests.interop.guide import JUDGES
 from tests.interop.office import THIDUA, office
 from tests.pages.test_browser import browser
+from tests.preloaded import PYTHON
 
 __all__ = ["browser"]
 
@@ -128,7 +129,7 @@ def test_the_python_of_the_page_runs_and_records_once_when_run_twice(
             run(sys.executable, "-c", act * 2).splitlines()
             == ["p-pc 63.50 60.00", "860.50", "0"] * 2
         )
-        assert int(run(sys.executable, "-c", projection, TEAM_URL=team)) == head + 2
+        assert int(run(PYTHON, "-c", projection, TEAM_URL=team)) == head + 2
     assert run(sys.executable, "-c", state).split() == ["SUBMITTED", "AGREED"]
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     assert "đang chấm dở: 857,00 điểm" in thidua("thidua explain NAM-NAY PE")
@@ -189,7 +190,9 @@ def test_a_generated_client_has_every_operation_and_asks_and_records(demo, run, 
     described = httpx2.get(f"{demo.address}/openapi.json", timeout=60)
     (tmp_path / "openapi.json").write_bytes(described.content)
     run(
-        programs / "openapi-python-client",
+        programs / "python",
+        "-c",
+        "import gc; gc.set_threshold(200_000); from openapi_python_client.cli import app; app()",
         "generate",
         "--path=openapi.json",
         "--meta=none",
@@ -198,7 +201,9 @@ def test_a_generated_client_has_every_operation_and_asks_and_records(demo, run, 
     )
     program = Path(__file__).with_name("generated_client.py.txt").read_text("utf-8")
     clerk = demo_issuer(demo.data, "thidua-ledger").issue("p-noi-vu")
-    done = json.loads(run(programs / "python", "-c", program, demo.address, clerk))
+    done = json.loads(
+        run(programs / "python", "-c", f"import gc; gc.disable()\n{program}", demo.address, clerk)
+    )
     assert done["operations"] == sum(map(len, described.json()["paths"].values()))
     assert len(done["asked"]) > 45
     assert {name: status for name, status in done["asked"].items() if status != 200} == {}
