@@ -31,10 +31,6 @@ MOST_CLICKS = 120
 YEAR = TODAY.year - (date(TODAY.year, 12, 28) > TODAY)
 ENTERED_ON = date(YEAR, 12, 28)
 """The last such day that has come. The service takes it for today, whenever the test runs."""
-CALENDAR = f"""import datetime
-from ledger.operations import bootstrap
-bootstrap.today = bootstrap.opening.today = lambda: {ENTERED_ON!r}
-"""
 SCHOOLS, QUARTERS, UNIONS = "Khối các trường học", "Khối các tổ dân phố", "Khối các đoàn thể"
 BLOCKS = {
     SCHOOLS: [f"Trường Tiểu học Hoa {name}" for name in FLOWERS[:4]],
@@ -92,9 +88,8 @@ class Clerk(Official):
 
 
 @pytest.fixture
-def clerk(browser, tmp_path):
-    (tmp_path / "sitecustomize.py").write_text(CALENDAR)
-    with started(PYTHONPATH=str(tmp_path)) as address:
+def clerk(browser):
+    with started(today=ENTERED_ON) as address:
         clerk = Clerk(browser, address)
         yield clerk
         clerk.page.context.close()

@@ -7,7 +7,7 @@ What stands in:
 - for the accounts `thidua` and `postgres`: `daemon` and `bin`, so `useradd` is not run;
 - for `apt-get`: nothing; nginx is this machine's, PostgreSQL the bundled one, with Debian's
   authentication (peer on the socket, passwords over TCP) and no locale;
-- for the package index: the new environment starts with copies of the locked packages;
+- for the package index: the new environment starts with copies of pip and the locked packages;
 - for systemd: the unit's ExecStart, user and environment, and a wait for READY=1. There is no
   sandbox; what the account has written is compared with the unit's writable paths;
 - for cron: its lines, run by `sh` with cron's PATH.
@@ -54,6 +54,8 @@ class Machine:
     def __init__(self, root, stack):
         self.root, self.stack = root, stack
         self.port, self.tls, self.database = free_port(), free_port(), free_port()
+        self.sparing = {}
+        """Further settings of the service."""
         root.chmod(0o755)
         for folder in ("mnt/khoa", "var/log/nginx", "tmp"):
             (root / folder).mkdir(parents=True)
@@ -74,12 +76,12 @@ class Machine:
     def _packages(self):
         """Return where PostgreSQL's programs are among them."""
         venv, ours = self.root / "opt/thidua/venv", sysconfig.get_path("purelib")
-        subprocess.run(["/usr/bin/python3", "-m", "venv", venv], check=True)
+        subprocess.run(["/usr/bin/python3", "-m", "venv", "--without-pip", venv], check=True)
+        (venv / "bin/pip").write_text(f'#!/bin/sh\nexec {venv}/bin/python -m pip "$@"\n')
+        (venv / "bin/pip").chmod(0o755)
         (theirs,) = venv.glob("lib/*/site-packages")
-        for old in theirs.glob("setuptools*"):
-            shutil.rmtree(old)
         locked = re.findall(r"(?m)^(\S+)==", (CLONE / "requirements/run.txt").read_text())
-        found = (each for name in locked for each in metadata.distributions(name=name))
+        found = (each for name in ("pip", *locked) for each in metadata.distributions(name=name))
         tops = {file.parts[0] for each in found for file in each.files} - {"..", "__pycache__"}
         subprocess.run(["cp", "-a", *tops, theirs], cwd=ours, check=True)
         return theirs / Programs.found(None, None, copies=self.root).folder.relative_to(ours)
@@ -163,7 +165,7 @@ class Machine:
             with subprocess.Popen(
                 shlex.split(unit["ExecStart"]), cwd="/", umask=int(unit["UMask"], 8),
                 user=unit["User"], group=unit["Group"], extra_groups=[],
-                env={**self.settings, "PORT": str(self.port), "NOTIFY_SOCKET": str(notices)},
+                env={**self.settings, "PORT": str(self.port), "NOTIFY_SOCKET": str(notices)} | self.sparing,
             ) as process:  # fmt: skip
                 try:
                     assert b"READY=1" in systemd.recv(4096)
@@ -233,6 +235,7 @@ def test_the_page_leads_to_three_ledgers_that_are_saved_verified_and_restored(ma
     for lost in ("tmp/cluster", "var/lib", "etc", "opt/thidua/source"):
         shutil.rmtree(root / lost)
     machine.environment["PIP_DRY_RUN"] = "1"  # the program is kept, and not built twice
+    machine.sparing["THIDUA_WORKERS"] = "1"  # no page is asked for any more
     *preparing, restore = recipe[:7] + commands("Khi mất máy")
     for command in preparing:
         machine.type(command)

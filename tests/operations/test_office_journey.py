@@ -12,7 +12,7 @@ import socket
 import subprocess
 import tempfile
 from contextlib import contextmanager
-from datetime import datetime
+from datetime import date, datetime
 from io import BytesIO
 from pathlib import Path
 from zoneinfo import ZoneInfo
@@ -33,6 +33,10 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 PROGRAM = [other] if (other := os.environ.get("THIDUA_PROGRAM")) else THIDUA
 TODAY = datetime.now(ZoneInfo("Asia/Ho_Chi_Minh")).date()
 YEAR = TODAY.year
+CALENDAR = """import datetime
+from ledger.operations import bootstrap
+bootstrap.today = bootstrap.opening.today = lambda: {!r}
+"""
 PASSWORD = "bảy con cò đậu sau vườn nhà"
 FLOWERS = ("Sen", "Mai", "Đào", "Cúc", "Lan", "Huệ", "Sim")
 BLOCKS = {
@@ -65,16 +69,19 @@ class Official:
 
     @property
     def sees(self) -> str:
-        above = self.page.inner_text("main > .context")
-        return self.page.inner_text("main").removeprefix(above).lstrip()
+        above, main = self.page.evaluate(
+            "['main > .context', 'main'].map(part => document.querySelector(part).innerText)"
+        )
+        return main.removeprefix(above).lstrip()
 
     def _shown(self, selector: str, words: str):
         """Return the first thing that can be seen and says the words, or else begins so."""
         begins = re.compile(rf"^\s*{re.escape(words)}")
         found = self.page.locator(f":is({selector}):not(.unseen):visible").filter(has_text=begins)
-        assert found.count(), f"no «{words}» in: {self.sees}"
+        matches = found.count()
+        assert matches, f"no «{words}» in: {self.sees}"
         exact = found.filter(has_text=re.compile(rf"{begins.pattern}\s*$"))
-        return (exact if exact.count() else found).first
+        return (exact if matches > 1 and exact.count() else found).first
 
     def click(self, *labels: str) -> str:
         """Click links or buttons that lead to another page; return the last page's text."""
@@ -135,24 +142,29 @@ class Official:
 
 
 @pytest.fixture
-def printed_address():
-    with started() as address:
+def printed_address(request):
+    with started(workers=getattr(request, "param", 1)) as address:
         yield address
 
 
 @contextmanager
-def started(**more: str):
-    """Yield the address that `thidua start` prints on an empty data directory, with two workers."""
+def started(*, workers: int = 1, today: date | None = None):
+    """Yield the address that `thidua start` prints on an empty data directory.
+
+    `today` is the day that its first process takes for today.
+    """
+    python = Path(other).with_name("python") if other else THIDUA[0]
+    program = (python, "-c", CALENDAR.format(today) + THIDUA[2]) if today else PROGRAM
     data = Path(tempfile.mkdtemp(prefix="thidua-test-", dir=server.place()))
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     ours = ("THIDUA_", "DATABASE_URL", "PYTHONPATH", "HOST")
     settings = {name: value for name, value in os.environ.items() if not name.startswith(ours)}
-    settings |= {"THIDUA_DATA": str(data), "THIDUA_WORKERS": "2", "PORT": str(port), **more}
+    settings |= {"THIDUA_DATA": str(data), "THIDUA_WORKERS": str(workers), "PORT": str(port)}
     with (
         tempfile.NamedTemporaryFile("w+") as errors,
         subprocess.Popen(
-            [*PROGRAM, "start"], env=settings, cwd=data, stdout=subprocess.PIPE, stderr=errors,
+            [*program, "start"], env=settings, cwd=data, stdout=subprocess.PIPE, stderr=errors,
             text=True,
         ) as process,
     ):  # fmt: skip
@@ -344,6 +356,7 @@ def sign_proposal(clerk: Official) -> None:
     assert clerk.download("bản đã ký") == signed
 
 
+@pytest.mark.parametrize("printed_address", [2], ids=["two workers"], indirect=True)
 def test_from_one_command_to_a_signed_proposal_and_into_the_next_year(browser, printed_address):
     clerk = Official(browser, printed_address)
     found_office(clerk)
