@@ -329,6 +329,16 @@ def test_a_stranger_learns_no_more_than_that_the_service_is_not_ready(stand, tmp
             assert [one["part"] for one in known.json()["unwell"]] == ["issuer"]
 
 
+def locks_events(owner):
+    """Try without queueing: a lock that waits can stall a service that has just started."""
+    try:
+        owner.execute("lock table ledger.events in access exclusive mode nowait")
+    except psycopg.errors.LockNotAvailable:
+        owner.rollback()
+        return False
+    return True
+
+
 def test_the_process_says_that_it_lives_while_every_thread_waits_for_the_database(stand, tmp_path):
     found(stand.owner)
     with (
@@ -336,7 +346,7 @@ def test_the_process_says_that_it_lives_while_every_thread_waits_for_the_databas
         ThreadPoolExecutor(60) as pool,
         psycopg.connect(stand.owner) as owner,
     ):
-        owner.execute("lock table ledger.events in access exclusive mode")
+        service.until(lambda _: locks_events(owner))
         headers = service.bearer(ADMIN)
         asked = [pool.submit(client.get, "/v1/events", headers=headers) for _ in range(60)]
         waiting = "select count(*) from pg_locks where not granted and relation = 'ledger.events'::regclass"
