@@ -61,7 +61,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
         whole["outcome"] = None
     for name, field in fields.items():
         if item := row_model(field.annotation):
-            tellers = known if "unit" in item.model_fields else [whole]
+            tellers = known if {"unit", "predecessor"} & item.model_fields.keys() else [whole]
             listed = [
                 {"unit": e.get("unit"), **dict(row)} for e in tellers for row in e.get(name) or ()
             ]
