@@ -316,7 +316,9 @@ class Walk:
         left = [r for r in own if r.position not in gone]
         would, kind, says = self._in_twin(act)
         is_same = [*map(decided, own)] == [decided(r) for r in would if not is_computed(r)]
-        if left == own and is_same:
+        # A confirmed total that had the mistake in it would stay, as an impossible stream.
+        ours, theirs = ([r.facts.total for r in of if r.facts.goes_by_total] for of in (own, would))
+        if left == own and is_same and ours == theirs:
             if own or not kind:  # else it is a flag on an award that never was, and stays
                 self.to_twin(act, events)
             return
