@@ -137,7 +137,7 @@ class Walk:
         self.take(LATE)
         for _ in range(2):  # stored ledgers have errors on which something still rests
             self.take(Taken(self.declaration(self._any_event())))
-        for step in chain(self._objections(), self._closing()):
+        for step in chain(self._objections(), self._closing(), self._unlinking()):
             self.take(step)
         self.probe(Walk.correct)
         self.is_over = True
@@ -175,6 +175,11 @@ class Walk:
             path = {"season": award.code(1), "unit": award.code(2)}
             body, who = {"level": level, "reason": "đã xem"}, (by.person, by.body, by.role.value)
             yield from (ERR, Taken(Put(CLOSE, path, body, who, None)), MEND)
+
+    def _unlinking(self) -> Iterator[Step]:
+        """Yield the unlinking of an account; a drawn act seldom meets a person who has one."""
+        for link in [act for act in self.acts() if act.name == "account.link"][:1]:
+            yield Taken(replace(link, name="account.unlink", body={}))
 
     def _next(self, near: Sequence[str] = ()) -> Iterator[Taken]:
         act = self.season.next(near) if self.season else self.clerk.next(near)
