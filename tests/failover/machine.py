@@ -51,12 +51,12 @@ class Machine:
         if keeper is not None:
             keeper.communicate()
 
-    def pids(self):
+    def processes(self):
         return _below(self._keeper.pid)
 
     def signal(self, pid, number):
         """Send a signal to one of this machine's processes."""
-        assert pid in self.pids()
+        assert pid in self.processes()
         os.kill(pid, number)
 
     def frozen(self):

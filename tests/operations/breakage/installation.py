@@ -67,7 +67,10 @@ class Installation:
             self._environment["LD_PRELOAD"] = self._build_faulty_disk()
         self._found(invitation)
         self.service = self._machine("serve", self._environment)
-        until("the second worker serves", lambda: any(map(_is_serving_worker, self.service.pids())))
+        until(
+            "the second worker serves",
+            lambda: any(map(_is_serving_worker, self.service.processes())),
+        )
         self._client = stack.enter_context(
             httpx2.Client(
                 base_url=_address(self._environment),
