@@ -21,6 +21,7 @@ from ledger.journal.journal import Cut, Journal, fingerprint
 from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
 from ledger.journal.names import StoredName, names
+from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
 from ledger.journal.server.postgres import HOLD_TABLES
@@ -116,6 +117,13 @@ class Ledger:
                 return Cut(head, valid_on), AsOf(head, at)  # today, up to now
             raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")
         return self._cut_at(self.journal.position_at(as_of), valid_on)
+
+    def reckoning(self, cut: Cut | None = None) -> Reckoning:
+        """Return the events up to a point in time, or up to now, for reckoned functions."""
+        cut = cut or self.cut(None)[0]
+        # The journal of a rehearsal or a correction shows other events than are stored.
+        memory = self.kept.memory_at(cut.position) if type(self.journal) is Journal else None
+        return Reckoning(self.journal, self.regulations, cut, memory)
 
     def histories(
         self,

@@ -18,6 +18,7 @@ from threading import Lock
 from time import monotonic
 from typing import Any, TypeVar
 
+from ledger.journal.reckoning import ReckonedMemory, changed_by
 from ledger.journal.recorder import LedgerRecorder
 from ledger.kernel.events import STREAMS
 
@@ -30,7 +31,7 @@ _FAR = 1_000
 _ERASES = "erasure"
 """The kind of stream whose events take words out of any other, so they clear the whole cache."""
 _SINCE = (
-    "select notification_id, originator_id, salt from ledger.events"
+    "select notification_id, originator_id, salt, originator_version from ledger.events"
     " where notification_id between (select %s::bigint) and (select position from ledger.head)"
     f" order by notification_id desc limit {_FAR + 1}"
 )
@@ -50,6 +51,10 @@ class _Cache:
     """The last position that was seen, and the salt of its event."""
     changed: dict[str, int] = field(default_factory=dict)
     answers: dict[Hashable, tuple[int, Any]] = field(default_factory=dict)
+    memory: ReckonedMemory = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.memory = ReckonedMemory(self.begun)
 
 
 class Kept:
@@ -78,9 +83,9 @@ class Kept:
             rows = connection.execute(_SINCE, (known,), prepare=True).fetchall()
             if known > 0 and not rows:  # the head has gone back
                 rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
-        upto, _, salt = rows[0] if rows else (0, "", None)
+        upto, _, salt, _ = rows[0] if rows else (0, "", None, 0)
         is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to tell
-        streams = {stream for position, stream, _ in rows if position > known}
+        streams = {stream for position, stream, *_ in rows if position > known}
         changed = {*streams, *(stream.partition("/")[0] for stream in streams)}
         with self._lock:
             if is_other and seen.history == history == recorder.history():
@@ -95,6 +100,11 @@ class Kept:
                     self._cache = _Cache(history, upto, (upto, salt))
                 else:  # the head last: other threads read without the lock
                     cache.changed |= dict.fromkeys(changed, upto)
+                    cache.memory.changes += [
+                        changed_by(stream, is_first=version == 1)
+                        for position, stream, _, version in reversed(rows)
+                        if position > cache.head[0]
+                    ]
                     cache.head = upto, salt
             self._looked = max(self._looked, looked)
         self.go_on()
@@ -102,6 +112,20 @@ class Kept:
     def go_on(self) -> None:
         """Enable the cache in this context; its request called `look` in another thread."""
         _LOOKED.set(self)
+
+    def memory_at(self, position: int) -> ReckonedMemory | None:
+        """Return the memory that reckonings share, if it knows the changes up to a position."""
+        if _LOOKED.get() is not self:
+            return None
+        if position > self._cache.head[0]:
+            self.look()
+        with self._lock:
+            cache = self._cache
+            if cache.memory.is_full:
+                cache.memory = ReckonedMemory(cache.head[0])
+            is_ours = cache.history == self._recorder.history()
+            is_known = cache.memory.begun <= position <= cache.head[0]
+            return cache.memory if is_ours and is_known else None
 
     def answer(
         self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], *, at: int | None = None

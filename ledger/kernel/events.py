@@ -426,6 +426,11 @@ class State:
         return cls.stream_id(*codes, "")
 
     @classmethod
+    def part(cls, stream: str, name: str) -> str:
+        """Return the code in a stream's id that `stream_key` names so, such as its `unit`."""
+        return stream.split("/")[1 + cls.stream_key.index(name)]
+
+    @classmethod
     def owns(cls, stream: str) -> bool:
         """Tell whether a stream is of this kind."""
         return stream.startswith(f"{cls.stream_kind}/")

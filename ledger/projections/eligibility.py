@@ -6,6 +6,7 @@ always up to date.
 """
 
 import json
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
@@ -29,7 +30,7 @@ from ledger.kernel.terms import Layer
 from ledger.projections.directory import Contents, StateDraft
 from ledger.projections.past import NOW, Stood
 from ledger.projections.projection import Projection, RowBuilder, Table, in_memory, kind_of
-from ledger.projections.scores import CARD_SCALE, FIGURE, SCORE, ZERO, CardDraft
+from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import (
     Confirmation,
     DeferralException,
@@ -386,27 +387,34 @@ def known_in_memory(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
 ) -> KnownFacts | None:
     """Return what the histories of the streams about a unit give; None when they hold nothing."""
-    points = layer = scale = None
-    zero = False
-    at = card_moved = 0
-    found: list[tuple[str, int]] = []
-    of_unit_itself = False
+    card, facts = Scorecard.stream_id(season, unit), facts_by_unit(histories, season)
+    row = in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
+    known = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
+    return known if known.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None
+
+
+def facts_by_unit(
+    histories: Mapping[str, Sequence[AnyRecorded]], season: str
+) -> Mapping[str, list[tuple[str, int]]]:
+    """Return for any unit what some streams other than cards say of it, as `KnownFacts` has it."""
+    facts = defaultdict(list)
     for stream, history in histories.items():
-        kind = kind_of(stream)
-        if not history:
-            continue
-        if stream == Scorecard.stream_id(season, unit):
-            for row in in_memory(CardDraft, stream, history)[SCORE.name].values():
-                points, layer, at, card_moved = row[FIGURE], row[FIGURE + 1], row[-2], row[-1]
-                scale, zero = row[CARD_SCALE], bool(row[ZERO])
-        elif kind in DRAFTS:
-            rows = in_memory(DRAFTS[kind], stream, history)[FACT.name]
-            for (of_season, of_unit, _), row in rows.items():
-                if of_season == season and of_unit in {unit, SEASON_ITSELF}:
-                    found.append((row[0], row[1]))
-                    of_unit_itself |= of_unit == unit and row[0] != NOTHING_SAID
-    known = KnownFacts(points, layer, at, card_moved, found, scale, zero)
-    return known if at or of_unit_itself else None
+        if history and (draft := DRAFTS.get(kind_of(stream))):
+            for (of, unit, _), (text, at) in in_memory(draft, stream, history)[FACT.name].items():
+                if of == season:
+                    facts[unit].append((text, at))
+    return facts
+
+
+def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> KnownFacts:
+    """Return what is known of a unit from its row of `score`, if it has one, and other facts."""
+    if not row:
+        return NOTHING_KNOWN._replace(facts=facts)
+    card = SCORE.by_name(row)
+    return KnownFacts(
+        card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
+        bool(card["zero"]),
+    )  # fmt: skip
 
 
 class Now(NamedTuple):

@@ -35,6 +35,10 @@ class Table(NamedTuple):
         """Return the column names in order."""
         return tuple(name for name, _ in self.columns)
 
+    def by_name(self, row: Sequence[Any]) -> dict[str, Any]:
+        """Return the values of a row without its key, by column."""
+        return dict(zip(self.names[self.key :], row, strict=True))
+
     @property
     def keys(self) -> tuple[str, ...]:
         """Return the names of the key columns."""

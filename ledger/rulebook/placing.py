@@ -96,6 +96,17 @@ def comparable(
     return {u: p * 100 / of if differ and of else p for u, (p, of) in known.items()}, differ
 
 
+def ranks_of(figures: Mapping[str, Decimal]) -> dict[str, int]:
+    """Return the ranks of units, the first first; equal figures share a rank.
+
+    >>> ranks_of({"A": Decimal(8), "B": Decimal(9), "C": Decimal(9)})
+    {'B': 1, 'C': 1, 'A': 3}
+    """
+    first_with: dict[Decimal, int] = {}
+    in_order = sorted(figures, key=lambda unit: (-figures[unit], unit))
+    return {unit: first_with.setdefault(figures[unit], n) for n, unit in enumerate(in_order, 1)}
+
+
 def fill_places(
     entrants: Sequence[Entrant],
     rules: Regulation,
@@ -145,10 +156,7 @@ class _Cluster:
                 for e in entrants
             }
         )
-        self.ranks: dict[str, int] = {}
-        first_with: dict[Decimal, int] = {}
-        for n, unit in enumerate(sorted(self.figures, key=lambda u: (-self.figures[u], u)), 1):
-            self.ranks[unit] = first_with.setdefault(self.figures[unit], n)
+        self.ranks = ranks_of(self.figures)
         self.graded: dict[str, str | None] = {}
         self.titles: dict[str, AwardPlaces] = {}
 

@@ -6,9 +6,11 @@ from decimal import Decimal
 import pytest
 
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.organising.rosters import MemberPlace
 from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.card_score import NO_SCORE
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.scoring.standings import NO_SCORE, MemberPlace, ranked, standings
+from ledger.questions.scoring.standings import ranked, standings
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import COUNCIL, CRITERIA, DISTRICT, HEAD, PAPER, UNITS, A, Office, member
 

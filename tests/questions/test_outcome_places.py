@@ -12,7 +12,8 @@ from ledger.projections.eligibility import case, known_in_memory
 from ledger.questions.awarding.entrants import place_cases
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome
-from ledger.questions.scoring.standings import ranked_cases, scores_of
+from ledger.questions.scoring.card_score import scores_of
+from ledger.questions.scoring.standings import ranked_cases
 from ledger.rulebook.regulation import from_text, regulation
 from tests.audit.signals.seasons import FIRST, PAPER, Played
 from tests.questions.test_outcomes import histories, void

@@ -8,7 +8,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.view import SignalFigure
 from ledger.kernel.events import AnyRecorded, Recorded, standing
-from ledger.questions.scoring.standings import places
+from ledger.questions.organising.rosters import places
 
 
 class StandingGrant(NamedTuple):

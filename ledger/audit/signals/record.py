@@ -29,8 +29,8 @@ from ledger.projections.projection import in_memory, kind_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, outcome_histories
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.signatures import CitedPdf
+from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
-from ledger.questions.scoring.standings import places
 from ledger.questions.working_year.dossier import (
     ByClass,
     Dossier,

@@ -52,8 +52,8 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
+from ledger.questions.organising.rosters import places as members_of
 from ledger.questions.scoring.explanation import Explanation, explanation
-from ledger.questions.scoring.standings import places as members_of
 from ledger.questions.supposing.ahead import AHEAD, LedgerAhead
 from ledger.questions.working_year.year import year
 from ledger.rulebook.regulation import Regulation

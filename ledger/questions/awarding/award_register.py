@@ -48,8 +48,8 @@ from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.placing import Placings
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
-from ledger.questions.scoring.standings import NO_SCORE, Score, scores_of
-from ledger.questions.scoring.standings import places as members_of
+from ledger.questions.organising.rosters import places as members_of
+from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
 from ledger.rulebook.awarding import (
     CONDITION,
     AwardCase,

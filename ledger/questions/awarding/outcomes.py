@@ -54,7 +54,8 @@ from ledger.questions.awarding.entrants import (
     streams_on_places,
     votes_in,
 )
-from ledger.questions.scoring.standings import NO_SCORE, Score, places, score_in
+from ledger.questions.organising.rosters import places
+from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
 from ledger.questions.working_year.dossier import DossierSources, regulations_in
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Entrant, Placing, comparable, depends_on_cluster

@@ -22,8 +22,9 @@ from ledger.kernel.values import SCALE, VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of
 from ledger.questions.organising.lineage import unit_lineage
+from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.season_overview import is_past
-from ledger.questions.scoring.standings import places, standings
+from ledger.questions.scoring.standings import standings
 from ledger.rulebook.regulation import PARTY_LEVELS
 
 _LEEWAY = timedelta(days=183)

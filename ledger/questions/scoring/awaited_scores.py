@@ -10,7 +10,7 @@ from ledger.aggregates.scorecard.stages import scores_as
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
-from ledger.questions.scoring.standings import places
+from ledger.questions.organising.rosters import places
 from ledger.rulebook.regulation import Regulation, regulation
 
 

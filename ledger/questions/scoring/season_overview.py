@@ -6,10 +6,15 @@ from datetime import date
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
-from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.scoring.standings import Standing, placed, places, ranked, scores_at
+from ledger.questions.awarding.cluster_result import (
+    cluster_result,
+)
+from ledger.questions.organising.rosters import rosters
+from ledger.questions.scoring.card_score import NO_SCORE
+from ledger.questions.scoring.standings import Standing, ranked
 from ledger.rulebook.placing import has_places
 
 _PAST = {
@@ -56,33 +61,12 @@ def season_overview(
 ) -> SeasonOverview:
     """Return the standings of every cluster. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    known = Cut(cut.position)
-    year = ledger.state(Season, season, until=known)
+    read = ledger.reckoning(cut)
+    year = read.state(Season, season, undated=True)
     if year.starts_on is None or year.ends_on is None:
         raise unknown_season(ledger, season)
     day = year.within(valid_on or date.max)
     rules = ledger.regulations.of(year, day)
-    clusters = {
-        code: (cluster, members)
-        for code, cluster in sorted(ledger.states(Cluster, until=known).items())
-        if cluster.council == year.council and (members := places(cluster, year, valid_on))
-    }
-    units = sorted({unit for _, members in clusters.values() for unit, _ in members})
-    scores = scores_at(ledger, season, units, cut)
-    found = []
-    for code, (cluster, members) in clusters.items():
-        staying = [unit for unit, left_on in members if left_on is None]
-        by_place = has_places(rules) and any(unit in scores for unit in staying)
-        placing = placed(ledger, (season, code), staying, scores, rules, cut) if by_place else None
-        found.append(
-            ClusterOverview(
-                cluster=code,
-                kind=str(cluster.kind),
-                head=cluster.holder("HEAD", day, season),
-                deputy=cluster.holder("DEPUTY", day, season),
-                rows=ranked(members, scores, {}, rules, placing),
-            )
-        )
     return SeasonOverview(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -91,11 +75,28 @@ def season_overview(
         starts_on=year.starts_on,
         ends_on=year.ends_on,
         council=year.council,
-        closed=year.closed and ledger.state(Season, season, until=cut).closed,
+        closed=year.closed and read.state(Season, season).closed,
         chosen=year.regulation is not None,
         regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, day, cut),
-        clusters=tuple(found),
+        clusters=tuple(
+            _overview(read, season, code, day) for code in rosters(read, season, valid_on)
+        ),
+    )
+
+
+@reckoned
+def _overview(read: Reckoning, season: str, code: str, day: date) -> ClusterOverview:
+    cluster = read.state(Cluster, code, undated=True)
+    rules = read.regulations.of(read.state(Season, season, undated=True), day)
+    result = cluster_result(read, season, code, rules)
+    by_place = has_places(rules) and any(one.score is not NO_SCORE for one in result.staying)
+    return ClusterOverview(
+        cluster=code,
+        kind=str(cluster.kind),
+        head=cluster.holder("HEAD", day, season),
+        deputy=cluster.holder("DEPUTY", day, season),
+        rows=ranked(result.members, result.scores, {}, rules, result.placing if by_place else None),
     )
 
 

@@ -7,12 +7,11 @@ listed by code. A unit without a complete layer has no rank, and neither has one
 cluster. Cards with different scales are ranked in per cent of their own scale.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
-from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import Any
 
 from psycopg import Connection
 
@@ -21,19 +20,15 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Points, total
+from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger, head_of
-from ledger.projections.projection import in_memory
-from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.awarding.cluster_result import (
+    cluster_result,
+)
 from ledger.questions.awarding.entrants import (
     RankedCase,
-    cards_on_ties,
-    facts_at,
-    place_cases,
-    streams_on_places,
 )
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
@@ -44,10 +39,12 @@ from ledger.questions.awarding.place_views import (
     places_of_awards,
     places_of_units,
 )
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints, ScaleCut, scale_cut
+from ledger.questions.organising.rosters import MemberPlace, places
+from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
+from ledger.questions.scoring.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import per_cent
-from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
+from ledger.rulebook.placing import Placing, comparable, depends_on_cluster, ranks_of
 from ledger.rulebook.regulation import Regulation
 
 
@@ -97,69 +94,6 @@ class Standings(Answer):
     compared: str | None = None
 
 
-class Score(NamedTuple):
-    """A card's totals, and the last layer that lacks no figure with the sum of its lines."""
-
-    stage: str
-    own: Decimal | None
-    review: Decimal | None
-    agreed: Decimal | None
-    council: Decimal | None
-    lacking: int
-    whole_layer: str | None
-    whole_sum: Decimal | None
-    position: int | None
-    scale: Decimal | None = None
-    """The card's points in all."""
-
-    @property
-    def figure(self) -> Decimal | None:
-        """Return the total of the last complete layer."""
-        if self.whole_sum is None or self.whole_layer is None:
-            return None
-        if self.scale is None:  # on the shipped scale
-            return total([self.whole_sum])
-        found: Decimal = getattr(self, LAYER_FIELDS[self.whole_layer])
-        return found
-
-    @property
-    def uncut(self) -> Decimal | None:
-        """Return the sum of the lines if the total was limited to the scale; else None."""
-        return None if self.whole_sum == self.figure else self.whole_sum
-
-    def ranks_by(self, rules: Regulation) -> Decimal | None:
-        """Return the points by which a regulation ranks the unit; None: no layer is complete."""
-        return self.figure if rules.scale.ranked == "CAPPED" else self.whole_sum
-
-
-NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
-
-
-class MemberPlace(NamedTuple):
-    """A unit of the cluster in the season, and the last day of its membership when it left."""
-
-    unit: str
-    left_on: date | None
-
-
-def places(cluster: Cluster, season: Season, on: date | None = None) -> list[MemberPlace]:
-    """Return the units that were members on any day of the season, and who left before its end.
-
-    With a day within the season: members up to that day, and who had left by then.
-    """
-    if season.starts_on is None or season.ends_on is None:
-        return []
-    ends_on = season.ends_on if on is None else min(max(on, season.starts_on), season.ends_on)
-    last: dict[str, date | None] = {}
-    for binding in sorted(cluster.memberships, key=attrgetter("from_day")):
-        if binding.overlaps(season.starts_on, ends_on):
-            last[binding.what] = binding.to_day
-    return [
-        MemberPlace(unit, to_day if to_day is not None and to_day < ends_on else None)
-        for unit, to_day in last.items()
-    ]
-
-
 def standings(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Standings:
@@ -183,10 +117,8 @@ def standings(
         scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
     placing = None
     if depends_on_cluster(rules):
-        units = [unit for unit, left_on in members if left_on is None]
-        placing = placed(
-            ledger, (season, cluster), units, scores, rules, Cut(at.position, valid_on)
-        )
+        read = ledger.reckoning(Cut(at.position, valid_on))
+        placing = cluster_result(read, season, cluster, rules).placing
     rows = ranked(members, scores, names, rules, placing)
     return Standings(
         as_of=cut_view(at),
@@ -201,22 +133,6 @@ def standings(
         places=places_of_awards(placing, rules) if placing else (),
         compared=IN_PER_CENT if any(row.percent is not None for row in rows) else None,
     )
-
-
-def placed(
-    ledger: Ledger,
-    where: tuple[str, str],
-    units: Sequence[str],
-    scores: Mapping[str, Score],
-    rules: Regulation,
-    cut: Cut,
-) -> Placing:
-    """Return the grades and awards of a cluster's units; `where` is the season and the cluster."""
-    season, cluster = where
-    cases = ranked_cases(facts_at(ledger, season, units, cut), scores, rules)
-    streams = [*streams_on_places(season, units), *cards_on_ties(season, units, rules)]
-    histories = ledger.journal.histories(streams, cut)
-    return place_cases(season, cluster, cases, histories, rules)
 
 
 def ranked_cases(
@@ -246,11 +162,13 @@ def ranked(
     figures, in_per_cent = comparable({u: (s.ranks_by(rules), s.scale) for u, s in staying.items()})
     place = places_of_units(placing, rules) if placing else {}
     grades = grades_of_units(placing, rules) if placing else {}
+    ranks = ranks_of(figures)
     found: list[tuple[Decimal | None, Standing]] = []
     for unit, left_on in members:
         score = scores.get(unit, NO_SCORE)
         row = Standing(
-            rank=None, unit=unit, name=names.get(unit) or f"{unit} (đăng ký đã bị bỏ)",
+            rank=ranks.get(unit), unit=unit,
+            name=names.get(unit) or f"{unit} (đăng ký đã bị bỏ)",
             stage=score.stage, own=score.own,
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
@@ -262,16 +180,7 @@ def ranked(
             row = replace(row, percent=per_cent(points, score.scale))
         found.append((figures.get(unit, points), row))
     found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
-    rank, last = 0, None
-    rows: list[Standing] = []
-    for n, (points, row) in enumerate(found, start=1):
-        if points is None or row.left_on is not None:
-            rows.append(row)
-            continue
-        if points != last:
-            rank, last = n, points
-        rows.append(replace(row, rank=rank))
-    return tuple(rows)
+    return tuple(row for _, row in found)
 
 
 def _now(
@@ -299,15 +208,6 @@ def _stored(connection: Connection[Any], season: str, units: Sequence[str]) -> d
     return {row[0]: Score(*row[1:]) for row in rows}
 
 
-def scores_at(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> dict[str, Score]:
-    """Return the scores of units, from the read models if those stand at the cut."""
-    if cut.valid_on is None:
-        with ledger.reading() as connection:
-            if head_of(connection).position == cut.position:
-                return _stored(connection, season, units)
-    return _then(ledger, season, [MemberPlace(unit, None) for unit in units], cut)
-
-
 def _then(
     ledger: Ledger, season: str, members: Sequence[MemberPlace], cut: Cut
 ) -> dict[str, Score]:
@@ -319,18 +219,3 @@ def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut, day: date) 
     streams = [Unit.stream_id(unit) for unit, _ in members]
     histories = ledger.journal.each(streams, cut)
     return {s.partition("/")[2]: Unit.folded(s, events).names.on(day) for s, events in histories}
-
-
-def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:
-    """Return the scores of each card that these histories give, by unit."""
-    return {
-        unit: score_in(row)
-        for stream, history in histories
-        for (_, unit), row in in_memory(CardDraft, stream, history)["score"].items()
-    }
-
-
-def score_in(row: Sequence[Any]) -> Score:
-    """Return the scores in a row of the read model, without its key."""
-    stage, own, review, agreed, council, _, _, lacking, layer, whole, scale, *_ = row
-    return Score(stage, own, review, agreed, council, lacking, layer, whole, row[-1], scale)

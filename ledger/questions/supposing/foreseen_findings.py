@@ -23,7 +23,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import AwardProgress, award_register
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.scoring.standings import places
+from ledger.questions.organising.rosters import places
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import AtOnce, DossierSources, Upto, dossier
 from ledger.questions.working_year.findings import Finding, findings

@@ -41,16 +41,9 @@ from ledger.questions.awarding.place_views import (
     grade_of_unit,
     places_of_awards,
 )
-from ledger.questions.scoring.standings import (
-    NO_SCORE,
-    MemberPlace,
-    Score,
-    Standing,
-    places,
-    ranked,
-    ranked_cases,
-    scores_of,
-)
+from ledger.questions.organising.rosters import MemberPlace, places
+from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
+from ledger.questions.scoring.standings import Standing, ranked, ranked_cases
 from ledger.questions.supposing.left_out import Affected, left_out
 from ledger.questions.supposing.scenario import (
     FindShortcoming,

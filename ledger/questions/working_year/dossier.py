@@ -30,12 +30,17 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut, Journal
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.events import STREAMS, AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
+from ledger.questions.awarding.cluster_result import (
+    ClusterResult,
+    result_of,
+)
 from ledger.questions.inspecting.corrected import mistaken
-from ledger.questions.scoring.standings import MemberPlace, places
+from ledger.questions.organising.rosters import MemberPlace, bearing_on, places
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
 
@@ -207,6 +212,11 @@ class Dossier:
         """Return the season's regulation on the day."""
         adopted = self.season.regulation(self.on)
         return self.by_id(adopted.regulation) if adopted else regulation()
+
+    @cached_property
+    def result(self) -> ClusterResult:
+        """Return what the rules give the members by these events."""
+        return result_of(self.code, self.cluster.code(1), self.members, self.rules, self.streams)
 
     def asked(self, *topics: str) -> str | None:
         """Return the clause that names the first of these topics; None: no clause names any."""
@@ -409,6 +419,9 @@ def dossier(
     others = [s for s in read.streams(Cluster.stream_prefix()) if s != own[1]] if ended else []
     council = Council.stream_id(year.council)
     found = dict(read.histories([*streams, *others, council]))
+    named = {vars(r.facts).get("meeting") or "" for history in found.values() for r in history}
+    if met := [s for s in named - found.keys() if s.startswith(Meeting.stream_prefix(season))]:
+        found |= read.histories(sorted(met))  # such as those of a unit's former cluster
     kept_from = Council.folded(council, found.pop(council, ())).kept_from
     elsewhere = [r for s in others for r in standing(found[s])]
     regulations = regulations or regulations_in(read)
@@ -429,6 +442,27 @@ def dossier(
         successors=regulations.successors(texts, year.council),
         kept_from=kept_from,
     )
+
+
+@reckoned
+def cluster_dossier(read: Reckoning, season: str, cluster: str, on: date) -> Dossier:
+    """Return the same without the streams of other clusters alone. Unknown: like `dossier`."""
+    return dossier(_Narrowed(read, cluster), season, cluster, on, regulations=read.regulations)
+
+
+class _Narrowed(NamedTuple):
+    """The streams that bear on one cluster."""
+
+    read: Reckoning
+    cluster: str
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        if prefix.startswith(_OF_SEASON):
+            return bearing_on(self.read, self.cluster, prefix)
+        return self.read.streams(prefix)
+
+    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
+        return self.read.histories(streams)
 
 
 def regulations_in(read: DossierSources) -> Regulations:

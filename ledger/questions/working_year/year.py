@@ -36,7 +36,7 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.inspecting.corrected import as_corrected
-from ledger.questions.scoring.standings import places
+from ledger.questions.organising.rosters import places
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated

@@ -21,11 +21,8 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
-from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
 from ledger.questions.awarding.award_register import case_of_award
-from ledger.questions.awarding.entrants import cards_on_ties, place_cases, streams_on_places
 from ledger.questions.awarding.place_views import outside_places
-from ledger.questions.scoring.standings import ranked_cases, scores_of
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
 from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
@@ -105,7 +102,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
     histories = _awards(of)
     if any(histories.values()) and depends_on_cluster(of.rules):
-        placing = placing_in(of)
+        placing = of.result.placing
         quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
         yield from _outside(of, placing)
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
@@ -121,18 +118,6 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
                 yield _over(of, level, quota, first, recorded)
     for level, first in since.items():
         yield _over(of, level, quotas[level], first, None)
-
-
-def placing_in(of: Dossier) -> Placing:
-    """Return the grades and awards that the rules give the cluster as things stand."""
-    units = [unit for unit, left_on in of.members if left_on is None]
-    known = {unit: known_in_memory(of.streams, of.code, unit) for unit in units}
-    facts = {unit: case(one or NOTHING_KNOWN).facts for unit, one in known.items()}
-    scores = scores_of((s, h) for s, h in of.streams.items() if Scorecard.owns(s))
-    streams = [*streams_on_places(of.code, units), *cards_on_ties(of.code, units, of.rules)]
-    histories = {s: of.streams.get(s, ()) for s in streams}
-    cases = ranked_cases(facts, scores, of.rules)
-    return place_cases(of.code, of.cluster.code(1), cases, histories, of.rules)
 
 
 def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:

@@ -6,7 +6,6 @@ from operator import attrgetter
 from ledger.aggregates.grade import GradeDecided
 from ledger.kernel.events import AnyRecorded
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.awards import placing_in
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
 
 
@@ -35,7 +34,7 @@ def _are_too_many(
     of: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
 ) -> bool:
     """Tell whether more units had a tied unit's grade than may, once an act was recorded."""
-    grade, units = tied.facts.grade, placing_in(of).grounds.values()
+    grade, units = tied.facts.grade, of.result.placing.grounds.values()
     known = sorted(
         (r for r in decided if r.first_recorded_at <= upto.first_recorded_at),
         key=attrgetter("order"),

@@ -1,0 +1,246 @@
+"""The events up to a point in time, and a cache of what pure functions work out from them (ADR 56).
+
+    @reckoned
+    def stage(read: Reckoning, season: str, unit: str) -> CardStage:
+        return read.state(Scorecard, season, unit).stage
+
+While such a function runs, the streams that it reads and the other such functions that it calls are
+recorded. It runs again only when one of those has changed.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
+from dataclasses import dataclass, field
+from functools import wraps
+from typing import Any, Concatenate, NamedTuple, ParamSpec, TypeVar, cast
+
+from ledger.journal.journal import Cut, Journal
+from ledger.journal.regulations import Regulations
+from ledger.kernel.events import AnyRecorded, State, standing
+from ledger.kernel.refusals import LedgerError
+
+P = ParamSpec("P")
+S = TypeVar("S", bound=State)
+T = TypeVar("T")
+Histories = dict[str, tuple[AnyRecorded, ...]]
+_Call = tuple[Callable[..., Any], tuple[Hashable, ...]]
+MOST_EVENTS, MOST_RESULTS = 60_000, 6_000
+"""A memory with more is replaced by an empty one. A season of 600 units fits."""
+
+
+class _Result(NamedTuple):
+    """A value that holds at a position, with the streams, prefixes and calls that it came from."""
+
+    at: int
+    value: Any
+    names: Collection[str]
+    calls: Sequence[tuple[_Call, Any]] = ()
+
+
+@dataclass
+class ReckonedMemory:
+    """What was read and worked out from one history, and what each event after `begun` changed."""
+
+    begun: int
+    changes: list[Sequence[str]] = field(default_factory=list)
+    stored: dict[tuple[str, bool], _Result] = field(default_factory=dict)
+    results: dict[_Call, _Result] = field(default_factory=dict)
+    events: int = 0
+
+    @property
+    def is_full(self) -> bool:
+        """Whether it holds more than it may."""
+        held = self.events + len(self.stored) + len(self.changes)
+        return held > MOST_EVENTS or len(self.results) > MOST_RESULTS
+
+
+def changed_by(stream: str, *, is_first: bool) -> list[str]:
+    """Return what an event changes: its stream, and if it begins that, the lists of streams.
+
+    >>> changed_by("award/2024/PA", is_first=True)
+    ['award/2024/PA', 'award/', 'award/2024/']
+    """
+    return [stream, *(stream[: n + 1] for n, sign in enumerate(stream) if is_first and sign == "/")]
+
+
+class Reckoning:
+    """The journal at a point in time, for one thread. Of `regulations` use `by_id` and `of`."""
+
+    def __init__(
+        self,
+        journal: Journal,
+        regulations: Regulations,
+        cut: Cut,
+        memory: ReckonedMemory | None = None,
+    ) -> None:
+        """Take a memory that knows the changes up to the cut; without one, nothing is shared."""
+        self.regulations, self.valid_on = regulations, cut.valid_on
+        self._journal, self._cut = journal, cut
+        self._memory = memory or ReckonedMemory(cut.position)
+        self._results = self._memory.results if cut.valid_on is None else {}
+        self._coming: Histories = defaultdict(tuple)
+        self._without: dict[str, set[int]] = defaultdict(set)
+        self._supposed: set[str] = set()
+        self._changes: dict[int, set[str]] = {}
+        self._current: dict[_Call, Any] = {}
+        self._names: set[str] = set()
+        self._calls: dict[_Call, Any] = {}
+
+    def supposing(
+        self, coming: Iterable[AnyRecorded] = (), without: Iterable[AnyRecorded] = ()
+    ) -> "Reckoning":
+        """Return the recorded events with others after them, and as if some had never been.
+
+        Call it outside reckoned functions: what the other reckoning reads is not recorded here.
+        """
+        other = Reckoning(self._journal, self.regulations, self._cut, self._memory)
+        other._results = self._results
+        for event in coming:
+            other._coming[event.stream] += (event,)
+            other._supposed.update(changed_by(event.stream, is_first=event.version <= 1))
+        for event in without:
+            other._without[event.stream].add(event.position)
+        other._supposed.update(other._without)
+        return other
+
+    # Reading
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return in order the ids of streams that begin with a prefix, which ends in a slash."""
+        if not prefix.endswith("/"):
+            raise ValueError(f"{prefix} is no prefix of streams")
+        listed = self._read([prefix], lambda _: {prefix: self._journal.streams(prefix, self._cut)})
+        added = [stream for stream in self._coming if stream.startswith(prefix)]
+        return sorted({*listed[prefix], *added}) if added else listed[prefix]
+
+    def histories(
+        self, streams: Sequence[str], *, whole: bool = False, undated: bool = False
+    ) -> Histories:
+        """Return the events of streams, with their erasable parts if `whole`.
+
+        `undated`: also those that take effect after `valid_on`.
+        """
+        known = Cut(self._cut.position)
+        found = self._read(
+            streams, lambda unread: self._journal.histories(unread, known, whole=whole), whole=whole
+        )
+        if self.valid_on and not undated:
+            found = {s: tuple(filter(self._cut.keeps, history)) for s, history in found.items()}
+        for stream in self._supposed & found.keys():
+            if gone := self._without.get(stream):
+                found[stream] = standing(found[stream], gone)
+            found[stream] += self._coming.get(stream, ())
+        return found
+
+    def below(self, prefix: str, *, undated: bool = False) -> Histories:
+        """Return the histories of the streams that begin with a prefix and have events."""
+        found = self.histories(self.streams(prefix), undated=undated)
+        return {stream: history for stream, history in found.items() if history}
+
+    def state(self, kind: type[S], *codes: str, undated: bool = False) -> S:
+        """Return the state of the stream with these codes."""
+        stream = kind.stream_id(*codes)
+        return kind.folded(stream, self.histories([stream], undated=undated)[stream])
+
+    def states(self, kind: type[S], *codes: str, undated: bool = False) -> dict[str, S]:
+        """Return the states of all streams whose first codes are these, by the rest of the id."""
+        prefix = kind.stream_prefix(*codes)
+        histories = self.below(prefix, undated=undated)
+        return {s.removeprefix(prefix): kind.folded(s, history) for s, history in histories.items()}
+
+    def chosen(self, positions: Collection[int]) -> list[AnyRecorded]:
+        """Return in order, with erasable parts, the events at positions that other events name."""
+        stored = [position for position in positions if position <= self._cut.position]
+        coming = (r for some in self._coming.values() for r in some if r.position in positions)
+        recorded = self._journal.chosen(stored) if stored else []
+        return [*recorded, *sorted(coming, key=lambda r: r.position)]
+
+    def _read(
+        self,
+        names: Sequence[str],
+        load: Callable[[Sequence[str]], dict[str, tuple[T, ...]]],
+        *,
+        whole: bool = False,
+    ) -> dict[str, tuple[T, ...]]:
+        """Return what the journal has under some names; only what has changed is loaded."""
+        self._names.update(names)
+        memory, at = self._memory, self._cut.position
+        known = {name: memory.stored.get((name, whole), _NOTHING) for name in names}
+        found = {name: result.value for name, result in known.items()}
+        unread = [n for n, r in known.items() if r is _NOTHING or n in self._changed_since(r.at)]
+        found |= load(unread) if unread else {}
+        for name, result in known.items():
+            if result.at < at:
+                memory.events += len(found[name]) - len(result.value)
+                memory.stored[name, whole] = _Result(at, found[name], ())
+        return found
+
+    # Working out
+
+    def value_of(self, call: _Call) -> Any:  # noqa: ANN401 — what the function returns
+        """Return what a function gives for its arguments, and record that it was asked."""
+        self._calls[call] = _NOTHING  # if it raises, a caller that goes on is not reused
+        self._calls[call] = value = self._value(call)
+        return value
+
+    def _value(self, call: _Call) -> Any:  # noqa: ANN401 — likewise
+        if call in self._current:
+            return self._current[call]
+        at, known = self._cut.position, self._results.get(call, _NOTHING)
+        result = known if known is not _NOTHING and self._holds(known) else self._run(call)
+        value = result.value
+        if result is not known and type(value) is tuple and value == known.value:
+            value = known.value
+        if not self._supposed and known.at <= at:
+            self._results[call] = _Result(at, value, result.names, result.calls)
+        self._current[call] = value
+        return value
+
+    def _holds(self, known: _Result) -> bool:
+        """Tell whether all that a result came from is the same; calls are asked in their order."""
+        if known.at == self._cut.position and not self._supposed:
+            return True
+        changed = self._changed_since(known.at), self._supposed
+        try:
+            return all(some.isdisjoint(known.names) for some in changed) and all(
+                self._value(call) is value for call, value in known.calls
+            )
+        except LedgerError:
+            return False
+
+    def _run(self, call: _Call) -> _Result:
+        function, arguments = call
+        outer = self._names, self._calls
+        self._names, self._calls = set(), {}
+        try:
+            value = function(self, *arguments)
+            return _Result(self._cut.position, value, self._names, (*self._calls.items(),))
+        finally:
+            self._names, self._calls = outer
+
+    def _changed_since(self, position: int) -> set[str]:
+        """Return the streams and prefixes that differ between a position and this one."""
+        if position not in self._changes:
+            first, last = sorted(at - self._memory.begun for at in (position, self._cut.position))
+            self._changes[position] = set().union(*self._memory.changes[first:last])
+        return self._changes[position]
+
+
+_NOTHING = _Result(-1, (), ())
+
+
+def reckoned(
+    function: Callable[Concatenate[Reckoning, P], T],
+) -> Callable[Concatenate[Reckoning, P], T]:
+    """Cache a function of a reckoning and of hashable, positional arguments.
+
+    It reads nothing else: no clock, no read model, no ledger. Threads share its result, so nobody
+    changes that, and it does not hold the reckoning. A plain tuple that equals the last one counts
+    as unchanged, so the functions that asked for it do not run again.
+    """
+
+    @wraps(function)
+    def cached(read: Reckoning, *arguments: Hashable) -> T:
+        return cast("T", read.value_of((function, arguments)))
+
+    return cast("Callable[Concatenate[Reckoning, P], T]", cached)

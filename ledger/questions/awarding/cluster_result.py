@@ -1,0 +1,212 @@
+"""A cluster's year at a point in time: members, cards, verdicts, ranks, places and awards.
+
+It is a pure function of the events that bear on it. A supposition is the same function of other
+events, or the same value with another member put in.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from fractions import Fraction
+from functools import cached_property
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.award.procedure_events import AwardBallotRecorded
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.grade import UnitGrade
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded
+from ledger.projections.eligibility import SEASON_ITSELF, KnownFacts, case, facts_by_unit, known_of
+from ledger.projections.projection import in_memory
+from ledger.projections.scores import SCORE, CardDraft
+from ledger.questions.organising.rosters import MemberPlace, bearing_on, places, rosters
+from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
+from ledger.rulebook.case import Facts
+from ledger.rulebook.placing import Entrant, Placing, fill_places
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.scale import Summing
+
+Histories = Mapping[str, Sequence[AnyRecorded]]
+OF_A_UNIT = (Scorecard, Award, Conduct, Matters, UnitGrade)
+"""The kinds of a unit's own streams that bear on its result."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class MemberResult:
+    """What is recorded of a unit in a season, as a regulation takes it."""
+
+    season: str
+    unit: str
+    rules: Regulation
+    score: Score
+    known: KnownFacts
+    award: Award
+    card_events: Sequence[AnyRecorded]
+
+    @cached_property
+    def card(self) -> Scorecard:
+        """Its scorecard."""
+        return Scorecard.folded(Scorecard.stream_id(self.season, self.unit), self.card_events)
+
+    @cached_property
+    def facts(self) -> Facts:
+        """Its own case; without points while the card's present layer lacks some."""
+        return case(self.known).facts
+
+    @cached_property
+    def entrant(self) -> Entrant:
+        """What it competes with, but for votes. Women are counted in the latest file that does."""
+        award, score = self.award, self.score
+        files = [
+            one.file for one in award.procedure.levels.values() if one.file and one.file.people
+        ]
+        file = max(files, key=lambda one: one.position, default=None)
+        facts = self.facts._replace(
+            points=score.figure if self.facts.points is None else self.facts.points,
+            holds=tuple(filter(award.granted, award.decisions)),
+            lacks=tuple(
+                code for code, d in award.decisions.items() if d.cancelled or d.outcome == "REFUSED"
+            ),
+        )
+        women, people = (file.women, file.people) if file else (None, None)
+        ranks_by, criteria = score.ranks_by(self.rules), self._tie_points()
+        return Entrant(self.unit, facts, women, people, ranks_by=ranks_by, criteria=criteria)
+
+    def _tie_points(self) -> dict[str, Decimal]:
+        """Return its points on each criterion that breaks ties and that its card has.
+
+        A group, such as II, has the lines II.1, II.2 and so on. It counts up to its cap and theirs.
+        """
+        if not self.rules.tie_criteria or self.score.whole_layer is None:
+            return {}
+        figures, points = self.card.figures(Layer(self.score.whole_layer)), {}
+        for code in self.rules.tie_criteria:
+            if lines := {c: p for c, p in figures.items() if f"{c}.".startswith(f"{code}.")}:
+                limits = Summing(self.card.scale).tally(lines).limits
+                caps = (c for c in limits if c.group and f"{c.group}.".startswith(f"{code}."))
+                points[code] = sum(
+                    [*lines.values(), *(c.after - c.before for c in caps)], Decimal(0)
+                )
+        return points
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClusterResult:
+    """The members of a cluster, and what the rules give them; those who left take no part."""
+
+    cluster: str
+    rules: Regulation
+    guidance: Guidance
+    members: Sequence[MemberPlace]
+    units: Mapping[str, MemberResult]
+
+    @cached_property
+    def staying(self) -> Sequence[MemberResult]:
+        """The members that have not left."""
+        return [self.units[unit] for unit, left_on in self.members if left_on is None]
+
+    @cached_property
+    def scores(self) -> Mapping[str, Score]:
+        """The totals of each member."""
+        return {unit: one.score for unit, one in self.units.items()}
+
+    @cached_property
+    def quotas(self) -> Mapping[str, int]:
+        """How many of each award the annual guidance gives the cluster."""
+        return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
+
+    @cached_property
+    def votes(self) -> Mapping[str, Mapping[str, Fraction]]:
+        """By unit and award, the share in favour: of the cluster's ballot, else the council's."""
+        ballots = [
+            (one.unit, recorded.facts)
+            for one in self.staying
+            for recorded in one.award.past
+            if isinstance(recorded.facts, AwardBallotRecorded)
+        ]
+        of_cluster = {ballot.level for _, ballot in ballots if ballot.voters == "CLUSTER"}
+        shares: dict[str, dict[str, Fraction]] = {}
+        for unit, ballot in ballots:
+            if ballot.voters == "CLUSTER" or ballot.level not in of_cluster:
+                share = Fraction(ballot.in_favour, ballot.members)
+                shares.setdefault(unit, {})[ballot.level] = share
+        return shares
+
+    @cached_property
+    def placing(self) -> Placing:
+        """Ranks, grades, the places of each award, and the grounds of each verdict."""
+        return self.placing_with({})
+
+    def placing_with(self, supposed: Mapping[str, Entrant]) -> Placing:
+        """Return the placing if some members competed with other points or facts."""
+        entrants = (supposed.get(one.unit) or one.entrant for one in self.staying)
+        return fill_places(
+            [e._replace(votes=self.votes[e.unit]) if e.unit in self.votes else e for e in entrants],
+            self.rules,
+            self.quotas,
+            {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster},
+        )
+
+
+def result_of(
+    season: str,
+    cluster: str,
+    members: Sequence[MemberPlace],
+    rules: Regulation,
+    histories: Histories,
+) -> ClusterResult:
+    """Return a cluster's result from the streams that bear on it; others are passed over."""
+    facts, units = facts_by_unit(histories, season), {}
+    for unit, _ in members:
+        card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
+        events = histories.get(card, ())
+        row = in_memory(CardDraft, card, events)[SCORE.name].get((season, unit))
+        units[unit] = MemberResult(
+            season=season, unit=unit, rules=rules, score=score_in(row) if row else NO_SCORE,
+            known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,
+            award=Award.folded(award, histories.get(award, ())),
+        )  # fmt: skip
+    guided = Guidance.stream_id(season)
+    guidance = Guidance.folded(guided, histories.get(guided, ()))
+    return ClusterResult(
+        cluster=cluster, rules=rules, guidance=guidance, members=members, units=units
+    )
+
+
+def cluster_result(
+    read: Reckoning, season: str, cluster: str, rules: Regulation | None = None
+) -> ClusterResult:
+    """Return a cluster's result; by default under the regulation of `valid_on`, or the last."""
+    if rules is None:
+        year = read.state(Season, season, undated=True)
+        rules = read.regulations.of(year, read.valid_on or date.max)
+    return _result(read, season, cluster, rules.id)
+
+
+def result_around(
+    read: Reckoning, season: str, unit: str, rules: Regulation
+) -> ClusterResult | None:
+    """Return the result of the cluster in which a unit stays; None if it stays in none."""
+    homes = (c for c, of in rosters(read, season, read.valid_on).items() if (unit, None) in of)
+    return next((cluster_result(read, season, cluster, rules) for cluster in homes), None)
+
+
+@reckoned
+def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
+    year = read.state(Season, season, undated=True)
+    members = places(read.state(Cluster, cluster, undated=True), year, read.valid_on)
+    streams = [
+        year.stream,
+        Guidance.stream_id(season),
+        *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
+        *bearing_on(read, cluster, PartyRating.stream_prefix(season)),
+    ]
+    rules = read.regulations.by_id(regulation)
+    return result_of(season, cluster, members, rules, read.histories(streams))
