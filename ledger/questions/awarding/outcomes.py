@@ -33,6 +33,7 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError
@@ -56,7 +57,7 @@ from ledger.questions.awarding.entrants import (
 )
 from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
-from ledger.questions.working_year.dossier import DossierSources, regulations_in
+from ledger.questions.working_year.dossier import DossierSources, _Narrowed, regulations_in
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Entrant, Placing, comparable, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
@@ -154,6 +155,28 @@ class OutcomeHistory:
     def causes(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline, if they led to another outcome."""
         return [] if baseline.outcome == self.outcome else self.since(baseline)
+
+
+@reckoned
+def cluster_outcomes(
+    read: Reckoning,
+    season: str,
+    cluster: str,
+    on: date,
+    reviews: bool = True,  # noqa: FBT001, FBT002
+) -> Mapping[str, OutcomeHistory]:
+    """Return the `outcome_histories` of the units whose last cluster this is."""
+    stream = Cluster.stream_id(cluster)
+    units = {unit for r in read.histories([stream])[stream] for unit in r.facts.concerns()}
+    histories = outcome_histories(
+        _Narrowed(read, cluster),
+        season,
+        on,
+        regulations=read.regulations,
+        only=units,
+        reviews=reviews,
+    )
+    return {unit: history for unit, history in histories.items() if history.cluster == cluster}
 
 
 def outcome_histories(
