@@ -151,6 +151,14 @@ class Kept:
         kept: T = answer
         return kept
 
+    def made_from(self, source: object, key: Hashable, make: Callable[[], T]) -> T:
+        """Return what is made of a source alone; it is made again when the source differs."""
+        last: dict[None, tuple[object, T]] = self.answer((), key, dict)
+        known = last.get(None)
+        made = known[1] if known and known[0] == source else make()
+        last[None] = source, made  # the same objects compare quicker than equal ones
+        return made
+
     def until_any_event(self, key: Hashable, ask: Callable[[], T], *, at: int | None = None) -> T:
         """Return the answer to a question that an event of any kind can change."""
         return self.answer(STREAMS.keys(), key, ask, at=at)

@@ -75,7 +75,7 @@ class Reckoning:
     ) -> None:
         """Take a memory that knows the changes up to the cut; without one, nothing is shared."""
         self.regulations, self.valid_on = regulations, cut.valid_on
-        self._journal, self._cut = journal, cut
+        self._journal, self.cut = journal, cut
         self._memory = memory or ReckonedMemory(cut.position)
         self._results = self._memory.results if cut.valid_on is None else {}
         self._coming: Histories = defaultdict(tuple)
@@ -93,7 +93,7 @@ class Reckoning:
 
         Call it outside reckoned functions: what the other reckoning reads is not recorded here.
         """
-        other = Reckoning(self._journal, self.regulations, self._cut, self._memory)
+        other = Reckoning(self._journal, self.regulations, self.cut, self._memory)
         other._results = self._results
         for event in coming:
             other._coming[event.stream] += (event,)
@@ -109,7 +109,7 @@ class Reckoning:
         """Return in order the ids of streams that begin with a prefix, which ends in a slash."""
         if not prefix.endswith("/"):
             raise ValueError(f"{prefix} is no prefix of streams")
-        listed = self._read([prefix], lambda _: {prefix: self._journal.streams(prefix, self._cut)})
+        listed = self._read([prefix], lambda _: {prefix: self._journal.streams(prefix, self.cut)})
         added = [stream for stream in self._coming if stream.startswith(prefix)]
         return sorted({*listed[prefix], *added}) if added else listed[prefix]
 
@@ -120,12 +120,12 @@ class Reckoning:
 
         `undated`: also those that take effect after `valid_on`.
         """
-        known = Cut(self._cut.position)
+        known = Cut(self.cut.position)
         found = self._read(
             streams, lambda unread: self._journal.histories(unread, known, whole=whole), whole=whole
         )
         if self.valid_on and not undated:
-            found = {s: tuple(filter(self._cut.keeps, history)) for s, history in found.items()}
+            found = {s: tuple(filter(self.cut.keeps, history)) for s, history in found.items()}
         for stream in self._supposed & found.keys():
             if gone := self._without.get(stream):
                 found[stream] = standing(found[stream], gone)
@@ -150,7 +150,7 @@ class Reckoning:
 
     def chosen(self, positions: Collection[int]) -> list[AnyRecorded]:
         """Return in order, with erasable parts, the events at positions that other events name."""
-        stored = [position for position in positions if position <= self._cut.position]
+        stored = [position for position in positions if position <= self.cut.position]
         coming = (r for some in self._coming.values() for r in some if r.position in positions)
         recorded = self._journal.chosen(stored) if stored else []
         return [*recorded, *sorted(coming, key=lambda r: r.position)]
@@ -164,7 +164,7 @@ class Reckoning:
     ) -> dict[str, tuple[T, ...]]:
         """Return what the journal has under some names; only what has changed is loaded."""
         self._names.update(names)
-        memory, at = self._memory, self._cut.position
+        memory, at = self._memory, self.cut.position
         known = {name: memory.stored.get((name, whole), _NOTHING) for name in names}
         found = {name: result.value for name, result in known.items()}
         unread = [n for n, r in known.items() if r is _NOTHING or n in self._changed_since(r.at)]
@@ -186,7 +186,7 @@ class Reckoning:
     def _value(self, call: _Call) -> Any:  # noqa: ANN401 — likewise
         if call in self._current:
             return self._current[call]
-        at, known = self._cut.position, self._results.get(call, _NOTHING)
+        at, known = self.cut.position, self._results.get(call, _NOTHING)
         result = known if known is not _NOTHING and self._holds(known) else self._run(call)
         value = result.value
         if result is not known and type(value) is tuple and value == known.value:
@@ -198,7 +198,7 @@ class Reckoning:
 
     def _holds(self, known: _Result) -> bool:
         """Tell whether all that a result came from is the same; calls are asked in their order."""
-        if known.at == self._cut.position and not self._supposed:
+        if known.at == self.cut.position and not self._supposed:
             return True
         changed = self._changed_since(known.at), self._supposed
         try:
@@ -214,14 +214,14 @@ class Reckoning:
         self._names, self._calls = set(), {}
         try:
             value = function(self, *arguments)
-            return _Result(self._cut.position, value, self._names, (*self._calls.items(),))
+            return _Result(self.cut.position, value, self._names, (*self._calls.items(),))
         finally:
             self._names, self._calls = outer
 
     def _changed_since(self, position: int) -> set[str]:
         """Return the streams and prefixes that differ between a position and this one."""
         if position not in self._changes:
-            first, last = sorted(at - self._memory.begun for at in (position, self._cut.position))
+            first, last = sorted(at - self._memory.begun for at in (position, self.cut.position))
             self._changes[position] = set().union(*self._memory.changes[first:last])
         return self._changes[position]
 
@@ -234,9 +234,9 @@ def reckoned(
 ) -> Callable[Concatenate[Reckoning, P], T]:
     """Cache a function of a reckoning and of hashable, positional arguments.
 
-    It reads nothing else: no clock, no read model, no ledger. Threads share its result, so nobody
-    changes that, and it does not hold the reckoning. A plain tuple that equals the last one counts
-    as unchanged, so the functions that asked for it do not run again.
+    It reads nothing else: no clock, read model or ledger, nor the position of the cut. Threads
+    share its result, so nobody changes that, and it does not hold the reckoning. A plain tuple that
+    equals the last one counts as unchanged, so the functions that asked for it do not run again.
     """
 
     @wraps(function)

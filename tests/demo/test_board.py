@@ -97,6 +97,6 @@ def test_the_stages_of_a_cluster_are_those_of_its_cards(demo):  # noqa: F811
     seen = set()
     for cluster in clusters_of(demo.ledger, "2024"):
         stages = [(card.code(2), card.stage) for card in cards_in(demo.ledger, "2024", cluster)]
-        assert [*stages_in(demo.ledger, "2024", cluster).items()] == stages
+        assert [*stages_in(demo.ledger.reckoning(), "2024", cluster).items()] == stages
         seen |= {stage for _, stage in stages}
     assert len(seen) > 1

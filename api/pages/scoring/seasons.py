@@ -4,6 +4,7 @@ Each asks all its questions for one point in time.
 """
 
 from collections import Counter
+from datetime import date
 from itertools import islice
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
@@ -19,22 +20,27 @@ from api.pages.scoring import season_summary as summary
 from api.pages.scoring.dots import MANY, DotChart, dot_chart
 from api.pages.starting.places import next_season_link
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import AwardProgress, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.season_overview import (
     SeasonOverview,
+    changes_after_notice,
     is_left_out,
     progress,
     season_overview,
 )
 from ledger.questions.scoring.standings import standings
-from ledger.questions.working_year.calendar import dossiers_of_season, duties_in, findings_in
+from ledger.questions.working_year.calendar import (
+    dossiers_in,
+    duty_views,
+    findings_in,
+)
 from ledger.questions.working_year.season_duties import not_in_time
 
 router = page_router()
@@ -67,7 +73,7 @@ def cut(
 @router.get("/seasons/{season}")
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a season at a glance."""
-    glance = cut.cached(ledger, _glance, season)
+    glance = _glance(ledger, season, cut)
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     return render(
@@ -86,24 +92,22 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
 
 
 def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
-    answer = _overview(ledger, season, cut)
+    answer = season_overview(ledger, season, **cut._asdict())
     at, on = answer.as_of.position, cut.valid_on
     names = names_in_season(ledger, season, *cut)
     rules = ledger.regulations.by_id(answer.regulation)
     steps = summary.steps_of(rules)
     register = award_register(ledger, season, as_of=at, valid_on=on)
-    day = on or ledger.today()
-    years = list(dossiers_of_season(ledger, season, Cut(at, on), day))
-    findings = findings_in(ledger, Cut(at, on), years, of_duties=False)
+    read, day = ledger.reckoning(Cut(at, on)), on or ledger.today()
+    years = dossiers_in(ledger, read, season, day)
+    findings = findings_in(ledger, read, years, of_duties=False)
     disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
-    changed = event_list(ledger, season, Wanted(after_notice=True), size=1, as_of=at, valid_on=on)
     breaches = islice(summary.breaches(findings, register.awards, names), summary.MOST_URGENT)
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
     urgent = summary.most_urgent([*breaches], [*waiting])
     if len(urgent) < summary.MOST_URGENT and answer.clusters and not answer.closed:
-        owed = {of.cluster.code(1): duties_in(of) for of in years}
-        duties = not_in_time(owed, day, max(answer.ends_on, day))
-        urgent = [*urgent, *summary.due(duties)][: summary.MOST_URGENT]
+        due = _due(read, season, tuple(of.cluster.code(1) for of in years), day, answer.ends_on)
+        urgent = [*urgent, *due][: summary.MOST_URGENT]
     return _Glance(
         answer,
         names,
@@ -113,18 +117,22 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
         urgent,
         register.awards,
         pipeline_of(register, rules),
-        changed.total,
+        changes_after_notice(read, season),
     )
 
 
-def _overview(ledger: Ledger, season: str, cut: PageCut) -> SeasonOverview:
-    return season_overview(ledger, season, **cut._asdict())
+@reckoned
+def _due(
+    read: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
+) -> tuple[summary.Urgent, ...]:
+    owed = {cluster: duty_views(read, season, cluster, day) for cluster in clusters}
+    return tuple(summary.due(not_in_time(owed, day, max(ends_on, day))))
 
 
 @router.get("/seasons/{season}/units")
 def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all units of a season by cluster, each with its rank and total."""
-    answer = cut.cached(ledger, _overview, season)
+    answer = season_overview(ledger, season, **cut._asdict())
     return render(
         request,
         "season_units.html",

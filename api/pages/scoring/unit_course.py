@@ -6,7 +6,6 @@ Each answer is cached until something that it rests on is recorded.
 from collections.abc import Callable, Hashable, Sequence
 from datetime import date
 from decimal import Decimal
-from functools import cache
 from typing import NamedTuple, TypeVar
 
 from api.pages.mending import undone_by
@@ -38,9 +37,7 @@ from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.card_page import CardPage, verdicts_on_card
 from ledger.questions.scoring.explanation import Explanation, way_as_it_was
 from ledger.questions.scoring.own_card import OwnDisagreement, own_disagreements
-from ledger.questions.scoring.standings import standings
-from ledger.rulebook.placing import depends_on_cluster
-from ledger.rulebook.regulation import Regulation
+from ledger.questions.scoring.season_overview import cluster_overview
 from ledger.rulebook.steps import layer_names
 
 T = TypeVar("T")
@@ -180,7 +177,7 @@ def course_of(
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
     chart = step_chart(days, limits, out_of, claims) if telling and card.way else None
     months = months_of(rows, events, grounds)
-    rank = _rank(ledger, card, cut, rules)
+    rank = _rank(ledger, card)
     lost = ties_to_tell(ledger, verdicts, at) if verdicts and rank and rank.shared else ()
     return UnitCourse(months, days, chart, rank, verdicts, top, ground, disagreements, lost)
 
@@ -191,11 +188,7 @@ def ties_to_tell(ledger: Ledger, verdicts: Eligibility, at: int) -> tuple[tuple[
         return ()
     season, unit, valid_on = verdicts.season, verdicts.unit, verdicts.valid_on
     rules = ledger.regulations.by_id(verdicts.regulation)
-    return ledger.kept.until_any_event(
-        ("lost ties", season, unit, valid_on),
-        lambda: tuple(lost_ties(ledger, season, unit, rules, Cut(at, valid_on)).items()),
-        at=at,
-    )
+    return tuple(lost_ties(ledger, season, unit, rules, Cut(at, valid_on)).items())
 
 
 def _is_about_a_void_figure(row: DisputeRow, card: Explanation) -> bool:
@@ -224,21 +217,10 @@ def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictView | None:
     return next((on[code] for code in rules.in_order(on) if code not in rules.titles), None)
 
 
-def _rank(ledger: Ledger, card: Explanation, cut: PageCut, rules: Regulation) -> Rank | None:
-    if (cluster := card.cluster) is None:
+def _rank(ledger: Ledger, card: Explanation) -> Rank | None:
+    if card.cluster is None:
         return None
-    season, at = card.season, card.as_of.position
-
-    @cache
-    def ask() -> dict[str, int | None]:
-        rows = standings(ledger, season, cluster, **cut._asdict()).rows
-        return {row.unit: row.rank for row in rows}
-
-    asked = (season, cluster, cut.valid_on)
-    members = ledger.kept.answer(_BUT_CARDS, ("members", *asked), ask, at=at)
-    cards = ["scorecard"]  # a place may depend on earlier years too
-    if not depends_on_cluster(rules):
-        cards = [Scorecard.stream_id(season, unit) for unit in members]
-    ranks = ledger.kept.answer((*_BUT_CARDS, *cards), ("ranks", *asked), ask, at=at)
+    read = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
+    ranks = {row.unit: row.rank for row in cluster_overview(read, card.season, card.cluster).rows}
     given, own = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
     return Rank(own, len(given), given.count(own) > 1) if own else None

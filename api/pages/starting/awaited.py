@@ -78,9 +78,10 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
     if not rules_at_hand(ledger, season).scoring.self:
         return
-    sets = [one for one in ledger.states(CriteriaSet, season).values() if one.latest]
+    read = ledger.reckoning()
+    sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
     for cluster in dict.fromkeys(one.code(2) for one in sets):
-        stages = stages_in(ledger, season, cluster)
+        stages = stages_in(read, season, cluster)
         if units := tuple(unit for unit, stage in stages.items() if stage in _UNSENT):
             form = hat.form_of("scorecard.submit", season=season, unit=units[0])
             load = _from_file(hat, "cluster.submit-scores", season=season, cluster=cluster)
@@ -91,7 +92,8 @@ def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the party ratings of a small office, from the first score until the first rating."""
     if not (started_by_page(ledger) and rules_at_hand(ledger, season).party_levels):
         return
-    stages = (s for c in clusters_of(ledger, season) for s in stages_in(ledger, season, c).values())
+    read = ledger.reckoning()
+    stages = (s for c in clusters_of(ledger, season) for s in stages_in(read, season, c).values())
     if {*stages} - _UNSENT and not any(
         r.rating for r in ledger.states(PartyRating, season).values()
     ):

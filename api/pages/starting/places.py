@@ -149,9 +149,7 @@ def _turns(
     if season is None or role.role in READERS:
         return []
     by = Actor(person=person, body=role.body, role=role.role)
-    key = ("turns", season, by, ledger.today())
-    waiting = ledger.kept.until_any_event(key, lambda: turns(ledger, season, by))
-    return [(turn, address_of(turn, season, desk(role))) for turn in waiting]
+    return [(turn, address_of(turn, season, desk(role))) for turn in turns(ledger, season, by)]
 
 
 def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:

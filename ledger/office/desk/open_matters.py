@@ -86,11 +86,7 @@ def cluster_takes(ledger: Ledger, act: str, season: str, cluster: str) -> bool:
     action = ACTIONS[act]
     if not (action.offer.until_agreed or action.stages or action.offer.stages):
         return True
-    present = ledger.kept.answer(
-        {"scorecard", "cluster", "season", "unit"},
-        ("stages", season, cluster, ledger.today()),
-        lambda: {*awaited_scores.stages_in(ledger, season, cluster).values()},
-    )
+    present = {*awaited_scores.stages_in(ledger.reckoning(), season, cluster).values()}
     if action.offer.until_agreed:
         return not present & LOCKED or bool(present & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})
     rules = rules_at_hand(ledger, season, ledger.today())

@@ -8,9 +8,9 @@ from typing import Literal, NamedTuple
 
 from psycopg.errors import UndefinedTable
 
-from ledger.journal.journal import Cut
+from ledger.journal.journal import PAGE, Cut
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.events import cluster_of
@@ -107,7 +107,25 @@ def _compared(signed: PdfReport, issued: PdfReport) -> AsIssued:
 def cited_pdfs(
     ledger: Ledger, season: str, cut: Cut, streams: Collection[str] = ()
 ) -> list[CitedPdf]:
-    """Return the PDFs that a season's events cite, and those of some streams outside seasons."""
+    """Return the PDFs that a season's events cite, and those of some streams outside seasons.
+
+    The last answer is used again unless an event since then cites a file or declares an error.
+    """
+    if cut.valid_on:
+        return _cited(ledger, season, cut, streams)
+    key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
+    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.answer((), key, dict)
+    at, cited = last.get(None, (0, []))
+    if not (at and 0 <= cut.position - at <= PAGE) or any(
+        type(event.facts) is EnteredInError or papers_with_files([event])
+        for event in ledger.journal.since(at, limit=cut.position - at, whole=False)
+    ):
+        cited = _cited(ledger, season, cut, streams)
+    last[None] = cut.position, cited
+    return cited
+
+
+def _cited(ledger: Ledger, season: str, cut: Cut, streams: Collection[str]) -> list[CitedPdf]:
     asked = cut.position, season, [*streams]
     with ledger.glancing() as connection:
         try:

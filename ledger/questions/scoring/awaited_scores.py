@@ -1,6 +1,6 @@
 """Query: which criteria of a cluster's units still wait for their first points from somebody?"""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -8,8 +8,12 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.aggregates.scorecard.stages import scores_as
 from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
+from ledger.questions.awarding.cluster_result import (
+    cluster_result,
+)
 from ledger.questions.organising.rosters import places
 from ledger.rulebook.regulation import Regulation, regulation
 
@@ -26,30 +30,15 @@ class AwaitedScore(NamedTuple):
 
 def cards_in(ledger: Ledger, season: str, cluster: str) -> list[Scorecard]:
     """Return the scorecards of a cluster's members as they are now; none if it is unknown."""
-    return cards_of(ledger, season, _members(ledger, season, cluster))
-
-
-def cards_of(ledger: Ledger, season: str, units: Sequence[str]) -> list[Scorecard]:
-    """Return the scorecards of some units as they are now."""
-    return ledger.states_of(Scorecard, [Scorecard.stream_id(season, unit) for unit in units])
-
-
-def stages_in(ledger: Ledger, season: str, cluster: str) -> dict[str, CardStage]:
-    """Return by unit the present stages of the cards of `cards_in`, without reading the cards."""
-    units = _members(ledger, season, cluster)
-    with ledger.glancing() as connection:
-        stages: dict[str, str] = dict(
-            connection.execute(
-                "select unit, stage from reading.score where season = %s and unit = any(%s)",
-                (season, units),
-            ).fetchall()
-        )
-    return {unit: CardStage(stages.get(unit, CardStage.EMPTY)) for unit in units}
-
-
-def _members(ledger: Ledger, season: str, cluster: str) -> list[str]:
     members = places(ledger.state(Cluster, cluster), ledger.state(Season, season))
-    return [member.unit for member in members]
+    return ledger.states_of(Scorecard, [Scorecard.stream_id(season, unit) for unit, _ in members])
+
+
+@reckoned
+def stages_in(read: Reckoning, season: str, cluster: str) -> Mapping[str, CardStage]:
+    """Return by unit the stages of the cards of a cluster's members."""
+    scores = cluster_result(read, season, cluster).scores
+    return {unit: CardStage(score.stage) for unit, score in scores.items()}
 
 
 def awaited_scores(

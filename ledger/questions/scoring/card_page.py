@@ -157,7 +157,7 @@ def verdicts_on_card(
     rest_on = (*_BUT_CARDS, Scorecard.stream_id(season, unit))
     found = ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
     if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
-        return ledger.kept.until_any_event(("place", season, unit, valid_on), ask, at=at)
+        return ask()
     return found
 
 

@@ -1,17 +1,21 @@
 """Query: the standings of all clusters of a season at once, and how far each has come."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import ResultNotified, Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.awarding.cluster_result import (
     cluster_result,
 )
+from ledger.questions.inspecting.corrected import superseded
 from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.card_score import NO_SCORE
 from ledger.questions.scoring.standings import Standing, ranked
@@ -80,15 +84,18 @@ def season_overview(
         regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, day, cut),
         clusters=tuple(
-            _overview(read, season, code, day) for code in rosters(read, season, valid_on)
+            cluster_overview(read, season, code) for code in rosters(read, season, valid_on)
         ),
     )
 
 
 @reckoned
-def _overview(read: Reckoning, season: str, code: str, day: date) -> ClusterOverview:
+def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview:
+    """Return the standings of one cluster."""
     cluster = read.state(Cluster, code, undated=True)
-    rules = read.regulations.of(read.state(Season, season, undated=True), day)
+    year = read.state(Season, season, undated=True)
+    day = year.within(read.valid_on or date.max)
+    rules = read.regulations.of(year, day)
     result = cluster_result(read, season, code, rules)
     by_place = has_places(rules) and any(one.score is not NO_SCORE for one in result.staying)
     return ClusterOverview(
@@ -98,6 +105,34 @@ def _overview(read: Reckoning, season: str, code: str, day: date) -> ClusterOver
         deputy=cluster.holder("DEPUTY", day, season),
         rows=ranked(result.members, result.scores, {}, rules, result.placing if by_place else None),
     )
+
+
+def changes_after_notice(read: Reckoning, season: str) -> int:
+    """Return how many events changed points after their card's first notice, as its list has it."""
+    return sum(_after_notice(read, season, cluster) for cluster in _cards_by_cluster(read, season))
+
+
+@reckoned
+def _cards_by_cluster(read: Reckoning, season: str) -> Mapping[str | None, list[str]]:
+    homes = {unit: code for code, of in rosters(read, season, None).items() for unit, _ in of}
+    cards: dict[str | None, list[str]] = {}
+    for stream in read.streams(Scorecard.stream_prefix(season)):
+        cards.setdefault(homes.get(Scorecard.part(stream, "unit")), []).append(stream)
+    return cards
+
+
+@reckoned
+def _after_notice(read: Reckoning, season: str, cluster: str | None) -> int:
+    count, cards = 0, _cards_by_cluster(read, season)[cluster]
+    dated = read.histories(cards)
+    for stream, history in read.histories(cards, undated=True).items():
+        notices = (r.position for r in standing(history) if type(r.facts) is ResultNotified)
+        if notice := next(notices, None):
+            hidden = superseded(dated[stream])
+            later = (r for r in dated[stream] if r.position > notice and r.position not in hidden)
+            moves = (lines_set(r.facts) for r in later)
+            count += sum(any(m.before not in {None, m.after} for m in some) for some in moves)
+    return count
 
 
 def is_past(row: Standing, layer: str) -> bool:

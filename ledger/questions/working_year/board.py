@@ -1,22 +1,22 @@
 """Query: the board (việc cần làm) of one role: what it still owes in a season, and who owes what.
 
-Everything comes from the clusters' calendars, read once for the whole season. Nothing here is a
-status that somebody has to set.
+Everything comes from the clusters' calendars. Nothing here is a status that
+somebody has to set.
 """
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.working_year.calendar import dossiers_for_duties
-from ledger.questions.working_year.duties import Duty, duties
+from ledger.questions.working_year.calendar import cluster_duties, dossiers_in
+from ledger.questions.working_year.duties import Duty
 from ledger.rulebook.leadership import Leads
 
 SOON = timedelta(days=45)
@@ -47,6 +47,7 @@ ACTS: Mapping[str, str] = {
 """The act that meets a duty, by its code or the first part of that."""
 _PASSED = frozenset({"MISSING", "BEFORE_LEDGER"})
 LEADS: Mapping[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
+_OVERSEE = frozenset({*LEADS, Role.STANDING_BODY})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -118,65 +119,52 @@ def boards(
     on = valid_on or ledger.today()
     upto, at = ledger.cut(as_of)
     season_at(ledger, season, upto)
-    cut = Cut(upto.position, valid_on)
+    read = ledger.reckoning(Cut(upto.position, valid_on))
+    years = dossiers_in(ledger, read, season, on)
+    clusters = tuple(of.cluster.code(1) for of in years)
+    unnamed = [
+        UnnamedConference(cluster=of.cluster.code(1), latest=latest)
+        for of in years
+        if of.rules.leads and (latest := of.unnamed_until) and on >= _month_before(latest)
+    ]
+    present = ledger.reckoning().states(Cluster) if any(by.role in LEADS for by in roles) else {}
 
-    def read() -> list[_Year]:
-        return [
-            _Year(
-                of.cluster.code(1),
-                of.unnamed_until if of.rules.leads else None,
-                [d for d in duties(of) if _is_near(d, on)],
-            )
-            for of in dossiers_for_duties(ledger, season, cut, on)
-        ]
+    def board_of(by: Actor) -> Board:
+        own = clusters
+        if leads := LEADS.get(by.role):
+            own = tuple(c for c in clusters if present[c].holder(leads, on, season) == by.body)
+        owes, is_owed = _work(read, season, own, by, on, before_ledger)
+        return Board(
+            as_of=cut_view(at), valid_on=valid_on, season=season, on=on, own=owes, others=is_owed,
+            unnamed=tuple(one for one in unnamed if one.cluster in own and by.role in _OVERSEE),
+        )  # fmt: skip
 
-    key = ("near duties", season, valid_on, on)
-    years = ledger.kept.until_any_event(key, read, at=upto.position)
-    if not before_ledger:
-        years = [
-            year._replace(duties=[d for d in year.duties if d.state != "BEFORE_LEDGER"])
-            for year in years
-        ]
-    found = [_divided(ledger, season, by, years, on) for by in roles]
-    return tuple(
-        Board(
-            as_of=cut_view(at), valid_on=valid_on, season=season, on=on,
-            own=tuple(_together(part.own)), others=tuple(_together(part.others)),
-            unnamed=tuple(part.unnamed),
-        )
-        for part in found
-    )  # fmt: skip
+    return tuple(map(board_of, roles))
 
 
-class _Year(NamedTuple):
-    """What a cluster still has to do, and until when its conference must be if it has no day."""
+@reckoned
+def _work(
+    read: Reckoning,
+    season: str,
+    clusters: tuple[str, ...],
+    by: Actor,
+    on: date,
+    before_ledger: bool,  # noqa: FBT001
+) -> tuple[tuple[WorkView, ...], tuple[WorkView, ...]]:
+    """Return what a role owes in its clusters, and what others owe it.
 
-    cluster: str
-    conference_latest: date | None
-    duties: list[Duty]
-
-
-class _Part(NamedTuple):
-    """What is on the board of one role, each duty with its cluster."""
-
-    own: list[tuple[str, Duty]]
-    others: list[tuple[str, Duty]]
-    unnamed: list[UnnamedConference]
-
-
-def _divided(ledger: Ledger, season: str, by: Actor, years: Iterable[_Year], on: date) -> _Part:
-    """Return what a role owes, and what others owe it."""
-    part = _Part([], [], [])
-    for cluster, latest, near in years:
-        leads = by.role in LEADS and _leads(ledger, season, cluster, by, on)
-        if latest and on >= _month_before(latest) and (leads or by.role is Role.STANDING_BODY):
-            part.unnamed.append(UnnamedConference(cluster=cluster, latest=latest))
-        for duty in near:
-            if leads if duty.owed.role is Role.HEAD else _is_owed_by(duty, by):
-                part.own.append((cluster, duty))
-            elif duty.state in _PASSED and (leads or by.role is Role.STANDING_BODY):
-                part.others.append((cluster, duty))
-    return part
+    The Deputy shares what the Head owes.
+    """
+    own, others = [], []
+    for cluster in clusters:
+        for duty in cluster_duties(read, season, cluster, on):
+            if not _is_near(duty, on) or (duty.state == "BEFORE_LEDGER" and not before_ledger):
+                continue
+            if by.role in LEADS if duty.owed.role is Role.HEAD else _is_owed_by(duty, by):
+                own.append((cluster, duty))
+            elif duty.state in _PASSED and by.role in _OVERSEE:
+                others.append((cluster, duty))
+    return tuple(_together(own)), tuple(_together(others))
 
 
 def _month_before(day: date) -> date:
@@ -189,12 +177,6 @@ def _is_near(duty: Duty, on: date) -> bool:
     if duty.done_on is not None:
         return False
     return duty.state in _PASSED or (duty.due is not None and on <= duty.last <= on + SOON)
-
-
-def _leads(ledger: Ledger, season: str, cluster: str, by: Actor, on: date) -> bool:
-    """Tell whether a body leads a cluster in a season; the Deputy shares what the Head owes."""
-    state = ledger.state(Cluster, cluster)
-    return state.holder(LEADS[by.role], on, season) == by.body
 
 
 def _is_owed_by(duty: Duty, by: Actor) -> bool:

@@ -3,25 +3,35 @@
 The rules are in `duties` and `findings`. Findings can be asked for a cluster, a unit or a season.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import lru_cache
 
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.working_year.dossier import AtOnce, ByClass, Dossier, Upto, dossier
+from ledger.questions.working_year.dossier import (
+    Dossier,
+    Upto,
+    cluster_dossier,
+    dossier,
+)
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
-from ledger.questions.working_year.duties.working_year import OF_SINGLE_LINES
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.duties import missed
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
+from ledger.questions.working_year.findings.year import as_of_its_day
+from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
 
@@ -130,7 +140,10 @@ def calendar(
     `valid_on` is the day the states are worked out for, and up to which facts count: today, if none
     is given.
     """
-    return _calendar(*_seen(ledger, season, cluster, as_of, valid_on), valid_on)
+    cut, at = ledger.cut(as_of, valid_on)
+    season_at(ledger, season, cut)
+    of = cluster_dossier(ledger.reckoning(cut), season, cluster, valid_on or ledger.today())
+    return _calendar(at, of, valid_on)
 
 
 def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyView, ...]:
@@ -147,7 +160,7 @@ def calendars(
     """Return the duties of every cluster of a season. Unknown: there is no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
-    years = dossiers_for_duties(ledger, season, cut, valid_on or ledger.today())
+    years = dossiers_of_season(ledger, season, cut, valid_on or ledger.today())
     return [_calendar(at, of, valid_on) for of in years]
 
 
@@ -191,7 +204,7 @@ def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
         regulation_status=status_on(of.rules, of.season.within(of.on), successor),
         conference_on=of.conference.day if of.conference else None,
         conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
-        ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of) for one in found),
+        ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of.rules) for one in found),
     )  # fmt: skip
 
 
@@ -199,10 +212,13 @@ def findings_of_cluster(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> FindingsView:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
-    at, of = _seen(ledger, season, cluster, as_of, valid_on)
-    unfrozen = _unfrozen(ledger, Cut(at.position, valid_on), [of])
-    found = [*_finding_views(of), *(_finding_view(f, cluster) for _, f in unfrozen)]
-    found.sort(key=_order)
+    cut, at = ledger.cut(as_of, valid_on)
+    season_at(ledger, season, cut)
+    read = ledger.reckoning(cut)
+    of = cluster_dossier(read, season, cluster, valid_on or ledger.today())
+    of_papers = (_finding_view(f, cluster) for _, f in of_signed_papers(ledger, cut, [of]))
+    found = [*_missed(read, season, cluster, of.on), *_faults(read, season, cluster, of.on)]
+    found = sorted([*found, *of_papers], key=_order)
     return _answer(ledger, at, valid_on, of.season, of.on, tuple(found), cluster=cluster)
 
 
@@ -214,10 +230,11 @@ def findings_of_unit(
     Unknown: it was in none by then.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    known = list(_dossiers(ledger, season, cut, unit))
+    read = ledger.reckoning(cut)
+    known = dossiers_in(ledger, read, season, valid_on or ledger.today(), unit)
     if not known:
         raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
-    found = tuple(f for f in findings_in(ledger, cut, known) if f.unit == unit)
+    found = tuple(f for f in findings_in(ledger, read, known) if f.unit == unit)
     last = known[-1]
     return _answer(ledger, at, valid_on, last.season, last.on, found, unit=unit)
 
@@ -228,108 +245,118 @@ def findings_of_season(
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
-    found = findings_in(ledger, cut, [*_dossiers(ledger, season, cut)])
-    return _answer(ledger, at, valid_on, of_season, valid_on or ledger.today(), found)
+    read, on = ledger.reckoning(cut), valid_on or ledger.today()
+    found = findings_in(ledger, read, dossiers_in(ledger, read, season, on))
+    return _answer(ledger, at, valid_on, of_season, on, found)
 
 
 def findings_in(
-    ledger: Ledger, cut: Cut, dossiers: Sequence[Dossier], *, of_duties: bool = True
+    ledger: Ledger, read: Reckoning, dossiers: Sequence[Dossier], *, of_duties: bool = True
 ) -> tuple[FindingView, ...]:
     """Return the findings of several clusters without duplicates, by the day they arose.
 
-    One about a unit that changed its cluster is told of where the unit was on that day; one about
-    no unit that stands in several clusters, of none. Late and missing duties are among them only
-    with `of_duties`.
+    Late and missing duties are among them only with `of_duties`.
     """
-    same: dict[tuple[object, ...], list[tuple[Dossier, FindingView]]] = {}
-    views = [(of, f) for of in dossiers for f in _finding_views(of, None if of_duties else ())]
-    unfrozen = _unfrozen(ledger, cut, dossiers)
-    views += ((of, _finding_view(f, of.cluster.code(1))) for of, f in unfrozen)
-    for of, f in views:
+    if not dossiers:
+        return ()
+    season, on, clusters = dossiers[0].code, dossiers[0].on, [d.cluster.code(1) for d in dossiers]
+    found = _of_clusters(read, season, (*clusters,), on, of_duties)
+    of_papers = of_signed_papers(ledger, read.cut, dossiers)
+    more = _once(read, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))
+    return tuple(sorted((*found, *more), key=_order)) if more else found
+
+
+@reckoned
+def _of_clusters(
+    read: Reckoning,
+    season: str,
+    clusters: tuple[str, ...],
+    on: date,
+    of_duties: bool,  # noqa: FBT001
+) -> tuple[FindingView, ...]:
+    parts = (_missed, _faults) if of_duties else (_faults,)
+    found = (f for cluster in clusters for part in parts for f in part(read, season, cluster, on))
+    return tuple(sorted(_once(read, season, found), key=_order))
+
+
+@reckoned
+def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
+    found = missed(cluster_duties(read, season, cluster, on))
+    of = cluster_dossier(read, season, cluster, on)
+    return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(of, found))
+
+
+@reckoned
+def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
+    of = cluster_dossier(read, season, cluster, on)
+    return tuple(_finding_view(f, cluster) for f in (*findings(of, ()), *impossible_streams(of)))
+
+
+def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[FindingView]:
+    """Return one finding in the place of equal ones of several clusters.
+
+    One about a unit that changed its cluster is told where the unit was on that day. One about no
+    unit names no cluster.
+    """
+    year = read.state(Season, season)
+
+    def was_there(f: FindingView) -> bool:
+        return f.unit in read.state(Cluster, f.cluster or "").roster(year.within(f.arose_on))
+
+    told: dict[tuple[object, ...], FindingView] = {}
+    for f in found:
         # What rests on no event is the same thing only where it is no cluster's own.
         own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
         key = (f.finding, f.unit, f.positions, f.says, f.arose_on, own)
-        same.setdefault(key, []).append((of, f))
-    return tuple(sorted(map(_of_one, same.values()), key=_order))
-
-
-def _unfrozen(
-    ledger: Ledger, cut: Cut, dossiers: Sequence[Dossier]
-) -> Iterator[tuple[Dossier, Finding]]:
-    """Yield the findings that no hearing file freezes."""
-    yield from of_signed_papers(ledger, cut, dossiers)
-    yield from ((of, finding) for of in dossiers for finding in impossible_streams(of))
+        if key in told and f.unit is None:
+            told[key] = replace(told[key], cluster=None)
+        elif key not in told or (was_there(f) and not was_there(told[key])):
+            told[key] = f
+    return [*told.values()]
 
 
 def _order(f: FindingView) -> tuple[date, str, str, str, tuple[int, ...]]:
     return f.arose_on, f.cluster or "", f.finding, f.unit or "", f.positions
 
 
-def _of_one(readings: Sequence[tuple[Dossier, FindingView]]) -> FindingView:
-    """Return one finding in the place of equal ones of several clusters."""
-    first = readings[0][1]
-    if len(readings) > 1 and first.unit is None:
-        return replace(first, cluster=None)
-    there = (f for of, f in readings if f.unit in of.members_on(f.arose_on))
-    return next(there, first)
-
-
-def _seen(
-    ledger: Ledger, season: str, cluster: str, as_of: Moment, valid_on: date | None
-) -> tuple[AsOf, Dossier]:
-    """Return the recorded events of a cluster's year, with the position and time read up to."""
-    cut, at = ledger.cut(as_of, valid_on)
-    season_at(ledger, season, cut)
-    read, on = Upto(ledger.journal, cut), valid_on or ledger.today()
-    return at, dossier(read, season, cluster, on, regulations=ledger.regulations)
-
-
-def _dossiers(
-    ledger: Ledger,
-    season: str,
-    cut: Cut,
-    unit: str | None = None,
-    on: date | None = None,
-    without: Sequence[str] = (),
-) -> Iterator[Dossier]:
-    """Yield the recorded events of each cluster of the season, or of those a unit was in."""
-    clusters = clusters_of(ledger, season, unit)
-    one = len(clusters) == 1
-    read = Upto(ledger.journal, cut) if one else AtOnce(ledger.journal, season, cut, without)
-    by_class: ByClass = {}
-    day = on or cut.valid_on or ledger.today()
-    for cluster in clusters:
-        try:
-            of = dossier(read, season, cluster, day, by_class, regulations=ledger.regulations)
-        except Unknown:
-            continue  # it was recorded after the point in time
-        if unit is None or any(m.unit == unit for m in of.members):
-            yield of
+def dossiers_in(
+    ledger: Ledger, read: Reckoning, season: str, on: date, unit: str | None = None
+) -> list[Dossier]:
+    """Return the year of each cluster of the season, or of those a unit was in, as of a day."""
+    years = []
+    for cluster in clusters_of(ledger, season, unit):
+        with suppress(Unknown):  # it was recorded after the point in time
+            years.append(cluster_dossier(read, season, cluster, on))
+    return [of for of in years if unit is None or unit in dict(of.members)]
 
 
 def dossiers_of_season(
     ledger: Ledger, season: str, cut: Cut, on: date, *, unit: str | None = None
 ) -> Iterator[Dossier]:
-    """Yield the year of each cluster of the season, or of a unit's, as of a day, in one reading."""
-    return _dossiers(ledger, season, cut, unit, on)
+    """Yield the same at a point in time."""
+    return iter(dossiers_in(ledger, ledger.reckoning(cut), season, on, unit))
 
 
-def dossiers_for_duties(ledger: Ledger, season: str, cut: Cut, on: date) -> Iterator[Dossier]:
-    """Yield the year of each cluster for its duties; it lacks events that findings need."""
-    return _dossiers(ledger, season, cut, on=on, without=OF_SINGLE_LINES)
+@reckoned
+def cluster_duties(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Duty, ...]:
+    """Return the duties of a cluster's year as of a day."""
+    return duties(cluster_dossier(read, season, cluster, on))
 
 
-def duties_in(of: Dossier) -> tuple[DutyView, ...]:
-    """Return the duties of a cluster's year that was read already."""
-    return tuple(_duty_view(one, of) for one in duties(of))
+@reckoned
+def duty_views(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyView, ...]:
+    """Return the same as answers show them."""
+    rules = read.regulations.of(read.state(Season, season), on)
+    return tuple(_duty_view(one, rules) for one in cluster_duties(read, season, cluster, on))
 
 
 def duties_by_cluster(
     ledger: Ledger, season: str, cut: Cut, on: date
 ) -> Iterator[tuple[str, str, tuple[DutyView, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
-    for of in dossiers_for_duties(ledger, season, cut, on):
-        yield of.cluster.code(1), of.rules.id, duties_in(of)
+    read = ledger.reckoning(cut)
+    for of in dossiers_in(ledger, read, season, on):
+        yield of.cluster.code(1), of.rules.id, duty_views(read, season, of.cluster.code(1), on)
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -368,10 +395,6 @@ def _answer(
     )  # fmt: skip
 
 
-def _finding_views(of: Dossier, owed: Sequence[Duty] | None = None) -> tuple[FindingView, ...]:
-    return tuple(_finding_view(f, of.cluster.code(1)) for f in findings(of, owed))
-
-
 def _finding_view(finding: Finding, cluster: str) -> FindingView:
     return FindingView(
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
@@ -385,11 +408,11 @@ def _owed_by(role: Role, code: str | None, name: str) -> OwedBy:
     return OwedBy(role=role.value, role_name=name, code=code)
 
 
-def _duty_view(duty: Duty, of: Dossier) -> DutyView:
+def _duty_view(duty: Duty, rules: Regulation) -> DutyView:
     due = duty.due
     return DutyView(
         duty=duty.key, name=duty.name, clause=duty.clause,
-        owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(of.rules.names)),
+        owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
         opens=due.opens if due else None, state=duty.state,
         state_name=VIET_STATE[duty.state].format(days=counted(duty.days)),

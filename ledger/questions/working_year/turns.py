@@ -24,21 +24,24 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     head_alone,
 )
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_candidates import awaited_awards
 from ledger.questions.awarding.award_register import AwardProgress, asks_for_files, award_register
-from ledger.questions.awarding.grades import decided_grades
+from ledger.questions.awarding.cluster_result import (
+    cluster_result,
+)
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import roles_of_unit
-from ledger.questions.scoring.awaited_scores import awaited_scores, cards_in, cards_of, stages_in
+from ledger.questions.organising.rosters import rosters
+from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
-from ledger.questions.working_year.calendar import clusters_of
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
 
@@ -85,18 +88,21 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
     if is_former_standing_body(ledger, by, season):
         return ()
-    parts = (
-        _criteria, _self_score, _explanations, _changed_points, _disputes, _meetings, _reviews,
-        _changes, _cards, _closing, _guidance, _grades, _awards, _doubtful,
+    alone, in_clusters = (ledger, season, by), (ledger, ledger.reckoning(), season, by)
+    return (
+        *_criteria(*in_clusters), *_self_score(*in_clusters), *_explanations(*alone),
+        *_changed_points(*alone), *_disputes(*alone), *_meetings(*in_clusters),
+        *_reviews(*in_clusters), *_changes(*in_clusters), *_cards(*in_clusters),
+        *_closing(*in_clusters), *_guidance(*alone), *_grades(*in_clusters), *_awards(*alone),
+        *_doubtful(*alone),
     )  # fmt: skip
-    return tuple(turn for part in parts for turn in part(ledger, season, by))
 
 
-def _criteria(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _criteria(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield a head's clusters without criteria."""
     if by.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
         return
-    for cluster in _of_role(ledger, season, by):
+    for cluster in _of_role(ledger, read, season, by):
         if not _has_criteria(ledger, season, cluster):
             says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
             yield Turn(says=says, cluster=cluster, act="criteria.issue")
@@ -115,13 +121,13 @@ def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
     return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
 
 
-def _self_score(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _self_score(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield a unit's self-score, from the day that there are criteria until it is sent."""
     if by.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
         return
     stage = ledger.state(Scorecard, season, by.body).stage
     if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
-        for cluster in _of_role(ledger, season, by):
+        for cluster in _of_role(ledger, read, season, by):
             if _has_criteria(ledger, season, cluster):
                 yield Turn(
                     says="Gửi điểm tự chấm", cluster=cluster, units=(by.body,),
@@ -136,13 +142,13 @@ _CLOSING: tuple[tuple[ClusterMeeting, str, str], ...] = (
 )
 
 
-def _closing(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
     if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
         return
-    rules, meetings = rules_at_hand(ledger, season), [*ledger.states(Meeting, season).values()]
-    for cluster in _of_role(ledger, season, by):
-        stages = {*stages_in(ledger, season, cluster).values()}
+    rules, meetings = rules_at_hand(ledger, season), [*read.states(Meeting, season).values()]
+    for cluster in _of_role(ledger, read, season, by):
+        stages = {*stages_in(read, season, cluster).values()}
         if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
             continue
         agrees_outside = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
@@ -186,24 +192,26 @@ def _card_in_review(ledger: Ledger, season: str, by: Actor) -> Scorecard | None:
     return card if card.stage in _IN_REVIEW else None
 
 
-def _meetings(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _meetings(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the meetings that wait for the council's word, or that their head must report again."""
     if by.role not in {Role.STANDING_BODY, Role.HEAD}:
         return
-    clusters, wanted, says, act = _of_role(ledger, season, by), *_WORDS_ON_MEETINGS[by.role]
-    for stream, history in ledger.journal.below(Meeting.stream_prefix(season)).items():
-        meeting, last = Meeting.folded(stream, history), standing(history)[-1:]
+    clusters, wanted, says, act = _of_role(ledger, read, season, by), *_WORDS_ON_MEETINGS[by.role]
+    for meeting in _not_held(read, season):
         if (
-            last
-            and isinstance(last[0].facts, wanted)
+            isinstance(meeting.past[-1].facts, wanted)
             and meeting.kind
             and meeting.cluster in clusters
-            and meeting.held_on is None
         ):
             yield Turn(
                 says=says.format(meeting.kind.viet), cluster=meeting.cluster, act=act,
                 asked={"meeting": meeting.code(2)},
             )  # fmt: skip
+
+
+@reckoned
+def _not_held(read: Reckoning, season: str) -> list[Meeting]:
+    return [m for m in read.states(Meeting, season).values() if m.past and m.held_on is None]
 
 
 _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
@@ -217,14 +225,14 @@ _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
 """The last word on a meeting after which a role has to act, what that is, and by which act."""
 
 
-def _reviews(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _reviews(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the reviews in which something waits for the head and the deputy."""
     scoring = rules_at_hand(ledger, season).scoring
     if by.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
         return
     begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
-    for cluster in _of_role(ledger, season, by):
-        if begun.isdisjoint(stages_in(ledger, season, cluster).values()):
+    for cluster in _of_role(ledger, read, season, by):
+        if begun.isdisjoint(stages_in(read, season, cluster).values()):
             continue
         awaited = cluster_review(ledger, season, cluster).awaited
         waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE}]
@@ -241,12 +249,12 @@ _SHOWN_ELSEWHERE = frozenset(
 """Acts for which the board has lines of their own."""
 
 
-def _changes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _changes(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the clusters in which the head changed points that the deputy has not confirmed."""
     asked = by.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
-    for cluster in _of_role(ledger, season, by) if asked else ():
-        cards = cards_in(ledger, season, cluster)
-        waiting = {card.code(2): head_alone(card.past).waiting for card in cards}
+    for cluster in _of_role(ledger, read, season, by) if asked else ():
+        members = cluster_result(read, season, cluster).units.values()
+        waiting = {one.unit: head_alone(one.card.past).waiting for one in members}
         if changes := [_moved(r.facts) for found in waiting.values() for r in found]:
             units = tuple(unit for unit, found in waiting.items() if found)
             named = f": {'; '.join(changes)}" if len(changes) <= _NAMED else ""
@@ -275,10 +283,10 @@ def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
 
 
-def _of_role(ledger: Ledger, season: str, by: Actor) -> Sequence[str]:
+def _of_role(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Sequence[str]:
     """Return the clusters in which a role works: a unit's own, or all of the season."""
     if by.role not in {Role.HEAD, Role.DEPUTY, Role.MEMBER}:
-        return clusters_of(ledger, season)
+        return [*rosters(read, season, None)]
     held = roles_of_unit(ledger, by.body, ledger.today(), season)
     return [r.cluster for r in held if r.role is by.role and r.cluster]
 
@@ -301,37 +309,46 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             )
 
 
-def _cards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _cards(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the clusters in which criteria wait for the role's points, or cards for its check."""
     rules = rules_at_hand(ledger, season)
     if by.role not in _SCORERS and (rules.is_shipped or by.role not in _ALSO_SCORERS):
         return
     anywhere = by.role is Role.MEMBER  # a unit may be given lines of any cluster
-    for cluster in clusters_of(ledger, season) if anywhere else _of_role(ledger, season, by):
-        stages = stages_in(ledger, season, cluster)
-        cards = cards_of(ledger, season, [unit for unit in stages if stages[unit] in TAKES])
-        ready = {card.code(2) for card in cards if card.waits_for_council(rules)}
-        agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
-        if agreed and by.role is Role.STANDING_BODY:
-            says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
-            yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
-        if awaited := awaited_scores(cards, by, rules):
-            units = tuple(dict.fromkeys(one.unit for one in awaited))
-            says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
-            yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
+    for cluster in (
+        [*rosters(read, season, None)] if anywhere else _of_role(ledger, read, season, by)
+    ):
+        yield from _to_score(read, season, cluster, by, rules.id)
 
 
-def _grades(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+@reckoned
+def _to_score(read: Reckoning, season: str, cluster: str, by: Actor, regulation: str) -> list[Turn]:
+    rules, stages = read.regulations.by_id(regulation), stages_in(read, season, cluster)
+    members, waiting = cluster_result(read, season, cluster).units, []
+    cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
+    ready = {unit for unit, card in cards.items() if card.waits_for_council(rules)}
+    agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
+    if agreed and by.role is Role.STANDING_BODY:
+        says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
+        waiting.append(Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores"))
+    if awaited := awaited_scores(cards.values(), by, rules):
+        units = tuple(dict.fromkeys(one.unit for one in awaited))
+        says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
+        waiting.append(Turn(says=says, cluster=cluster, units=units, act="cluster.score"))
+    return waiting
+
+
+def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the clusters in which units have the council's points, and no grade yet."""
     if (
         by.role not in {Role.COUNCIL, Role.STANDING_BODY}
         or not rules_at_hand(ledger, season).grades
     ):
         return
-    for cluster in _of_role(ledger, season, by):
-        done = [u for u, stage in stages_in(ledger, season, cluster).items() if stage in _TO_GRADE]
-        graded = decided_grades(ledger, season, done)
-        if units := tuple(unit for unit in done if not graded[unit].decided):
+    for cluster in _of_role(ledger, read, season, by):
+        done = [u for u, stage in stages_in(read, season, cluster).items() if stage in _TO_GRADE]
+        members = cluster_result(read, season, cluster).units
+        if units := tuple(unit for unit in done if not members[unit].facts.grade):
             says = "Quyết định xếp loại"
             yield Turn(says=says, cluster=cluster, units=units, act="grade.decide-all")
 

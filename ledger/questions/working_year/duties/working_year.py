@@ -26,11 +26,6 @@ from ledger.aggregates.party_rating import (
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
-    CriterionAdjusted,
-    CriterionScored,
-    ExplanationAnswered,
-    ExplanationGiven,
-    ExplanationRequested,
     ResultNotified,
     Scorecard,
     ScoresAgreed,
@@ -79,14 +74,6 @@ CONFERENCES: dict[DutyCode, MeetingKind] = {
 """The three conferences of a year, by what the regulation's data call them."""
 ADOPTED: tuple[Adoptable, ...] = ("REGULATION", "PLAN", "PROGRAMME")
 """What a cluster adopts; the pledge is signed by each member."""
-OF_SINGLE_LINES = tuple(
-    kind.topic
-    for kind in (
-        CriterionScored, CriterionAdjusted, ExplanationRequested, ExplanationGiven,
-        ExplanationAnswered,
-    )
-)  # fmt: skip
-"""Topics that no duty depends on. They are most of a season, and are not read for duties alone."""
 _ONE_DAY = timedelta(days=1)
 
 

@@ -30,7 +30,8 @@ def of_signed_papers(
         {member.unit for of in dossiers for member in of.members},
     )
     cited = cited_pdfs(ledger, dossiers[0].code, cut, streams)
-    faulty = [(one, code, says) for one in cited for code, says in _faults(one)]
+    key = of_signed_papers, dossiers[0].code
+    faulty = ledger.kept.made_from(cited, key, lambda: [(c, *f) for c in cited for f in _faults(c)])
     for of in dossiers if faulty else ():
         members, citing = {member.unit for member in of.members}, defaultdict(list)
         for one, code, says in faulty:

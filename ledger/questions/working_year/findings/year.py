@@ -5,7 +5,7 @@ clause, and may be cured by a later event. A finding never prevents an act. Ther
 where the regulation has the rule, or where the records contradict each other.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from itertools import pairwise
@@ -94,7 +94,11 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
 def findings_to_seal(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
     owed = duties(of) if known is None else known
-    found = [*missed(owed), *(finding for part in PARTS for finding in part(of))]
+    return as_of_its_day(of, [*missed(owed), *(finding for part in PARTS for finding in part(of))])
+
+
+def as_of_its_day(of: Dossier, found: Iterable[Finding]) -> tuple[Finding, ...]:
+    """Return in order those that had arisen by a dossier's day, with its regulation's clauses."""
     seen = [f for f in found if f.arose_on <= of.on]
     if not of.rules.is_shipped:
         seen = [replace(f, clause=of.rules.cite(f.clause), rule="") for f in seen]
