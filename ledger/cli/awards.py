@@ -83,7 +83,7 @@ def _award(award: AwardProgress) -> str:
     late = ", muộn" if award.file_late else ""
     file = f"; hồ sơ {FILE_STATES[award.file]}{late}" if award.file else ""
     then = ""
-    if award.points_then not in {None, award.points} and award.points_then_on:
+    if award.points_moved and award.points_then_on:
         since = f" từ ngày {viet_day(award.points_on)}" if award.points_on else ""
         then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {viet(award.points_then)})"
     return (

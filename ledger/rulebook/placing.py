@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from ledger.rulebook.case import Beyond, Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
-from ledger.rulebook.quota import Candidate, TieState, contest, share_of
+from ledger.rulebook.quota import Candidate, Places, TieState, contest, share_of
 from ledger.rulebook.regulation import AwardRule, Regulation, ShareLimit
 
 
@@ -137,6 +137,18 @@ def fill_places(
     return Placing(cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent)
 
 
+def places_among(
+    entrants: Sequence[Entrant],
+    code: str,
+    number: int | None,
+    order: Sequence[str],
+    rules: Regulation,
+) -> Places:
+    """Return who fits into a number of places of an award, qualified or not; all without one."""
+    candidates = _Cluster(entrants, rules, {}, {}).candidates([e.unit for e in entrants], code)
+    return contest(candidates, len(entrants) if number is None else number, order, rules)[0]
+
+
 class _Cluster:
     """The units of a cluster while their grades and awards are worked out."""
 
@@ -172,7 +184,7 @@ class _Cluster:
                 higher += len(holders)
                 continue
             number = self._allowed(rule.at_most, higher)
-            within, contending = contest(self._candidates(holders, rule.code), number, (), rules)
+            within, contending = contest(self.candidates(holders, rule.code), number, (), rules)
             higher += min(number, len(holders))
             for unit in {*holders} - {*within.inside}:
                 beyond = Beyond(rule.code, number, tied=unit in contending)
@@ -214,7 +226,7 @@ class _Cluster:
             waiting = tuple(unit for unit in undecided if unit in units)
             free = len(units) if number is None else number
             held = min(losers, len(waiting), free)
-            others = self._candidates([u for u in units if u not in undecided], award.code)
+            others = self.candidates([u for u in units if u not in undecided], award.code)
             order = self.decided.get(award.code, ())
             within, contending = contest(others, free - held, order, self.rules)
             seats = given + free
@@ -279,11 +291,12 @@ class _Cluster:
             count = min(count, title.number)
         return max(share_of(limit, count) - (higher if limit.with_higher else 0), 0)
 
-    def _candidates(self, units: Sequence[str], code: str) -> list[Candidate]:
+    def candidates(self, units: Sequence[str], code: str) -> list[Candidate]:
+        """Return what some units contest an award or a grade with."""
         entrants = (self.entrants[unit] for unit in units)
         return [
             Candidate(
-                e.unit, self.figures[e.unit], e.women, e.people, e.votes.get(code), e.criteria
+                e.unit, self.figures.get(e.unit), e.women, e.people, e.votes.get(code), e.criteria
             )
             for e in entrants
         ]

@@ -28,8 +28,8 @@ from ledger.projections.eligibility import (
     UnitCase,
     case,
     known_in_memory,
-    verdict_for,
 )
+from ledger.questions.awarding.award_grounds import relied
 from ledger.rulebook.regulation import Regulation
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
@@ -59,23 +59,6 @@ def histories_about(desk: Desk, season: str, unit: str) -> Histories:
 def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     """Return the facts about a unit in these histories, under the regulation of a day."""
     return case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, on)
-
-
-def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = None) -> Relied:
-    """Return the verdict on one award in the form that award events record."""
-    requested, verdict = verdict_for(of, level, award.nominated_for, rules)
-    positions = {p for f in verdict.findings for p in f.positions}
-    positions.update(of.facts.points_positions, of.facts.party_positions)
-    return Relied(
-        headline=verdict.headline,
-        requested=requested,
-        award=verdict.award,
-        merit=verdict.merit,
-        points=of.facts.points,
-        layer=of.layer,
-        positions=tuple(sorted(positions)),
-        regulation=verdict.regulation,
-    )
 
 
 def verdict_now(desk: Desk, season: str, unit: str, level: Level) -> tuple[Relied, dict[str, int]]:

@@ -165,6 +165,27 @@ class Award(
         """Tell whether a granted award is still to be reviewed."""
         return self.granted(level) and bool(self.decisions[level].flags)
 
+    def stages(self, level: Level) -> frozenset[str]:
+        """Return which of NOMINATED, PROPOSED and GRANTED stand for an award."""
+        stands = {
+            "NOMINATED": self.is_nominated(level),
+            "PROPOSED": any(proposed == level for _, proposed in self.proposals),
+            "GRANTED": self.granted(level),
+        }
+        return frozenset(filter(stands.get, stands))
+
+    def judged(self, level: Level | None = None) -> list[AnyRecorded]:
+        """Return the steps that record a verdict, of one award or of all, in order."""
+        kinds = (AwardNominated, AwardProposed, AwardDecided)
+        return [r for r in self.past if type(r.facts) in kinds and level in {None, r.facts.level}]
+
+    @property
+    def reviews(self) -> list[tuple[AnyRecorded, AnyRecorded | None]]:
+        """Return each flag with the event that closed it; None while it is open."""
+        closed = self.closed_flags
+        flags = (r for r in self.past if isinstance(r.facts, AwardReviewFlagged))
+        return [(flag, closed.get(flag.position)) for flag in flags]
+
     @property
     def closed_flags(self) -> dict[int, AnyRecorded]:
         """Return by the position of each flag that is no longer open the event that closed it."""

@@ -59,11 +59,12 @@ class Verdict(Value):
 
     def differs(self, other: "Verdict") -> bool:
         """Tell whether another verdict has another conclusion, award or total."""
-        return (self.headline, self.award, self.points) != (
-            other.headline,
-            other.award,
-            other.points,
-        )
+        return self.conclusion != other.conclusion or self.points != other.points
+
+    @property
+    def conclusion(self) -> tuple[Headline, Level | None]:
+        """Return what it says apart from the points."""
+        return self.headline, self.award
 
     @property
     def awards(self) -> tuple[Level | None, ...]:

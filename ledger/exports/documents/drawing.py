@@ -36,7 +36,7 @@ from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view, season_at
 from ledger.questions.awarding.award_register import award_register
-from ledger.questions.awarding.placing import Placings
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
@@ -426,11 +426,17 @@ class Drawing:
         name = self._names.get(self._season.council, self._season.council)
         to = self._rules.names.get("CHAIR") or self._district or BLANK
         cut = Cut(self.position, self.valid_on)
-        placings = Placings(self._ledger, self._code, cut)
+        read = self._ledger.reckoning(cut)
         proceedings = Proceedings(self._ledger, self._code, cut)
         only = {(subject(r), r.facts.level) for r in self._coming}
         return ProposingCouncil(
-            name, to, self._names, self._rules, placings.of_cluster, proceedings, only
+            name,
+            to,
+            self._names,
+            self._rules,
+            lambda cluster: cluster_result(read, self._code, cluster).placing,
+            proceedings,
+            only,
         )
 
 

@@ -6,13 +6,21 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from ledger.aggregates.award import Award, Level
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_register import AwardProgress, AwardRegister
+from ledger.projections.eligibility import case, verdicts
+from ledger.questions.awarding.award_register import (
+    AwardProgress,
+    AwardRegister,
+    listed_result,
+    listed_units,
+)
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.awarding.place_views import PlaceOfUnit
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import clusters_of
+from ledger.rulebook.eligibility import CaseVerdict
 from ledger.rulebook.placing import has_places
 from ledger.rulebook.regulation import Regulation
 
@@ -73,7 +81,8 @@ def candidates(
     awards = defaultdict(list)
     for progress in register.awards:
         awards[progress.unit].append(progress)
-    nominated, judged = _nominated(ledger, season)
+    nominated = {unit: one for unit, one in ledger.states(Award, season).items() if one.nominated}
+    judged = {one.unit: one for one in eligibilities(ledger, season, [*nominated])}
     rules = rules_at_hand(ledger, season)
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
@@ -111,27 +120,32 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     It is the one that the verdict allows, or the nominated one while facts are missing. A unit is
     left out if the verdict allows none, or if it is proposed for a higher one or was granted that.
     """
-    nominated, judged = _nominated(ledger, season)
-    rules = rules_at_hand(ledger, season)
-    return {
-        unit: level
-        for unit, award in nominated.items()
-        if (level := _awaited(award, _verdict(award, judged.get(unit)), rules))
-    }
+    read, rules = ledger.reckoning(), rules_at_hand(ledger, season)
+    parts = (_awaited_in(read, season, cluster, rules.id) for cluster in listed_units(read, season))
+    return dict(sorted(pair for part in parts for pair in part.items()))
 
 
-def _nominated(ledger: Ledger, season: str) -> tuple[dict[str, Award], dict[str, Eligibility]]:
-    """Return the awards and the eligibility of the nominated units, by unit."""
-    nominated = {unit: one for unit, one in ledger.states(Award, season).items() if one.nominated}
-    return nominated, {one.unit: one for one in eligibilities(ledger, season, [*nominated])}
+@reckoned
+def _awaited_in(read: Reckoning, season: str, cluster: str, regulation: str) -> Mapping[str, str]:
+    """Return those of a cluster; like eligibility, verdicts go by the season's last regulation."""
+    rules, awaited = read.regulations.by_id(regulation), {}
+    for member in listed_result(read, season, cluster, regulation).staying:
+        if nominated := member.award.nominated:
+            of = case(member.known)
+            verdict = dict(verdicts(of, read.regulations.by_id(of.regulation))).get(nominated)
+            if level := _awaited(member.award, verdict, rules):
+                awaited[member.unit] = level
+    return awaited
 
 
 def _verdict(award: Award, basis: Eligibility | None) -> VerdictView | None:
-    verdicts = basis.verdicts if basis else ()
-    return next((v for v in verdicts if v.requested == award.nominated), None)
+    views = basis.verdicts if basis else ()
+    return next((v for v in views if v.requested == award.nominated), None)
 
 
-def _awaited(award: Award, verdict: VerdictView | None, rules: Regulation) -> str | None:
+def _awaited(
+    award: Award, verdict: VerdictView | CaseVerdict | None, rules: Regulation
+) -> str | None:
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
     level = verdict.award if verdict and not pending else award.nominated
     undecided = {of for _, of in award.proposals} - award.decisions.keys()

@@ -6,50 +6,49 @@ whether units are tied for its last place. Each award follows, by unit and level
 contradictions, and the verdict of the rules then and now.
 """
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import date
-from fractions import Fraction
-from itertools import groupby
-from typing import Any, Literal, NamedTuple
+from operator import attrgetter
+from typing import Literal
 
 from ledger.aggregates.award import (
     Award,
-    AwardCancelled,
     AwardDecided,
     AwardNominated,
     AwardProposed,
-    AwardReviewFlagged,
     Level,
     Verdict,
-    contradicts,
 )
-from ledger.aggregates.award.events import only_lowered
 from ledger.aggregates.award.wording import Wording, recorded_names
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.paper import Noted
-from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
-from ledger.journal.journal import Cut, Journal
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import VIETNAM, DocumentRef, Points, Value, viet_day
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
     Answer,
     Moment,
     cut_view,
     documents_of,
-    season_at,
+    unknown_season,
 )
-from ledger.questions.awarding.entrants import Histories, Votes, facts_at, tie_points, votes_in
+from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason
+from ledger.questions.awarding.cluster_result import (
+    NO_CLUSTER,
+    ClusterResult,
+    MemberResult,
+    cluster_result,
+    result_among,
+)
 from ledger.questions.awarding.place_views import outside_places
-from ledger.questions.awarding.placing import Placings
 from ledger.questions.inspecting.corrected import mistaken
-from ledger.questions.inspecting.papers import PaperFate, fates, noted
-from ledger.questions.organising.rosters import places as members_of
-from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
+from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
+from ledger.questions.organising.rosters import MemberPlace, places
 from ledger.rulebook.awarding import (
     CONDITION,
     AwardCase,
@@ -57,10 +56,8 @@ from ledger.rulebook.awarding import (
     steps_asked,
     void_grounds,
 )
-from ledger.rulebook.case import Facts
-from ledger.rulebook.eligibility import assess_level
-from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
-from ledger.rulebook.quota import TIES, Candidate, over, places
+from ledger.rulebook.placing import Placing, depends_on_cluster
+from ledger.rulebook.quota import TIES, over
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_award_files
 
@@ -95,15 +92,6 @@ class ContradictionView:
     clause: str | None
     says: str
     positions: tuple[int, ...] = ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class AwardReason:
-    """An event by which the basis of an award changed, in words."""
-
-    position: int
-    on: date
-    says: str
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -188,6 +176,11 @@ class AwardProgress:
         return self.verdict_now.allowed if self.verdict_now else None
 
     @property
+    def points_moved(self) -> bool:
+        """Whether the last step went by a total, and the unit has another or none today."""
+        return self.points_then not in {None, self.points}
+
+    @property
     def verdict_moved(self) -> bool:
         """Whether the rules say something else today than at the step, apart from the points."""
         then, now = self.verdict_then, self.verdict_now
@@ -265,46 +258,9 @@ class AwardRegister(Answer):
     awards: tuple[AwardProgress, ...] = ()
 
 
-class _Decided(NamedTuple):
-    """The last decision on an award: its document, its day and its position."""
-
-    document: DocumentRef
-    on: date
-    position: int
-
-
-@dataclass(frozen=True, kw_only=True)
-class _Known:
-    """What the register is computed from."""
-
-    season: Season
-    guidance: Guidance
-    awards: Mapping[str, Award]
-    clusters: Mapping[str, Cluster]
-    of_unit: Mapping[str, str]
-    scores: Mapping[str, Score]
-    rules: Regulation
-    cited: Mapping[tuple[str, str], tuple[DocumentRef, ...]]
-    noted: tuple[Noted, ...]
-    judged: Mapping[str, Sequence[AnyRecorded]]
-    """By unit, the valid nominations, proposals and decisions."""
-    facts: Mapping[str, Facts]
-    scored: Mapping[str, AwardReason]
-    flagged: Mapping[tuple[str, str], tuple[AwardReason, ...]]
-    void: Mapping[int, tuple[int, ...]]
-    decided: Mapping[tuple[str, str], _Decided]
-    former: Mapping[str, str]
-    """The names under which awards were recorded."""
-    placings: Mapping[str, Placing]
-    """By cluster, where awards may depend on the other units."""
-    cards: Histories
-    votes: Votes
-
-    def name(self, level: Level) -> str:
-        """Return the short name of an award, which the regulation in force may no longer have."""
-        if level in self.rules.rank:
-            return self.rules.award_label(level)
-        return self.former.get(level, level)
+Structure = Mapping[Level, tuple[QuotaView, frozenset[str]]]
+"""For each level in a cluster the view of its quota, and the units that are certainly within it."""
+QuotasAndAwards = tuple[tuple[QuotaView, ...], tuple[AwardProgress, ...]]
 
 
 def award_register(
@@ -312,22 +268,20 @@ def award_register(
 ) -> AwardRegister:
     """Return the award register. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    day = valid_on or ledger.today()
-    known = _known(ledger, season, cut, day)
-    structure = _structure(known)
+    read, day = ledger.reckoning(cut), valid_on or ledger.today()
+    if not (year := read.state(Season, season)).version:
+        raise unknown_season(ledger, season)
+    rules = ledger.regulations.of(year, day)
+    structure, awards = quotas_and_awards(read, season, rules.id)
     return AwardRegister(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
-        regulation=known.rules.id,
-        regulation_status=ledger.regulations.status(known.rules, known.season, day, cut),
-        guidance=_guidance(known.guidance),
-        structure=tuple(structure[key][0] for key in structure),
-        awards=tuple(
-            _award(known, unit, level, structure)
-            for unit, award in known.awards.items()
-            for level in known.rules.in_order(award.levels)
-        ),
+        regulation=rules.id,
+        regulation_status=ledger.regulations.status(rules, year, day, cut),
+        guidance=_guidance(read.state(Guidance, season)),
+        structure=structure,
+        awards=awards,
     )
 
 
@@ -338,325 +292,225 @@ def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
     return bool(guided) or asks_for_award_files(rules)
 
 
-def _known(ledger: Ledger, season: str, cut: Cut, day: date) -> _Known:
-    journal = ledger.journal
-    state = season_at(ledger, season, cut)
-    clusters = {
-        code: cluster
-        for code, cluster in ledger.states(Cluster, until=cut).items()
-        if cluster.council == state.council
-    }
-    of_unit: dict[str, str] = {}
-    for code, cluster in sorted(clusters.items()):
-        for unit, left_on in members_of(cluster, state):
+@reckoned
+def quotas_and_awards(read: Reckoning, season: str, regulation: str) -> QuotasAndAwards:
+    """Return the rows of the register: the quotas by cluster, and the awards by unit."""
+    guided = (cluster for cluster, _ in read.state(Guidance, season).quotas)
+    clusters = sorted({*guided, *homes(read, season).values(), *listed_units(read, season)})
+    parts = [_of_cluster(read, season, cluster, regulation) for cluster in clusters]
+    awards = sorted((award for _, some in parts for award in some), key=attrgetter("unit"))
+    return tuple(quota for quotas, _ in parts for quota in quotas), tuple(awards)
+
+
+@reckoned
+def homes(read: Reckoning, season: str) -> Mapping[str, str]:
+    """Return the cluster under which each unit is listed: where it stays, or one that it left."""
+    year, of_unit = read.state(Season, season), dict[str, str]()
+    for code, cluster in sorted(read.states(Cluster).items()):
+        for unit, left_on in places(cluster, year) if cluster.council == year.council else ():
             if left_on is None or unit not in of_unit:
                 of_unit[unit] = code
-    histories = journal.below(Award.stream_prefix(season), until=cut)
-    awards = {s.split("/")[2]: Award.folded(s, history) for s, history in histories.items()}
-    cards = journal.histories([Scorecard.stream_id(season, unit) for unit in awards], cut)
-    scores = scores_of(cards.items())
-    guided = Guidance.stream_id(season)
-    guidance = Guidance.folded(guided, journal.history(guided, cut))
-    rules = ledger.regulations.of(state, day)
-    placings = Placings(ledger, season, cut)
-    placed = sorted({*of_unit.values()}) if rules.awards and depends_on_cluster(rules) else ()
-    votes: dict[str, Mapping[str, Fraction]] = {}
-    for code in clusters if "BALLOT" in rules.ties else ():
-        votes |= votes_in(
-            {s: h for s, h in histories.items() if of_unit.get(s.split("/")[2]) == code}
+    return of_unit
+
+
+@reckoned
+def listed_units(read: Reckoning, season: str) -> Mapping[str, list[str]]:
+    """Return the units that have events on awards, by cluster or under `NO_CLUSTER`."""
+    of_unit, units = homes(read, season), dict[str, list[str]]()
+    for stream in sorted(read.streams(Award.stream_prefix(season))):
+        unit = Award.part(stream, "unit")
+        units.setdefault(of_unit.get(unit, NO_CLUSTER), []).append(unit)
+    return units
+
+
+@reckoned
+def _listed_in(read: Reckoning, season: str, cluster: str) -> tuple[MemberPlace, ...]:
+    """Return those of one cluster, so that a first step elsewhere changes nothing for it."""
+    return tuple(MemberPlace(unit, None) for unit in listed_units(read, season).get(cluster, ()))
+
+
+@reckoned
+def listed_result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
+    """Return the result among a cluster's listed units; one that left still counts for a quota."""
+    rules = read.regulations.by_id(regulation)
+    return result_among(read, season, cluster, _listed_in(read, season, cluster), rules)
+
+
+@reckoned
+def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> QuotasAndAwards:
+    listed, placing = listed_result(read, season, cluster, regulation), None
+    rules = listed.rules
+    if rules.awards and depends_on_cluster(rules) and cluster in homes(read, season).values():
+        placing = cluster_result(read, season, cluster, rules).placing
+    register = _ClusterRegister(read, listed, placing)
+    return tuple(quota for quota, _ in register.structure.values()), tuple(
+        register.award(member, level)
+        for member in listed.staying
+        for level in rules.in_order(member.award.levels)
+    )
+
+
+class _ClusterRegister:
+    """Makes the rows of one cluster; it has a placing where awards may depend on other units."""
+
+    def __init__(self, read: Reckoning, listed: ClusterResult, placing: Placing | None) -> None:
+        self._read, self._listed, self._placing = read, listed, placing
+        self._rules = rules = listed.rules
+        awards = [member.award for member in listed.staying]
+        self._names = recorded_names(r for one in (listed.guidance, *awards) for r in one.past)
+        self._names |= {level: rules.award_label(level) for level in rules.rank}
+        levels = {*listed.quotas, *(lv for one in awards for lv in one.levels if one.stages(lv))}
+        if placing:
+            levels |= {level for level, of in placing.awards.items() if of.number is not None}
+        self.structure: Structure = {
+            level: self._quota(level) for level in rules.in_order(levels) if listed.cluster
+        }
+
+    def _quota(self, level: Level) -> tuple[QuotaView, frozenset[str]]:
+        listed, award = self._listed, self._rules.award(level)
+        count = Counter(stage for one in listed.staying for stage in one.award.stages(level))
+        placed = self._placing.awards.get(level) if self._placing else None
+        quota = placed.number if placed else listed.quotas.get(level)
+        within = listed.within(level, quota)
+        tie = placed if award and placed and award.by_place and within.state == "NONE" else within
+        row = QuotaView(
+            cluster=listed.cluster,
+            name=self._read.state(Cluster, listed.cluster).names.last,
+            level=level,
+            level_name=self._names.get(level, level),
+            quota=quota,
+            nominated=count["NOMINATED"],
+            proposed=count["PROPOSED"],
+            granted=count["GRANTED"],
+            over=over(max(count.values(), default=0), quota),
+            tie=tie.state,
+            tie_says=TIES[tie.state],
+            tied=tie.tied,
+            told_apart_by=tie.source,
         )
-    return _Known(
-        placings={code: placings.of_cluster(code, rules) for code in placed},
-        votes=votes,
-        cards=cards,
-        season=state,
-        guidance=guidance,
-        former=recorded_names(r for one in (guidance, *awards.values()) for r in one.past),
-        awards=dict(sorted(awards.items())),
-        clusters=clusters,
-        of_unit=of_unit,
-        scores=scores,
-        rules=rules,
-        cited=_cited(histories),
-        noted=noted(ledger, cut),
-        judged={
-            stream.split("/")[2]: [r for r in standing(history) if type(r.facts) in _STEPS]
-            for stream, history in histories.items()
-        },
-        facts=facts_at(ledger, season, [*awards], cut),
-        void=_void(journal, histories, cut),
-        scored={
-            stream.split("/")[2]: _reason(r)
-            for stream, history in cards.items()
-            for r in history
-            if r.position == scores.get(stream.split("/")[2], NO_SCORE).position
-        },
-        flagged=_flagged(awards),
-        decided={
-            (stream.split("/")[2], r.facts.level): _Decided(r.facts.document, r.on, r.position)
-            for stream, history in histories.items()
-            for r in standing(history)
-            if isinstance(r.facts, AwardDecided | AwardCancelled)
-        },
-    )
+        return row, frozenset(within.inside)
+
+    def award(self, member: MemberResult, level: Level) -> AwardProgress:
+        """Return the row of an award: its procedure, then its grounds, then its decision."""
+        award, rules = member.award, self._rules
+        quota, inside = self.structure.get(level, (None, frozenset()))
+        case = case_of_award(award, level, self._listed.guidance, over=quota.over if quota else 0)
+        case = case._replace(void=self._void(award, level))
+        if self._placing:
+            case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
+        cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
+        row = AwardProgress(
+            unit=member.unit,
+            cluster=self._listed.cluster or None,
+            level=level,
+            level_name=self._names.get(level, level),
+            status=award.status(level),
+            points=member.score.figure,
+            granted_by=rules.grantor(level) if level in rules.rank else None,
+            steps=steps_asked(rules, level),
+            beside=level in rules.titles,
+            within_quota=member.unit in inside if quota and quota.quota is not None else None,
+            papers=fates(cited, noted_in(self._read)),
+            contradictions=tuple(
+                ContradictionView(**c._asdict()) for c in contradictions(case, rules)
+            ),
+        )
+        if scored := member.scored:
+            row = replace(row, points_on=scored.on, points_at=scored.position)
+        row = _with_procedure(row, award, case)
+        row = _with_grounds(row, member, case)
+        return _with_decision(row, award)
+
+    def _void(self, award: Award, level: Level) -> tuple[int, ...]:
+        """Return which grounds of the steps against the rules are void by now."""
+        verdicts = {r.position: r.facts.verdict for r in award.judged(level)}
+        grounds = [p for step in award.against_rules(level) for p in verdicts[step].positions]
+        streams = sorted({r.stream for r in self._read.chosen(grounds)})
+        gone = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
+        return tuple(position for position in grounds if position in gone)
 
 
-def _reason(recorded: AnyRecorded) -> AwardReason:
-    return AwardReason(position=recorded.position, on=recorded.on, says=recorded.facts.words())
-
-
-def _flagged(awards: Mapping[str, Award]) -> Mapping[tuple[str, str], tuple[AwardReason, ...]]:
-    """Return the events that ask for another look at an award, by unit and level."""
-    found: dict[tuple[str, str], tuple[AwardReason, ...]] = {}
-    for unit, award in awards.items():
-        closed = award.closed_flags
-        for recorded in award.past:
-            if isinstance(recorded.facts, AwardReviewFlagged) and recorded.position not in closed:
-                key = (unit, recorded.facts.level)
-                reason = replace(_reason(recorded), says=recorded.facts.why())
-                found[key] = (*found.get(key, ()), reason)
-    return found
-
-
-def _void(
-    journal: Journal, histories: Mapping[str, Sequence[AnyRecorded]], cut: Cut
-) -> Mapping[int, tuple[int, ...]]:
-    """Return, by its position, which grounds of an act against the rules are void by now."""
-    rested = {
-        r.position: r.facts.verdict.positions
-        for history in histories.values()
-        for r in standing(history)
-        if isinstance(r.facts, AwardNominated | AwardProposed | AwardDecided)
-        and r.facts.against_rules
-    }
-    named = sorted({position for positions in rested.values() for position in positions})
-    streams = sorted({r.stream for r in journal.chosen(named)}) if named else []
-    gone = frozenset[int]().union(*map(mistaken, journal.histories(streams, cut).values()))
-    return {act: tuple(p for p in positions if p in gone) for act, positions in rested.items()}
-
-
-def _cited(
-    histories: Mapping[str, Sequence[AnyRecorded]],
-) -> Mapping[tuple[str, str], tuple[DocumentRef, ...]]:
-    """Return the documents that the effective events of each unit's award and level cite."""
-    found: dict[tuple[str, str], tuple[DocumentRef, ...]] = {}
-    for stream, history in histories.items():
-        for recorded in standing(history):
-            key = (stream.split("/")[2], recorded.facts.level)
-            found[key] = (*found.get(key, ()), *documents_of(recorded.facts))
-    return found
-
-
-Structure = Mapping[tuple[str, Level], tuple[QuotaView, frozenset[str]]]
-"""For each cluster and level the view of its quota, and the units that are certainly within it."""
-
-
-def _structure(known: _Known) -> Structure:
-    """Return the view of each quota, and of each level without a quota that has candidates."""
-    named = {*known.guidance.quotas}
-    for code, placing in known.placings.items():
-        named |= {(code, level) for level, p in placing.awards.items() if p.number is not None}
-    for unit, award in known.awards.items():
-        if cluster := known.of_unit.get(unit):
-            named |= {(cluster, level) for level in award.levels if _stages(award, level)}
-    ladder = known.rules.in_order(level for _, level in named)
-    return {
-        key: _quota(known, *key) for key in sorted(named, key=lambda k: (k[0], ladder.index(k[1])))
-    }
-
-
-def _quota(known: _Known, cluster: str, level: Level) -> tuple[QuotaView, frozenset[str]]:
-    stages = {
-        unit: found
-        for unit, award in known.awards.items()
-        if known.of_unit.get(unit) == cluster and (found := _stages(award, level))
-    }
-    count = {
-        stage: sum(stage in found for found in stages.values())
-        for stage in ("NOMINATED", "PROPOSED", "GRANTED")
-    }
-    quota = known.guidance.quotas.get((cluster, level))
-    award, placing = known.rules.award(level), known.placings.get(cluster)
-    by_rules = placing.awards[level] if award and placing else None
-    quota = by_rules.number if by_rules else quota
-    within = places(
-        _candidates(known, list(stages), level),
-        len(stages) if quota is None else quota,
-        known.guidance.ties.get((cluster, level), ()),
-        known.rules,
-    )
-    if award and by_rules and award.by_place and within.state == "NONE":
-        within = within._replace(tied=by_rules.tied, state=by_rules.state, source=by_rules.source)
-    of = known.clusters.get(cluster)
-    row = QuotaView(
-        cluster=cluster,
-        name=of.names.last if of else "",
-        level=level,
-        level_name=known.name(level),
-        quota=quota,
-        nominated=count["NOMINATED"],
-        proposed=count["PROPOSED"],
-        granted=count["GRANTED"],
-        over=over(max(count.values()), quota),
-        tie=within.state,
-        tie_says=TIES[within.state],
-        tied=within.tied,
-        told_apart_by=within.source,
-    )
-    return row, frozenset(within.inside)
-
-
-def _stages(award: Award, level: Level) -> frozenset[str]:
-    """Return the stages that a unit reached: nominated, proposed, granted and not cancelled."""
-    found = {
-        "NOMINATED": award.is_nominated(level),
-        "PROPOSED": any(proposed == level for _, proposed in award.proposals),
-        "GRANTED": award.granted(level),
-    }
-    return frozenset(stage for stage, so in found.items() if so)
-
-
-def _candidates(known: _Known, units: Sequence[str], level: Level) -> list[Candidate]:
-    scores = {unit: known.scores.get(unit, NO_SCORE) for unit in units}
-    figures, _ = comparable({u: (s.ranks_by(known.rules), s.scale) for u, s in scores.items()})
-    found = []
-    for unit in units:
-        file = known.awards[unit].procedure.of(level).file
-        women, people = (file.women, file.people) if file else (None, None)
-        votes = known.votes.get(unit, {}).get(level)
-        card = Scorecard.stream_id(known.season.code(1), unit)
-        criteria = tie_points(known.cards, card, scores[unit].whole_layer, known.rules)
-        found.append(Candidate(unit, figures.get(unit), women, people, votes, criteria))
-    return found
-
-
-def _award(known: _Known, unit: str, level: Level, structure: Structure) -> AwardProgress:
-    award = known.awards[unit]
-    steps, decision = award.procedure.of(level), award.decisions.get(level)
-    cluster = known.of_unit.get(unit)
-    of_quota = structure.get((cluster, level)) if cluster else None
-    first, last = steps.published[:2] if steps.published else (None, None)
-    case = case_of_award(award, level, known.guidance, over=of_quota[0].over if of_quota else 0)
-    case = case._replace(void=tuple(p for act in case.against_rules for p in known.void[act]))
-    if placing := known.placings.get(cluster or ""):
-        case = case._replace(outside=outside_places(placing, known.rules, unit, level))
-    acts = [r for r in known.judged[unit] if r.facts.level == level]
-    judged, scored = acts[-1] if acts else None, known.scored.get(unit)
-    verdict = judged.facts.verdict if judged else None
-    then = next((r for r in reversed(acts) if r.position in case.against_rules), judged)
-    now = _verdict_now(known, unit, level) if judged and level in known.rules.rank else None
-    decided = known.decided.get((unit, level))
-    points = known.scores.get(unit, NO_SCORE).figure
-    flagged = award.is_flagged(level)
-    has_quota = of_quota is not None and of_quota[0].quota is not None
-    is_unmet = now and now.against_rules and not (case.against_rules or flagged)
-    return AwardProgress(
-        unit=unit,
-        cluster=cluster,
-        level=level,
-        status=award.status(level),
-        authority=decision.authority if decision else None,
-        points=points,
-        proposed_by=tuple(body for body, proposed in award.proposals if proposed == level),
+def _with_procedure(row: AwardProgress, award: Award, case: AwardCase) -> AwardProgress:
+    """Return a row with its nomination, proposals, ballots, standards, publication and file."""
+    steps = award.procedure.of(row.level)
+    first, last, published_at = steps.published or (None, None, 0)
+    filed_on, filed_at = (steps.file.on, steps.file.position) if steps.file else (None, 0)
+    _, standards_at = steps.standards or (None, 0)
+    positions = {published_at, filed_at, standards_at, *(at for _, at in steps.ballots.values())}
+    return replace(
+        row,
+        nominated=case.nominated or case.lowered,
+        proposed_by=tuple(body for body, level in award.proposals if level == row.level),
         ballot_met=case.ballot_met,
         cluster_ballot_met=case.cluster_ballot_met,
         standards_met=case.standards_met,
         published_from=first,
         published_to=last,
         file=case.file,
-        file_on=steps.file.on if steps.file else None,
+        file_on=filed_on,
         file_late=case.file_late,
-        within_quota=unit in of_quota[1] if of_quota and has_quota else None,
-        review_flagged=flagged,
-        papers=fates(known.cited.get((unit, level), ()), known.noted),
-        contradictions=tuple(
-            ContradictionView(**c._asdict()) for c in contradictions(case, known.rules)
+        positions=tuple(sorted(positions - {0})),
+    )
+
+
+def _with_grounds(row: AwardProgress, member: MemberResult, case: AwardCase) -> AwardProgress:
+    """Return a row with the verdicts then and now, once a step has recorded one."""
+    if not (steps := member.award.judged(row.level)):
+        return row
+    last, rules = steps[-1], member.rules
+    grounds = AwardGrounds(member, last)
+    shown = next((r for r in reversed(steps) if r.position in case.against_rules), last)
+    then = _verdict(shown.facts.verdict, shown.facts.said, against=shown.facts.against_rules)
+    step = _STEPS[type(shown.facts)]
+    return replace(
+        row,
+        status_at=last.position,
+        points_then=grounds.then.points,
+        points_then_on=last.on,
+        allowed=grounds.then.award,
+        moved_by=grounds.moved_by,
+        verdict_then=replace(
+            then, step=step, on=shown.on, position=shown.position, void_at=case.void
         ),
-        positions=_positions(decision.position if decision else 0, steps),
-        points_on=scored.on if scored else None,
-        points_at=scored.position if scored else None,
-        status_at=max((act.position for act in (judged, decided) if act), default=None),
-        points_then=verdict.points if verdict else None,
-        points_then_on=judged.on if judged else None,
-        moved_by=_moved_by(known, unit) if verdict and verdict.points != points else None,
-        flagged=known.flagged.get((unit, level), ()) if flagged else (),
-        decision=decided.document if decided else None,
-        decided_on=decided.on if decided else None,
-        level_name=known.name(level),
-        granted_by=known.rules.grantor(level) if level in known.rules.rank else None,
-        steps=steps_asked(known.rules, level),
-        beside=level in known.rules.titles,
-        allowed=verdict.award if verdict else None,
-        nominated=case.nominated or case.lowered,
-        verdict_then=_verdict_then(then, case.void) if then else None,
-        verdict_now=now,
-        lapsed=_lapsed(known, unit, judged) if judged and is_unmet else None,
+        verdict_now=_verdict(grounds.now, Wording.of(rules), against=grounds.is_unmet)
+        if grounds.now
+        else None,
+        lapsed=_lapsed(last, rules) if grounds.has_lapsed else None,
     )
 
 
-def _moved_by(known: _Known, unit: str) -> AwardReason | None:
-    """Return the correction that last moved a unit's points, or else the step that gave them."""
-    stream = Scorecard.stream_id(known.season.code(1), unit)
-    history, now = known.cards[stream], known.scores.get(unit, NO_SCORE).figure
-    is_corrected = any(r.corrects for r in history)
-    for _, events in groupby(reversed(history) if is_corrected else (), lambda r: r.act):
-        act = [*events]
-        history = history[: -len(act)]
-        if scores_of([(stream, history)]).get(unit, NO_SCORE).figure == now:
-            continue
-        last = next((r for r in act if r.corrects and r.corrects.changes), act[0])
-        if not last.corrects:
-            break
-        what = "; ".join(last.corrects.changes) or "điểm được tính lại"
-        return AwardReason(
-            position=last.position,
-            on=last.recorded_at.astimezone(VIETNAM).date(),
-            says=f"{last.corrects.by.body} sửa sai, {what}",
-        )
-    return known.scored.get(unit)
-
-
-def _verdict_then(act: AnyRecorded, void: tuple[int, ...]) -> AwardVerdict:
-    verdict = act.facts.verdict
-    return AwardVerdict(
-        says=verdict.words(act.facts.said), headline=verdict.headline, allowed=verdict.award,
-        against_rules=act.facts.against_rules, step=_STEPS[type(act.facts)], on=act.on,
-        position=act.position, void_at=void,
-    )  # fmt: skip
-
-
-def _verdict_now(known: _Known, unit: str, level: Level) -> AwardVerdict:
-    """Return the verdict that a step would record today; being lowered spoils no nomination."""
-    award, facts, said = known.awards[unit], known.facts[unit], Wording.of(known.rules)
-    requested, assessed = assess_level(facts, known.rules, level, award.nominated_for)
-    verdict = Verdict(
-        headline=assessed.headline, requested=requested, award=assessed.award,
-        merit=assessed.merit, points=facts.points,
-    )  # fmt: skip
-    spared = _stages(award, level) == {"NOMINATED"} and only_lowered(level, verdict, said)
-    return AwardVerdict(
-        says=verdict.words(said),
-        headline=verdict.headline,
-        allowed=verdict.award,
-        against_rules=contradicts(level, verdict, known.rules) and not spared,
+def _with_decision(row: AwardProgress, award: Award) -> AwardProgress:
+    """Return a row with its last decision or cancellation, and the open flags on a grant."""
+    if (decision := award.decisions.get(row.level)) is None:
+        return row
+    last = next(r for r in award.past if r.position == (decision.cancelled or decision.position))
+    is_flagged = award.is_flagged(row.level)
+    return replace(
+        row,
+        authority=decision.authority,
+        decision=last.facts.document,
+        decided_on=last.on,
+        status_at=max(row.status_at or 0, last.position),
+        positions=tuple(sorted({*row.positions, decision.position})),
+        review_flagged=is_flagged,
+        flagged=tuple(
+            AwardReason(position=flag.position, on=flag.on, says=flag.facts.why())
+            for flag, closed_by in award.reviews
+            if is_flagged and flag.facts.level == row.level and not closed_by
+        ),
     )
 
 
-def _lapsed(known: _Known, unit: str, last: AnyRecorded) -> ContradictionView | None:
-    """Return that an award's conditions are no longer met, unless nobody pursues it any more.
+def _verdict(verdict: Verdict, said: Wording, *, against: bool) -> AwardVerdict:
+    says, headline = verdict.words(said), verdict.headline
+    return AwardVerdict(says=says, headline=headline, allowed=verdict.award, against_rules=against)
 
-    That is so once it is refused or cancelled, or the unit went on to another award of the ladder.
-    """
-    level, titles = last.facts.level, known.rules.titles
-    status = known.awards[unit].status(level)
-    ladder = [r for r in known.judged[unit] if r.facts.level not in titles]
-    is_latest = level in titles or ladder[-1] is last
-    if status != "GRANTED" and not (status in {"NOMINATED", "PROPOSED"} and is_latest):
-        return None
+
+def _lapsed(last: AnyRecorded, rules: Regulation) -> ContradictionView:
     step = _STEPS[type(last.facts)]
     return ContradictionView(
         code=LAPSED,
-        clause=known.rules.cite(CONDITION),
+        clause=rules.cite(CONDITION),
         says=f"Sau khi {step} ngày {viet_day(last.on)}, đơn vị không còn đủ điều kiện",
         positions=(last.position,),
     )
@@ -686,17 +540,6 @@ def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0
         granted_too=frozenset(filter(award.granted, award.decisions)),
         cluster_ballot_met=cluster[0] if cluster else None,
     )
-
-
-def _positions(decided: int, steps: Any) -> tuple[int, ...]:  # noqa: ANN401 — steps of any level
-    named: Sequence[int] = [
-        decided,
-        *(position for _, position in steps.ballots.values()),
-        *([steps.published[2]] if steps.published else []),
-        *([steps.standards[1]] if steps.standards else []),
-        *([steps.file.position] if steps.file else []),
-    ]
-    return tuple(sorted({position for position in named if position}))
 
 
 def _guidance(guidance: Guidance) -> GuidanceView | None:

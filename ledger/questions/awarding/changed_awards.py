@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
-from ledger.kernel.events import standing
+from ledger.aggregates.award import Award
+from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, Moment, event_view
 from ledger.questions.awarding.award_register import AwardProgress, award_register
@@ -38,18 +38,9 @@ def changed_awards(
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position
     found = []
-    for award in register.awards:
-        if award.points_then is None or award.points == award.points_then:
-            continue
-        history = ledger.journal.history(
-            Award.stream_id(season, award.unit), ledger.cut(position, valid_on)[0]
-        )
-        act = next(
-            r
-            for r in reversed(standing(history))
-            if isinstance(r.facts, AwardNominated | AwardProposed | AwardDecided)
-            and r.facts.level == award.level
-        )
+    for award in (award for award in register.awards if award.points_moved):
+        state = ledger.state(Award, season, award.unit, until=Cut(position, valid_on))
+        act = ledger.journal.at(state.judged(award.level)[-1].position)
         changed = whole_list(
             ledger,
             season,

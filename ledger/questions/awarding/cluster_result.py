@@ -29,11 +29,13 @@ from ledger.projections.scores import SCORE, CardDraft
 from ledger.questions.organising.rosters import MemberPlace, bearing_on, places, rosters
 from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
 from ledger.rulebook.case import Facts
-from ledger.rulebook.placing import Entrant, Placing, fill_places
+from ledger.rulebook.placing import Entrant, Placing, fill_places, places_among
+from ledger.rulebook.quota import Places
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
+NO_CLUSTER = ""
 OF_A_UNIT = (Scorecard, Award, Conduct, Matters, UnitGrade)
 """The kinds of a unit's own streams that bear on its result."""
 
@@ -54,6 +56,11 @@ class MemberResult:
     def card(self) -> Scorecard:
         """Its scorecard."""
         return Scorecard.folded(Scorecard.stream_id(self.season, self.unit), self.card_events)
+
+    @property
+    def scored(self) -> AnyRecorded | None:
+        """The event that gave its present points."""
+        return next((r for r in self.card_events if r.position == self.score.position), None)
 
     @cached_property
     def facts(self) -> Facts:
@@ -154,6 +161,20 @@ class ClusterResult:
             {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster},
         )
 
+    def within(self, level: str, number: int | None) -> Places:
+        """Return which of the members that are up for an award fit into a number of places.
+
+        Women are counted in the file for that award.
+        """
+        entrants = []
+        for one in self.staying:
+            if one.award.stages(level):
+                file, votes = one.award.procedure.of(level).file, self.votes.get(one.unit, {})
+                women, people = (file.women, file.people) if file else (None, None)
+                entrants.append(one.entrant._replace(women=women, people=people, votes=votes))
+        order = self.guidance.ties.get((self.cluster, level), ())
+        return places_among(entrants, level, number, order, self.rules)
+
 
 def result_of(
     season: str,
@@ -202,11 +223,18 @@ def result_around(
 def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
     year = read.state(Season, season, undated=True)
     members = places(read.state(Cluster, cluster, undated=True), year, read.valid_on)
+    return result_among(read, season, cluster, members, read.regulations.by_id(regulation))
+
+
+def result_among(
+    read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace], rules: Regulation
+) -> ClusterResult:
+    """Return the result among some of a cluster's members; with `NO_CLUSTER`, among any units."""
+    ratings = PartyRating.stream_prefix(season)
     streams = [
-        year.stream,
+        Season.stream_id(season),
         Guidance.stream_id(season),
         *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
-        *bearing_on(read, cluster, PartyRating.stream_prefix(season)),
+        *(bearing_on(read, cluster, ratings) if cluster else read.streams(ratings)),
     ]
-    rules = read.regulations.by_id(regulation)
     return result_of(season, cluster, members, rules, read.histories(streams))

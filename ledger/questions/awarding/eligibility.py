@@ -12,6 +12,7 @@ from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
@@ -26,6 +27,7 @@ from ledger.projections.eligibility import (
 )
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.awarding import award_words
+from ledger.questions.awarding.cluster_result import result_around
 from ledger.questions.awarding.party_basis import PartyBases
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
@@ -35,7 +37,6 @@ from ledger.questions.awarding.place_views import (
     places_of_units,
     why_outside,
 )
-from ledger.questions.awarding.placing import Placings
 from ledger.questions.scoring.reprimands import double_effects
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import (
@@ -274,8 +275,8 @@ class _Around:
         return PartyBases(self._ledger, self._season, self.cut)
 
     @cached_property
-    def placings(self) -> Placings:
-        return Placings(self._ledger, self._season, self.cut)
+    def read(self) -> Reckoning:
+        return self._ledger.reckoning(self.cut)
 
     @cached_property
     def successors(self) -> Mapping[str, Regulation]:
@@ -298,7 +299,10 @@ def _judged(
     placing = successor = None
     confirmations: tuple[ConfirmationView, ...] = ()
     if not rules.is_shipped:
-        placing = around.placings.of_unit(unit, rules) if depends_on_cluster(rules) else None
+        if depends_on_cluster(rules) and (
+            result := result_around(around.read, season, unit, rules)
+        ):
+            placing = result.placing
         successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
     unrated = rules.party_levels and not of.facts.party_rating
     grade = grade_findings = None

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from ledger.aggregates.paper import Fate, Noted, PaperRegister, same_paper
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 
@@ -28,7 +29,13 @@ class PaperFate:
 
 def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
     """Return all recorded replacements, corrections and recalls of documents, in order."""
-    found = [n for state in ledger.states(PaperRegister, until=cut).values() for n in state.noted]
+    return noted_in(ledger.reckoning(cut))
+
+
+@reckoned
+def noted_in(read: Reckoning) -> tuple[Noted, ...]:
+    """Return the same from a reckoning."""
+    found = [n for state in read.states(PaperRegister).values() for n in state.noted]
     return tuple(sorted(found, key=lambda n: n.position))
 
 

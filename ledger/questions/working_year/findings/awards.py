@@ -46,17 +46,18 @@ def awards(of: Dossier) -> Iterator[Finding]:
                 code="AGAINST_RULES",
                 clause=clause_of(recorded, of.rules) or clause_about("award.conditions"),
                 rule="R-26", says=recorded.facts.words() + void,
-                unit=recorded.stream.split("/")[2],
+                unit=Award.part(recorded.stream, "unit"),
                 positions=(recorded.position, *recorded.facts.verdict.positions),
                 arose_on=recorded.on, **cured(_cancelled(of, recorded)),
             )  # fmt: skip
-    for flagged in of.of(AwardReviewFlagged, "award"):
-        closed = Award.folded(flagged.stream, of.streams[flagged.stream]).closed_flags
-        cures = filter(None, (closed.get(flagged.position), *_cancelled(of, flagged)))
+    flagged_in = dict.fromkeys(r.stream for r in of.of(AwardReviewFlagged, "award"))
+    states = (Award.folded(stream, of.streams[stream]) for stream in flagged_in)
+    for flagged, closed_by in (review for award in states for review in award.reviews):
+        cures = filter(None, (closed_by, *_cancelled(of, flagged)))
         yield Finding(
             code="MOVED_AFTER_AWARD",
             clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
-            rule="R-27", says=flagged.facts.words(), unit=flagged.stream.split("/")[2],
+            rule="R-27", says=flagged.facts.words(), unit=Award.part(flagged.stream, "unit"),
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(cures),
         )  # fmt: skip
@@ -108,10 +109,10 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
-        unit = recorded.stream.split("/")[2]
+        unit = Award.part(recorded.stream, "unit")
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
-            up = [u for u, state in states.items() if _is_up_for(state, level)]
+            up = [u for u, state in states.items() if state.stages(level)]
             if len(up) > quota:
                 since.setdefault(level, recorded)
             elif first := since.pop(level, None):
@@ -125,7 +126,7 @@ def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
     for unit, history in _awards(of).items():
         state = Award.folded(Award.stream_id(of.code, unit), history)
         for award in of.rules.awards:
-            if _is_up_for(state, award.code) and (
+            if state.stages(award.code) and (
                 says := outside_places(placing, of.rules, unit, award.code)
             ):
                 since = next(r for r in history if r.facts.level == award.code)
@@ -164,23 +165,12 @@ def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
 def guidance_of(of: Dossier) -> Guidance:
     """Return the annual guidance of the season as it stands."""
     stream = Guidance.stream_id(of.code)
-    state = Guidance(stream=stream)
-    for recorded in of.streams.get(stream, ()):
-        state = state.after(recorded)
-    return state
+    return Guidance.folded(stream, of.streams.get(stream, ()))
 
 
 def _awards(of: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
     streams = {m.unit: Award.stream_id(of.code, m.unit) for m in of.members}
     return {unit: tuple(of.streams[s]) for unit, s in streams.items() if s in of.streams}
-
-
-def _is_up_for(award: Award, level: Level) -> bool:
-    return (
-        award.is_nominated(level)
-        or any(proposed == level for _, proposed in award.proposals)
-        or award.granted(level)
-    )
 
 
 def _finding(
