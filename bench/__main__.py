@@ -23,6 +23,7 @@ from bench import (
     office,
     proofs,
     questions,
+    readers,
     rebuilding,
     reporting,
     serving,
@@ -145,6 +146,11 @@ PARTS = (
         on_history=False,
     ),
     Part(
+        readers.NAMES,
+        lambda on, plan, _rng, _wanted: readers.figures(on, plan.rounds, plan.served),
+        on_history=False,
+    ),
+    Part(
         reporting.FILLING,
         lambda on, plan, rng, _: reporting.filling(on, plan.reported, plan.projected, rng),
         on_history=False,
@@ -208,7 +214,7 @@ def _against_runner(on: Ground, plan: Plan, rng: Random) -> Iterator[Figure]:
 
 
 def _limit(name: str, says: str, per_second: float) -> Figure:
-    return Figure(name=name, says=says, figure=per_second, unit="/s")
+    return Figure(name=name, says=says, rounds=[per_second], unit="/s")
 
 
 def _history(on: Ground, size: Size, rng: Random, *, peaks: bool) -> tuple[Peak, Peak] | None:

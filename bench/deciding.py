@@ -63,7 +63,7 @@ def one_decision(on: Ground, rounds: int, decisions: int, rng: Random) -> Iterat
     yield Figure(
         name="decision-against-stock-get-and-save",
         says=f"một quyết định trên chuỗi {STREAM} sự kiện, so với get + save của thư viện",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=1.4,
         beside=turns.milliseconds(),
     )
@@ -96,7 +96,7 @@ def with_its_entry(on: Ground, rounds: int, decisions: int, rng: Random) -> Iter
     yield Figure(
         name="decision-with-its-entry-against-without",
         says="một quyết định có mục ký, so với cùng quyết định đó không có",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=1.25,
         beside=turns.milliseconds(),
     )
@@ -128,7 +128,7 @@ def one_act(on: Ground, rounds: int, rng: Random) -> Iterator[Figure]:
     yield Figure(
         name="lines-as-one-act-against-singly",
         says=f"{lines} lần điều chỉnh trong một lần ghi, so với từng lần ghi",
-        figure=turns.inverse,
+        rounds=turns.speedups(),
         bound=15.0,
         sense="least",
         beside=turns.rates(lines, lines),

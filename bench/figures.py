@@ -23,12 +23,20 @@ class Figure:
 
     name: str
     says: str
-    figure: float
+    rounds: Sequence[float]
+    """What each round gave."""
+    overall: float | None = None
+    """The figure, where it is not the median of the rounds."""
     unit: str = "×"
     bound: float | None = None
     sense: Literal["most", "least"] = "most"
     beside: str = ""
     """What it runs against, in words with figures."""
+
+    @property
+    def figure(self) -> float:
+        """Return what is judged."""
+        return median(self.rounds) if self.overall is None else self.overall
 
     @property
     def holds(self) -> bool:
@@ -46,14 +54,19 @@ class Turns:
     reference: Seconds
 
     @property
-    def ratio(self) -> float:
-        """Return the median over the rounds of the candidate's median to the reference's.
+    def ratios(self) -> list[float]:
+        """Return for each round the candidate's median to the reference's.
 
-        >>> Turns([[1.0], [3.0], [2.0]], [[2.0], [2.0], [2.0]]).ratio
-        1.0
+        >>> Turns([[1.0], [3.0], [2.0]], [[2.0], [2.0], [2.0]]).ratios
+        [0.5, 1.5, 1.0]
         """
         rounds = zip(self.candidate, self.reference, strict=True)
-        return median(median(c) / median(r) for c, r in rounds)
+        return [median(c) / median(r) for c, r in rounds]
+
+    @property
+    def late_ratios(self) -> list[float]:
+        """Return for each round the candidate's 95th percentile to the reference's."""
+        return [p95(c) / p95(r) for c, r in zip(self.candidate, self.reference, strict=True)]
 
     @property
     def late_ratio(self) -> float:
@@ -62,12 +75,11 @@ class Turns:
         >>> Turns([[1.0] * 19 + [6.0]], [[1.0] * 19 + [2.0]]).late_ratio
         3.0
         """
-        return _late(self.candidate) / _late(self.reference)
+        return p95(*self.candidate) / p95(*self.reference)
 
-    @property
-    def inverse(self) -> float:
-        """Return how many times faster the candidate is, by the median round."""
-        return Turns(self.reference, self.candidate).ratio
+    def speedups(self, work: float = 1.0) -> list[float]:
+        """Return by round how much faster the candidate is, if it does so many times the work."""
+        return [work / ratio for ratio in self.ratios]
 
     def milliseconds(self) -> str:
         """Return both sides' median and 95th percentile in words."""
@@ -106,20 +118,24 @@ def in_turns(
 
 
 def table(figures: Sequence[Figure]) -> str:
-    """Return the figures as people read them, one to a line."""
+    """Return the figures as people read them, one to a line, with the least and most round."""
     lines = []
     for f in figures:
         verdict = "" if f.bound is None else "đạt" if f.holds else "KHÔNG"
         sign = "≤" if f.sense == "most" else "≥"
         bound = "" if f.bound is None else f"{sign} {f.bound:g} {f.unit}"
-        value = f"{f.figure:,.0f}" if f.figure >= _LARGE else f"{f.figure:.2f}"
-        lines.append(f"{verdict:<6}{f.says:<66}{value + ' ' + f.unit:>12}  {bound:<10}{f.beside}")
+        form = ",.0f" if f.figure >= _LARGE else ".2f"
+        value = f"{f.figure:{form}} {f.unit}"
+        spread = f"{min(f.rounds):{form}}…{max(f.rounds):{form}}" if f.rounds[1:] else "đo một lần"
+        lines.append(
+            f"{verdict:<6}{f.says:<66}{value:>12} {f'({spread})':<16} {bound:<9} {f.beside}"
+        )
     return "\n".join(line.rstrip() for line in lines)
 
 
 def write(figures: Sequence[Figure], path: Path = RESULTS) -> None:
     """Write the figures as JSON: name, figure, bound, holds, and what else is known of each."""
-    rows = [{**asdict(f), "holds": f.holds} for f in figures]
+    rows = [{**asdict(f), "figure": f.figure, "holds": f.holds} for f in figures]
     path.write_text(json.dumps(rows, ensure_ascii=False, indent=1) + "\n", "utf-8")
 
 
@@ -131,9 +147,10 @@ def _took(work: Callable[[T], object], on: T) -> float:
 
 def _milliseconds(seconds: Seconds) -> str:
     times = list(chain.from_iterable(seconds))
-    return f"{median(times) * 1000:.2f} ms (p95 {_late(seconds) * 1000:.2f})"
+    return f"{median(times) * 1000:.2f} ms (p95 {p95(*seconds) * 1000:.2f})"
 
 
-def _late(seconds: Seconds) -> float:
+def p95(*seconds: Sequence[float]) -> float:
+    """Return the 95th percentile of the times of some rounds together."""
     times = sorted(chain.from_iterable(seconds))
     return times[int(len(times) * 0.95)]

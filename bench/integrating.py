@@ -131,7 +131,7 @@ def _rated(name: str, says: str, turns: Turns, ours: int, theirs: int, *, bound:
     return Figure(
         name=name,
         says=says,
-        figure=turns.inverse * ours / theirs,
+        rounds=turns.speedups(ours / theirs),
         bound=bound,
         sense="least",
         beside=turns.rates(ours, theirs),

@@ -72,7 +72,7 @@ def figures(half: Peak, whole: Peak) -> Iterator[Figure]:
     yield Figure(
         name=NAMES[0],
         says="bộ nhớ đỉnh khi dựng lại, mọi tiến trình (PSS)",
-        figure=whole.kib / _MIB,
+        rounds=[whole.kib / _MIB],
         unit="MB",
         bound=200.0,
         beside=f"{whole.processes} tiến trình; nửa lịch sử: {half.kib / _MIB:.0f} MB",
@@ -80,7 +80,7 @@ def figures(half: Peak, whole: Peak) -> Iterator[Figure]:
     yield Figure(
         name=NAMES[1],
         says="bộ nhớ thêm cho mỗi khóa dòng điểm, cả lịch sử so với một nửa",
-        figure=(whole.kib - half.kib) / (whole.keys - half.keys),
+        rounds=[(whole.kib - half.kib) / (whole.keys - half.keys)],
         unit="KB",
         bound=0.6,
         beside=f"{half.keys:,} rồi {whole.keys:,} khóa",

@@ -48,7 +48,7 @@ def _hashing(rounds: int, rng: Random) -> Figure:
     return Figure(
         name=NAMES[0],
         says="lá và gốc của cây Merkle, so với SHA-256 trần của từng bản ghi",
-        figure=turns.inverse,
+        rounds=turns.speedups(),
         bound=0.25,
         sense="least",
         beside=turns.rates(_HASHED, _HASHED),
@@ -64,14 +64,14 @@ def _proving(tiles: Path, rounds: int, proofs: int, rng: Random) -> Iterator[Fig
     yield Figure(
         name=NAMES[1],
         says="bằng chứng của một sự kiện: nhật ký 1.000.000 so với 10.000",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=1.5,
         beside=turns.milliseconds(),
     )
     yield Figure(
         name=NAMES[2],
         says="số mảnh phải đọc cho một bằng chứng trong 1.000.000",
-        figure=large.most_reads,
+        rounds=[large.most_reads],
         unit="mảnh",
         bound=6,
         beside=f"{small.most_reads} trong 10.000",

@@ -22,7 +22,6 @@ from dataclasses import dataclass
 from functools import partial
 from http import HTTPMethod
 from pathlib import Path
-from statistics import median
 
 import psycopg
 
@@ -171,7 +170,7 @@ def _served(register: Register, directory: Path, session: str) -> Iterator[Figur
     yield Figure(
         name="province-memory",
         says=f"bộ nhớ đỉnh của dịch vụ có {len(hosts)} sổ, mọi tiến trình (PSS)",
-        figure=peaks.service_kib / _MIB,
+        rounds=[peaks.service_kib / _MIB],
         unit="MB",
         bound=2e9 // 2**20,
         beside=f"PostgreSQL: {peaks.server_kib / _MIB:.0f} MB",
@@ -179,23 +178,22 @@ def _served(register: Register, directory: Path, session: str) -> Iterator[Figur
     yield Figure(
         name="province-connections",
         says="số kết nối tới PostgreSQL, lúc nhiều nhất",
-        figure=peaks.connections,
+        rounds=[peaks.connections],
         unit="",
         bound=99,
     )
     yield Figure(
         name="page-of-ten-ledgers-against-one",
         says=f"một trang khi yêu cầu rải trên {SPREAD} sổ, so với trên một sổ",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=1.5,
         beside=turns.milliseconds(),
     )
     yield Figure(
         name="province-opening",
         says="trang đầu tiên của một sổ chưa mở",
-        figure=median(openings) * 1000,
+        rounds=[seconds * 1000 for seconds in openings],
         unit="ms",
-        beside=f"lâu nhất {max(openings) * 1000:.0f} ms",
     )
 
 
@@ -243,7 +241,7 @@ def _sizes(register: Register) -> Iterator[Figure]:
     yield Figure(
         name="province-ledger-size",
         says="cơ sở dữ liệu của một sổ, kể cả lược đồ reports",
-        figure=stored / 2**20,
+        rounds=[stored / 2**20],
         unit="MB",
         beside=f"{events:,} sự kiện; thư mục của sổ: {files / 2**20:.1f} MB",
     )

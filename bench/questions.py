@@ -8,6 +8,7 @@ the cut, the folds and the finished answer. Units, seasons and clusters are draw
 from collections.abc import Callable, Container, Iterator
 from contextlib import closing
 from functools import partial
+from itertools import chain
 from random import Random
 from statistics import median
 from typing import NamedTuple
@@ -16,7 +17,7 @@ import psycopg
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from bench.figures import Figure, in_turns
+from bench.figures import Figure, in_turns, p95
 from bench.ground import Ground
 from bench.office import Size
 from bench.signing import KEYS
@@ -97,7 +98,8 @@ def answered(
             yield Figure(
                 name=compared.name,
                 says=compared.says,
-                figure=turns.late_ratio if compared.late else turns.ratio,
+                rounds=turns.late_ratios if compared.late else turns.ratios,
+                overall=turns.late_ratio if compared.late else None,
                 bound=compared.bound,
                 beside=turns.milliseconds(),
             )
@@ -117,15 +119,16 @@ def searched(on: Ground, each: int, rng: Random) -> Iterator[Figure]:
         for kind, says in rows:
             named.setdefault(kind, []).append(says)
         asked = [rng.choice(named[rng.choice([*named])]) for _ in range(_WARM + 5 * each)]
-        turns = in_turns(partial(search, ledger), len, [asked[:_WARM], asked[_WARM:]])
-    times = sorted(turns.candidate[1])
+        rounds = [asked[n : n + each] for n in range(_WARM, len(asked), each)]
+        _, *times = in_turns(partial(search, ledger), len, [asked[:_WARM], *rounds]).candidate
     yield Figure(
         name=SEARCH,
         says="tìm theo tên, số văn bản hoặc vai trò (p95)",
-        figure=times[int(len(times) * 0.95)] * 1000,
+        rounds=[p95(some) * 1000 for some in times],
+        overall=p95(*times) * 1000,
         unit="ms",
         bound=100,
-        beside=f"trung vị {median(times) * 1000:.1f} ms",
+        beside=f"trung vị {median(chain(*times)) * 1000:.1f} ms",
     )
 
 

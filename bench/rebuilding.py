@@ -28,7 +28,7 @@ def against_bare(on: Ground, rounds: int) -> Iterator[Figure]:
     yield Figure(
         name="rebuild-against-bare-loop",
         says="dựng lại mọi bảng đọc, so với vòng đọc, giải mã, COPY trần",
-        figure=turns.inverse,
+        rounds=turns.speedups(),
         bound=0.50,
         sense="least",
         beside=turns.rates(events, events),
@@ -47,7 +47,7 @@ def against_runner(on: Ground, rounds: int, events: int) -> Iterator[Figure]:
     yield Figure(
         name="rebuild-against-stock-runner",
         says="dựng lại mọi bảng đọc, so với ProjectionRunner gốc, mỗi sự kiện",
-        figure=turns.inverse * whole / events,
+        rounds=turns.speedups(whole / events),
         bound=25.0,
         sense="least",
         beside=turns.rates(whole, events),

@@ -56,7 +56,7 @@ def filling(on: Ground, sizes: tuple[Size, Size], projected: int, rng: Random) -
         yield Figure(
             name=FILLING[1],
             says="bộ nhớ đỉnh khi chép sang reports (PSS), sổ lớn so với sổ nhỏ",
-            figure=high / low,
+            rounds=[high / low],
             bound=1.1,
             beside=(
                 f"{high / 1024:.0f} MB với {head(large):,} sự kiện, "
@@ -92,7 +92,7 @@ def _against_runner(on: Ground, projected: int) -> Figure:
     return Figure(
         name=FILLING[0],
         says="chép cả sổ sang reports, so với ProjectionRunner gốc, mỗi sự kiện",
-        figure=turns.inverse * events / projected,
+        rounds=turns.speedups(events / projected),
         bound=5.0,
         sense="least",
         beside=turns.rates(events, projected),
@@ -147,10 +147,11 @@ def _delay(keeping: Served, bare: Served, seconds: float) -> Figure:
     return Figure(
         name=FOLLOWING[0],
         says="từ lúc gửi điểm đến lúc reports có điểm đó (p99)",
-        figure=quantiles(delays, n=100, method="inclusive")[-1],
+        rounds=delays,
+        overall=quantiles(delays, n=100, method="inclusive")[-1],
         unit="s",
         bound=2.0,
-        beside=f"trung vị {median(delays):.2f} s, lâu nhất {max(delays):.2f} s; {len(delays)} lần",
+        beside=f"trung vị {median(delays):.2f} s; {len(delays)} lần",
     )
 
 
@@ -171,7 +172,7 @@ def _with_against_without(
     return Figure(
         name=name,
         says=f"{clients} máy khách gửi điểm tự chấm, có chép sang reports so với không",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=1.15,
         beside=turns.rates(1, 1),
     )

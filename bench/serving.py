@@ -16,7 +16,7 @@ from typing import Any
 
 from bench import season
 from bench.clients import Answered, answered, request
-from bench.figures import Figure, in_turns
+from bench.figures import Figure, Turns, in_turns, p95
 from bench.ground import Ground
 from bench.season import STANDING, YEAR, Served, leaves, person
 from ledger.acts.act import ACTIONS, put
@@ -73,7 +73,7 @@ def board_against_calendar(served: Served) -> Figure:
     return Figure(
         name="board-against-calendar",
         says=f"việc cần làm của {UNITS} đơn vị, so với lịch của một cụm, khối",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=3.0,
         beside=turns.milliseconds(),
     )
@@ -123,7 +123,8 @@ def _hundredth(served: Served) -> Figure:
     return Figure(
         name="hundredth-self-score-against-first",
         says="lần gửi điểm tự chấm thứ một trăm của một phiếu, so với lần đầu",
-        figure=median(last) / median(first),
+        rounds=[b / a for a, b in zip(first, last, strict=True)],
+        overall=median(last) / median(first),
         bound=2.0,
         beside=f"{median(last) * 1000:.1f} ms so với {median(first) * 1000:.1f} ms",
     )
@@ -136,19 +137,15 @@ def _pages(served: Served, seconds: float) -> Iterator[Figure]:
         lambda part: _load(served, MANY, part, lambda s: _reads(s, _CARD_PAGE), 200),
         lambda part: _load(served, MANY, part, _cards, 200),
     )
-    late, quick = [_late(load) for load in fifty], [_late(load) for load in answers]
+    late, quick = [p95(load.seconds) for load in fifty], [p95(load.seconds) for load in answers]
     yield Figure(
         name="fifty-pages-against-their-json",
         says=f"{MANY} người cùng mở trang phiếu (p95), so với dữ liệu JSON của nó",
-        figure=median(page / answer for page, answer in zip(late, quick, strict=True)),
+        rounds=[page / answer for page, answer in zip(late, quick, strict=True)],
         bound=3.0,
         beside=f"{median(late) * 1000:.0f} ms so với {median(quick) * 1000:.0f} ms",
     )
     yield _against_one("fifty-pages-against-one", "mở trang phiếu", fifty, one)
-
-
-def _late(load: Answered) -> float:
-    return sorted(load.seconds)[int(len(load.seconds) * 0.95)]
 
 
 def _page(served: Served, seconds: float) -> Figure:
@@ -165,7 +162,8 @@ def _page(served: Served, seconds: float) -> Figure:
     return Figure(
         name="scorecard-page-against-its-json",
         says="xem lại trang phiếu chấm điểm, so với dữ liệu JSON của nó",
-        figure=page / answer,
+        rounds=Turns([*pages], [*answers]).ratios,
+        overall=page / answer,
         bound=3.0,
         beside=f"{page * 1000:.2f} ms so với {answer * 1000:.2f} ms",
     )
@@ -177,7 +175,7 @@ def _against_engine(
     return Figure(
         name=name,
         says=f"{MANY} máy khách cùng {says} qua HTTP, so với riêng lõi sổ cái",
-        figure=median(load.rate / rate for load, rate in zip(many, engine, strict=True)),
+        rounds=[load.rate / rate for load, rate in zip(many, engine, strict=True)],
         bound=bound,
         sense="least",
         beside=f"{_typical(many):,.0f} so với {median(engine):,.0f}/s; {_client(many)}",
@@ -188,7 +186,7 @@ def _against_one(name: str, says: str, many: Sequence[Answered], one: Sequence[A
     return Figure(
         name=name,
         says=f"{MANY} máy khách cùng {says}, so với một máy khách",
-        figure=median(load.rate / alone.rate for load, alone in zip(many, one, strict=True)),
+        rounds=[load.rate / alone.rate for load, alone in zip(many, one, strict=True)],
         bound=1.0,
         sense="least",
         beside=f"{_typical(many):,.0f} so với {_typical(one):,.0f}/s; {_client(many)}",

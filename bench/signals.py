@@ -43,7 +43,7 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
         yield Figure(
             name=NAMES[0],
             says=f"dấu hiệu của một năm {units} đơn vị, so với phát hiện",
-            figure=turns.ratio,
+            rounds=turns.ratios,
             bound=3.0,
             beside=turns.milliseconds(),
         )
@@ -51,7 +51,7 @@ def figures(on: Ground, sizes: Sequence[int], rounds: int, rng: Random) -> Itera
         yield Figure(
             name=NAMES[1],
             says=f"dấu hiệu của {_TIMES * units} đơn vị, so với {units} đơn vị",
-            figure=turns.ratio,
+            rounds=turns.ratios,
             bound=12.0,
             beside=turns.milliseconds(),
         )

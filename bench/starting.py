@@ -38,7 +38,7 @@ def figures(on: Ground, rounds: int) -> Iterator[Figure]:
     yield Figure(
         name=NAMES[0],
         says="lệnh «thidua explain», so với chỉ nạp các thư viện",
-        figure=turns.ratio,
+        rounds=turns.ratios,
         bound=2.0,
         beside=turns.milliseconds(),
     )

@@ -70,7 +70,7 @@ def figures(rounds: int, rng: Random) -> Iterator[Figure]:
     turns = in_turns(ours, lambda pdf: _run(_ALONE, pdf, root.der.hex()), [[paper] * 2] * rounds)
     says = f"chữ ký số của một văn bản {len(paper) // 1000} kB, so với riêng pyHanko"
     yield Figure(
-        name=NAMES[0], says=says, figure=turns.ratio, bound=2.0, beside=turns.milliseconds()
+        name=NAMES[0], says=says, rounds=turns.ratios, bound=2.0, beside=turns.milliseconds()
     )
     ours(long)
     with pdf_reader(trust) as read:
@@ -78,10 +78,10 @@ def figures(rounds: int, rng: Random) -> Iterator[Figure]:
         turns = in_turns(lambda _: read(long), lambda _: read(paper), [[None]] * rounds)
     says = "chữ ký số của văn bản dài gấp mười"
     yield Figure(
-        name=NAMES[1], says=says, figure=turns.ratio, bound=12.0, beside=turns.milliseconds()
+        name=NAMES[1], says=says, rounds=turns.ratios, bound=12.0, beside=turns.milliseconds()
     )
     says, peak = "bộ nhớ khi đọc một tệp PDF giải nén ra 4 GB", int(_run(_PEAK, _inflating()))
-    yield Figure(name=NAMES[2], says=says, figure=peak / 1024, unit="MB", bound=MEMORY / 2**20)
+    yield Figure(name=NAMES[2], says=says, rounds=[peak / 1024], unit="MB", bound=MEMORY / 2**20)
 
 
 def _run(program: str, pdf: bytes, *arguments: str) -> bytes:

@@ -60,7 +60,8 @@ def figures(on: Ground, size: Size, rng: Random) -> Iterator[Figure]:
         yield Figure(
             name=NAMES[0],
             says=f"kiểm tra trọn {many:,} sự kiện, cả bảng đọc, không kiểm chữ ký",
-            figure=rate,
+            rounds=[many / seconds for seconds, _ in without],
+            overall=rate,
             unit="/s",
             bound=12_000,
             sense="least",
@@ -78,15 +79,17 @@ def figures(on: Ground, size: Size, rng: Random) -> Iterator[Figure]:
         yield Figure(
             name=NAMES[1],
             says=f"kiểm tra trọn {many:,} sự kiện, mọi chữ ký, so với chỉ kiểm chữ ký",
-            figure=median(o / r for o, r in zip(ours, rates, strict=True)),
+            rounds=[o / r for o, r in zip(ours, rates, strict=True)],
             bound=0.6,
             sense="least",
             beside=f"{median(ours):,.0f} so với {median(rates):,.0f} sự kiện/s",
         )
+        peaks = [kib / _MIB for _, kib in (*without, *whole)]
         yield Figure(
             name=NAMES[2],
             says="bộ nhớ đỉnh khi kiểm tra trọn, mọi tiến trình (PSS)",
-            figure=max(kib for _, kib in (*without, *whole)) / _MIB,
+            rounds=peaks,
+            overall=max(peaks),
             unit="MB",
             bound=500,
         )

@@ -44,7 +44,7 @@ def figures(small: Ledger, large: Ledger, units: tuple[int, int], rounds: int) -
         yield Figure(
             name=name,
             says=f"lần xem đầu trang {says}, {units[1]} so với {units[0]} đơn vị",
-            figure=turns.ratio,
+            rounds=turns.ratios,
             bound=12.0,
             beside=turns.milliseconds(),
         )
