@@ -2,6 +2,7 @@
 
 import re
 import sys
+from inspect import isfunction
 from io import BytesIO
 
 import openpyxl
@@ -9,7 +10,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.rendering import ENVIRONMENT
-from ledger.audit.signals.catalogue import FINDERS
+from ledger.audit.signals import catalogue
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalKind
 from ledger.questions.inspecting.event_list import Wanted, whole_list
@@ -75,7 +76,8 @@ def test_the_start_page_leads_with_the_signals_and_asks_ten_questions(inspector)
 
 
 def test_the_questions_ask_for_kinds_of_signals_that_exist():
-    modules = [vars(sys.modules[finder.__module__]).values() for finder in FINDERS]
+    finders = filter(isfunction, vars(catalogue).values())
+    modules = [vars(sys.modules[finder.__module__]).values() for finder in finders]
     known = {kind.code for module in modules for kind in module if isinstance(kind, SignalKind)}
     questions = ENVIRONMENT.get_template("questions.html").module.OF_SEASON
     asked = {code for one in questions for code in one["asked"].get("kind", "").split(",") if code}

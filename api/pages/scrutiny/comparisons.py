@@ -6,9 +6,8 @@ from typing import NamedTuple
 
 from ledger.audit.signals.changes import UnitRecord, points_of
 from ledger.audit.signals.lenient import cluster_cuts
-from ledger.audit.signals.record import SeasonRecord
-from ledger.audit.signals.scored_tables import scored_tables
-from ledger.audit.signals.uneven import PricedPaper, priced_papers
+from ledger.audit.signals.record import ClusterRecord, SeasonRecord
+from ledger.audit.signals.uneven import PricedPaper, priced_papers, usual_prices
 from ledger.audit.signals.view import Stake
 
 _MUCH = 5
@@ -71,24 +70,24 @@ def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
             len(cuts.reviewed),
             cuts.cut,
             sum(unit.net > 0 for unit in cuts.reviewed),
-            next((unit.net for unit in cluster.units if unit.code == cluster.head), None),
-            tuple(sorted(unit.net for unit in cluster.units if unit.code != cluster.head)),
-            sum(not change.explained for unit in cluster.units for change in unit.changes),
+            next((unit.net for unit in units if unit.code == cluster.head), None),
+            tuple(sorted(unit.net for unit in units if unit.code != cluster.head)),
+            sum(not change.explained for unit in units for change in unit.changes),
         )
         for cuts in cluster_cuts(record)
-        if (cluster := cuts.cluster).units
+        if (units := (cluster := cuts.cluster).units.values())
     ]
     return sorted(rows, key=lambda row: (not row.reviewed, row.lowered / (row.reviewed or 1)))
 
 
-def change_grid(record: SeasonRecord, cluster: str) -> list[ChangeRow]:
+def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
     """Return the criteria that were changed, in the order of the cards.
 
     Where cards give one code to different criteria, each has its row.
     """
     rows: dict[tuple[str, str], dict[str, ChangeCell]] = {}
-    for criteria, units in scored_tables(record):
-        for criterion in criteria if units[0].cluster == cluster else ():
+    for criteria, units in cluster.tables:
+        for criterion in criteria:
             cells = rows.setdefault((criterion.code, criterion.name), {})
             for unit in units:
                 if changes := [c for c in unit.changes if c.criterion == criterion.code]:
@@ -106,17 +105,17 @@ def units_moved(record: SeasonRecord) -> list[UnitMoved]:
     """Return the units that changes moved: awards before ranks, gains before losses."""
     rows = [
         UnitMoved(unit, points_of(unit.changes), stake)
-        for unit in record.units.values()
-        if unit.changes
-        and (stake := record.stakes(unit).of_changes(unit, unit.changes)).level != "NONE"
+        for cluster in record.clusters.values()
+        for unit in cluster.units.values()
+        if unit.changes and (stake := cluster.stakes.of_changes(unit, unit.changes)).level != "NONE"
     ]
     return sorted(rows, key=lambda row: (not row.stake.is_award, row.points < 0, -abs(row.points)))
 
 
 def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
     """Return each reprimand of each unit with what it cost, the unusual ones first."""
-    rows = []
-    for priced in priced_papers(record):
+    rows, prices = [], usual_prices(record.units.values())
+    for priced in (p for one in record.clusters.values() for p in priced_papers(one, prices)):
         again = priced.paper.deductions[1:]
         cost = priced.cost + sum(one.points for one in again)
         rows.append(PaperCharged(priced, cost, priced.is_uneven or bool(again)))

@@ -1,28 +1,15 @@
 """What stands first of a season's signals: one line about them all, and the first few."""
 
 from collections.abc import Callable, Mapping, Sequence
-from datetime import date
 
-from ledger.audit.signals.query import SignalsView, signals
 from ledger.audit.signals.view import SignalView
 from ledger.ledger import Ledger
 from ledger.office.case_files.contents import ConcludedSignal
-from ledger.questions.answer import Moment
 from ledger.questions.organising.directory import directory
 
 _MOST, _WORDS, _WORDS_AROUND = 5, 320, 19
 _WORDS_OF_THE_PAST = 30
 _OTHER_SEASONS = 2
-
-
-def kept_signals(
-    ledger: Ledger, season: str, as_of: Moment = None, valid_on: date | None = None
-) -> SignalsView:
-    """Return the signals of a season; those of the present are kept until the next event."""
-    if as_of is not None or valid_on:
-        return signals(ledger, season, as_of=as_of, valid_on=valid_on)
-    key = (signals, season, ledger.today(), ledger.certificates.version())
-    return ledger.kept.until_any_event(key, lambda: signals(ledger, season))
 
 
 def other_seasons(ledger: Ledger, season: str) -> list[str]:

@@ -14,7 +14,6 @@ from api.pages.scrutiny import comparisons
 from api.pages.scrutiny.overview import (
     at_a_glance,
     grouped,
-    kept_signals,
     other_seasons,
     signals_said,
 )
@@ -22,7 +21,7 @@ from api.pages.scrutiny.sketches import sketch_of
 from api.pages.working_year.narrowing import NarrowedTo, page_of
 from ledger.aggregates.reprimand import ReprimandKind
 from ledger.audit.signals.changes import points_of
-from ledger.audit.signals.query import read_record
+from ledger.audit.signals.query import read_record, signals
 from ledger.audit.signals.record import SeasonRecord
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
@@ -48,8 +47,11 @@ def signals_page(
     *,
     cluster: OfCluster = "",
 ) -> Response:
-    """Return the first signals of a season, or a page of those of some kinds or of a cluster."""
-    answer = kept_signals(ledger, season, *cut)
+    """Return the first signals of a season, or a page of those of some kinds or of a cluster.
+
+    Those that change nothing are only counted, unless their kind is asked for.
+    """
+    answer = signals(ledger, season, **cut._asdict())
     names = names_in_season(ledger, season, *cut)
     titles = {signal.signal: signal.title for signal in answer.signals}
     kinds = [code for code in asked.kind.split(",") if code]
@@ -61,7 +63,9 @@ def signals_page(
     is_past = cut != (None, None)
     person = caller_of(request).person
     concluded = {} if is_past else concluded_signals(ledger, person, season, found)
-    size = _ROWS if kinds or cluster or asked.paged else at_a_glance(found, is_past=is_past)
+    listed = [s for s in found if kinds or not s.changes_nothing]
+    folded = [s for s in found if not kinds and s.changes_nothing]
+    size = _ROWS if kinds or cluster or asked.paged else at_a_glance(listed, is_past=is_past)
     return render(
         request,
         "scrutiny/signals.html",
@@ -71,13 +75,15 @@ def signals_page(
         names=names,
         heading=signals_said(found, concluded),
         concluded=concluded,
-        shown=page_of(found, asked._replace(cluster=cluster), {}, size),
+        shown=page_of(listed, asked._replace(cluster=cluster), {}, size),
         ranks={signal.key: rank for rank, signal in enumerate(answer.signals, start=1)},
         titles=titles,
         chosen=kinds,
         by_kind=grouped(of_cluster, attrgetter("signal")),
         by_cluster=grouped(of_kinds, attrgetter("cluster")),
         found=found,
+        listed=listed,
+        folded=grouped(folded, attrgetter("signal")),
         other_seasons=other_seasons(ledger, season) if kinds and not is_past else (),
         sketch_of=sketch_of,
     )
@@ -96,12 +102,12 @@ def changes_page(
             "scrutiny/grid.html",
             Page(f"Điểm đổi ở đâu: {chosen.name}, năm {season}", *cut),
             cluster=chosen,
-            rows=comparisons.change_grid(record, cluster),
+            rows=comparisons.change_grid(chosen),
             points_of=points_of,
             status=200,
             **given,
         )
-    found = kept_signals(ledger, season, *cut).signals
+    found = signals(ledger, season, **cut._asdict()).signals
     return render(
         request,
         "scrutiny/clusters.html",
@@ -169,9 +175,8 @@ def _read(
     ledger: Ledger, season: str, cut: PageCut, cluster: str
 ) -> tuple[SeasonRecord, dict[str, object]]:
     """Return a season's record, and what every page of it is given. Unknown: no such cluster."""
-    record, at = read_record(ledger, season, **cut._asdict())
-    if cluster and cluster not in record.clusters:
-        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}")
+    until, at = ledger.cut(*cut)
+    record = read_record(ledger, ledger.reckoning(until), season, cluster or None)
     cards = (unit for unit in record.units.values() if cluster in {"", unit.cluster})
     return record, {
         "redone": any(

@@ -1,9 +1,11 @@
 """Findings and signals about the same matter. Pages tell it once; routes and feeds keep both."""
 
 from collections.abc import Iterable, Sequence
+from operator import attrgetter
 
 from api.pages.rendering import PageCut
-from api.pages.scrutiny.overview import kept_signals
+from api.pages.scrutiny.overview import grouped
+from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalView
 from ledger.ledger import Ledger
 from ledger.questions.supposing.foreseen_findings import ForeseenFinding
@@ -14,6 +16,7 @@ _SIGNAL_OF = {
     "AGAINST_RULES": "AWARD_AGAINST_RULES",
     "OUTSIDE_PLACES": "AWARD_AGAINST_RULES",
     "OVER_QUOTA": "AWARD_AGAINST_RULES",
+    "BALLOT_UNMET": "AGAINST_BALLOT",
     "REPRIMAND_TWICE": "TWICE",
     "UNAPPLIED_REPRIMAND": "UNEVEN",
     "OFF_TARIFF": "UNEVEN",
@@ -26,13 +29,13 @@ def told_as_signals(
 ) -> dict[FindingView, SignalView]:
     """Return the open findings that a signal tells too: of no other unit, with a common event."""
     alike = [f for f in answer.findings if f.finding in _SIGNAL_OF and not f.cured_on]
-    signals = kept_signals(ledger, answer.season, *cut).signals if alike else ()
+    every = signals(ledger, answer.season, **cut._asdict()).signals if alike else ()
+    by_kind = grouped(every, attrgetter("signal"))
     return {
         finding: signal
         for finding in alike
-        for signal in signals
-        if signal.signal == _SIGNAL_OF[finding.finding]
-        and finding.unit in {None, *signal.units[:1]}
+        for signal in by_kind.get(_SIGNAL_OF[finding.finding], ())
+        if finding.unit in {None, *signal.units[:1]}
         and not {*signal.positions}.isdisjoint(finding.positions)
     }
 

@@ -16,7 +16,7 @@ from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
 from api.pages.menu import desk
 from api.pages.rendering import Page, address, render
-from api.pages.scrutiny.overview import kept_signals, signals_said, still_open
+from api.pages.scrutiny.overview import signals_said, still_open
 from api.pages.starting.places import places
 from api.pages.starting.preparations import preparations
 from api.pages.starting.showcase import showcase
@@ -30,6 +30,7 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import Scope
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.acts.steps import rights_in
+from ledger.audit.signals.query import signals as season_signals
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
@@ -108,7 +109,7 @@ def start(request: Request, ledger: Asked) -> Response:
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
-    signals = kept_signals(ledger, inspected).signals if inspected else ()
+    signals = season_signals(ledger, inspected).signals if inspected else ()
     concluded = (
         concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
     )

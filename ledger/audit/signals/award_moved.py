@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.award.terms import CAUSES
 from ledger.audit.signals.grants import standing_grants
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
 from ledger.kernel.values import viet
 
@@ -19,7 +19,7 @@ AWARD_MOVED = SignalKind(
 )
 
 
-def award_moved(record: SeasonRecord) -> Iterator[SignalView]:
+def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such award; strong if the change takes or gives an award.
 
     A change that was undone is none.
@@ -42,7 +42,7 @@ def award_moved(record: SeasonRecord) -> Iterator[SignalView]:
             since = f"tổng điểm nay là {viet(unit.total)}"
         else:
             continue
-        stake = record.stakes(unit).of_points(unit, gained) if unit and gained else NO_STAKE
+        stake = record.stakes.of_points(unit, gained) if unit and gained else NO_STAKE
         if last and last.contradicts and not grant.decided.facts.against_rules:
             stake = stake._replace(level="AWARD", says=f"Không còn đủ điều kiện: {grant.award}")
         total = "" if then.points is None else f" khi có {viet(then.points)} điểm"

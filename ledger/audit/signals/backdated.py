@@ -6,7 +6,7 @@ is late throughout.
 
 from collections.abc import Iterator
 
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import signed
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import viet_day
@@ -18,7 +18,7 @@ BACKDATED = SignalKind(
 )
 
 
-def backdated(record: SeasonRecord) -> Iterator[SignalView]:
+def backdated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such changes; strong if they decide an award."""
     for unit in record.units.values():
         if (notice := unit.notice) is None:
@@ -28,7 +28,7 @@ def backdated(record: SeasonRecord) -> Iterator[SignalView]:
         )
         if not changes:
             continue
-        stake = record.stakes(unit).of_changes(unit, changes)
+        stake = record.stakes.of_changes(unit, changes)
         days = sorted({change.on for change in changes})
         dated = " đến ".join(map(viet_day, dict.fromkeys((days[0], days[-1]))))
         yield BACKDATED.seen(

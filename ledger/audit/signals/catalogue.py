@@ -1,10 +1,13 @@
 """All kinds of signals, and the order in which a season's signals are read.
 
-A new kind is a module with a function of the record, and a line in `FINDERS`.
+A new kind is a module with a function of a cluster's record, and a line in `FINDERS`. Those that
+compare clusters are called by name below.
 """
 
 from collections.abc import Callable, Container, Iterable
+from datetime import date
 
+from ledger.audit.signals.against_ballot import against_ballot
 from ledger.audit.signals.award_against_rules import award_against_rules
 from ledger.audit.signals.award_moved import award_moved
 from ledger.audit.signals.backdated import backdated
@@ -16,44 +19,56 @@ from ledger.audit.signals.own_cluster import own_cluster
 from ledger.audit.signals.own_unit import own_unit
 from ledger.audit.signals.passed_over import passed_over
 from ledger.audit.signals.postdated import postdated
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord, SeasonRecord, cluster_record, season_record
 from ledger.audit.signals.rival import rival
 from ledger.audit.signals.same_file import same_file
+from ledger.audit.signals.self_scores import sent_scores
 from ledger.audit.signals.signed_late import signed_late
 from ledger.audit.signals.twice import twice
-from ledger.audit.signals.uneven import uneven
+from ledger.audit.signals.uneven import Prices, uneven, usual_prices
 from ledger.audit.signals.unexplained import unexplained
 from ledger.audit.signals.view import STAKES, SignalView
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.questions.inspecting.signatures import CitedPdf
 
-FINDERS: tuple[Callable[[SeasonRecord], Iterable[SignalView]], ...] = (
-    crossed,
-    own_unit,
-    rival,
-    unexplained,
-    backdated,
-    uneven,
-    twice,
-    same_file,
-    copied,
-    contradicted,
-    lenient,
-    award_against_rules,
-    award_moved,
-    own_cluster,
-    passed_over,
-    postdated,
-    signed_late,
+FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
+    own_unit, rival, unexplained, backdated, twice, contradicted, award_against_rules,
+    against_ballot, award_moved, own_cluster, passed_over, postdated,
 )  # fmt: skip
 
 _STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}
 
 
-def signals_in(record: SeasonRecord) -> tuple[SignalView, ...]:
-    """Return the signals of a season, the most important first."""
-    late = {c.position for unit in record.units.values() for c in unit.changes if c.late}
-    steps = (step for history in record.outcomes.values() for step in history.steps)
-    late |= {record.present(r) for step in steps if step.corrector for r in step.events}
-    return by_importance((signal for find in FINDERS for signal in find(record)), late)
+def signals_in(
+    read: Reckoning, record: SeasonRecord, pdfs: Iterable[CitedPdf] = ()
+) -> tuple[SignalView, ...]:
+    """Return the signals of some clusters and between them, the most important first."""
+    season, on, prices = record.season, record.on, usual_prices(record.units.values())
+    signals = [s for code in record.clusters for s in _of_cluster(read, season, code, on, prices)]
+    signals += _of_self_scores(read, season, (*record.clusters,), on)
+    signals += (*lenient(record), *signed_late(record, pdfs))
+    return by_importance(signals, {at for one in record.clusters.values() for at in one.late})
+
+
+@reckoned
+def _of_cluster(
+    read: Reckoning, season: str, cluster: str, on: date, prices: Prices
+) -> tuple[SignalView, ...]:
+    record = cluster_record(read, season, cluster, on)
+    related = season_record(read, season, on, record.names.keys() - record.members)
+    return (
+        *crossed(record, prices, related.clusters.values()),
+        *uneven(record, prices),
+        *(signal for find in FINDERS for signal in find(record)),
+    )
+
+
+@reckoned
+def _of_self_scores(
+    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+) -> tuple[SignalView, ...]:
+    scores = [score for code in clusters for score in sent_scores(read, season, code, on)]
+    return *same_file(scores), *copied(scores)
 
 
 def by_importance(

@@ -25,11 +25,11 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
 from ledger.questions.answer import documents_of
+from ledger.questions.awarding.cluster_result import MemberResult
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.questions.scoring.reprimand_deductions import DeductedBy, deductions, given_back
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.case import Facts
-from ledger.rulebook.regulation import Regulation
 
 
 class ScoreChange(NamedTuple):
@@ -193,24 +193,24 @@ def points_of(changes: Iterable[ScoreChange]) -> Decimal:
     return sum((change.points for change in changes), NO_POINTS)
 
 
-def unit_record(  # noqa: PLR0913 — each comes from another stream
-    card: Scorecard,
-    rules: Regulation,
+def unit_record(
+    member: MemberResult,
     *,
     name: str,
     cluster: str,
     left: bool,
     papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
     disputed: Mapping[str, int],
-    facts: Facts,
     reasoned: Collection[object] = (),
 ) -> UnitRecord:
-    """Return the record of a card that has a self-score.
+    """Return the record of a member that has a self-score.
 
     `papers` are the reprimands that name the unit, each with its places in batches. `disputed` has
     for a line the position of the unit's first disagreement on it. `reasoned` are the commands
     whose author gave a reason on the check page.
     """
+    card, rules = member.card, member.rules
+    facts = member.facts._replace(points=None, zero=False)
     self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
     moves = list(_moves(self_score, since))
@@ -242,7 +242,7 @@ def unit_record(  # noqa: PLR0913 — each comes from another stream
         )
     lines = {**card.own, **card.figures(Layer.COUNCIL)}
     return UnitRecord(
-        code=card.code(2), name=name, cluster=cluster, left=left, card=card, self_score=self_score,
+        code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
         notice=notice, lines=lines, total=card.summing.total(lines), changes=tuple(changes),
         net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
     )  # fmt: skip

@@ -4,27 +4,20 @@ A criterion names its fact. If no line of a table names registering in time, tha
 from the criteria's words, and the sentence says so.
 """
 
-from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
-from ledger.aggregates.criteria import CriteriaSet, Criterion, RewardedFact
-from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.meeting import Meeting, MeetingHeld
-from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.criteria import Criterion, RewardedFact
 from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.audit.signals.changes import UnitRecord
-from ledger.audit.signals.record import SeasonRecord
-from ledger.audit.signals.scored_tables import scored_tables
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import Event
 from ledger.kernel.values import fold_marks, viet, viet_day
-from ledger.projections.eligibility import NOTHING_KNOWN, case, known_in_memory
-from ledger.questions.working_year.dossier import Dossier, DossierSources, dossier
+from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties.working_year import models
 from ledger.questions.working_year.findings.finding import Finding
 from ledger.questions.working_year.findings.meetings import stayed_away
@@ -50,10 +43,10 @@ class _Otherwise(NamedTuple):
     due: Decimal = NO_POINTS
 
 
-def contradicted(record: SeasonRecord) -> Iterator[SignalView]:
+def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such lines; strong if their points decide an award."""
-    facts = _RecordedFacts(record)
-    for leaves, units in scored_tables(record):
+    facts = _RecordedFacts(record.dossier)
+    for leaves, units in record.tables:
         rewarding = [*_rewarding(leaves)]
         for unit in units:
             against = [
@@ -83,7 +76,7 @@ def _is_full(unit: UnitRecord, code: str) -> bool:
 
 
 def _signal(
-    record: SeasonRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Otherwise]]
+    record: ClusterRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Otherwise]]
 ) -> SignalView:
     sentences, figures, positions, points = [], [], [], NO_POINTS
     for leaf, otherwise in against:
@@ -105,7 +98,7 @@ def _signal(
         positions += [set_at, *otherwise.positions]
         points += given - otherwise.due
     line = against[0][0].code if len(against) == 1 else None
-    stake = record.stakes(unit).of_points(unit, points, line)
+    stake = record.stakes.of_points(unit, points, line)
     return CONTRADICTED.seen(
         " ".join(sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
         strong=stake.is_award, points=points, stake=stake, figures=figures,
@@ -115,46 +108,42 @@ def _signal(
 class _RecordedFacts:
     """Registrations, attendance and party ratings; each is read once, and only if a line asks."""
 
-    def __init__(self, record: SeasonRecord) -> None:
-        self._record, self._season = record, record.season.code(1)
-        self._years: dict[str, Dossier] = {}
-        self._unregistered: dict[str, dict[str | None, _Otherwise]] = {}
-        self._absences: dict[str, dict[str | None, list[Finding]]] = {}
+    def __init__(self, of: Dossier) -> None:
+        self._of = of
 
     def against(self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact) -> _Otherwise | None:
         """Return what speaks against a line's full points; None: nothing does."""
         if fact == "REGISTERED_IN_TIME":
-            return self._registration(unit)
+            return self._unregistered.get(unit.code)
         return self._attendance(unit) if fact == "ATTENDED" else self._rating(unit, leaf)
 
-    def _registration(self, unit: UnitRecord) -> _Otherwise | None:
+    @cached_property
+    def _unregistered(self) -> Mapping[str | None, _Otherwise]:
         """A missing one counts only if half the cluster registered in time: else none are kept."""
-        if unit.cluster not in self._unregistered:
-            duties = [*models(self._year(unit.cluster))]
-            in_time = sum(duty.state in _IN_TIME for duty in duties)
-            failed = self._unregistered[unit.cluster] = {}
-            for duty in duties:
-                if duty.state == "LATE":
-                    says = f"sổ ghi đơn vị đăng ký muộn {duty.days} ngày"
-                    failed[duty.unit] = _Otherwise(says, duty.done_by)
-                elif duty.state == "MISSING" and 2 * in_time >= len(duties):
-                    says = (
-                        f"sổ không ghi đơn vị đăng ký đầy đủ đến hạn {viet_day(duty.last)}, "
-                        f"trong khi {in_time} đơn vị khác có"
-                    )
-                    failed[duty.unit] = _Otherwise(says, ())
-        return self._unregistered[unit.cluster].get(unit.code)
+        duties = [*models(self._of)]
+        in_time = sum(duty.state in _IN_TIME for duty in duties)
+        failed = {}
+        for duty in duties:
+            if duty.state == "LATE":
+                says = f"sổ ghi đơn vị đăng ký muộn {duty.days} ngày"
+                failed[duty.unit] = _Otherwise(says, duty.done_by)
+            elif duty.state == "MISSING" and 2 * in_time >= len(duties):
+                says = (
+                    f"sổ không ghi đơn vị đăng ký đầy đủ đến hạn {viet_day(duty.last)}, "
+                    f"trong khi {in_time} đơn vị khác có"
+                )
+                failed[duty.unit] = _Otherwise(says, ())
+        return failed
+
+    @cached_property
+    def _absences(self) -> Sequence[Finding]:
+        return [absence for absence in stayed_away(self._of) if absence.cured_on is None]
 
     def _attendance(self, unit: UnitRecord) -> _Otherwise | None:
         """Explained absences do not count, nor do those since the day the scores were agreed."""
-        if unit.cluster not in self._absences:
-            by_unit = self._absences[unit.cluster] = defaultdict(list)
-            for absence in stayed_away(self._year(unit.cluster)):
-                if absence.cured_on is None:
-                    by_unit[absence.unit].append(absence)
         agreed = (r.on for r in unit.card.past if isinstance(r.facts, ScoresAgreed))
         until = max(agreed, default=date.max)
-        missed = [one for one in self._absences[unit.cluster][unit.code] if one.arose_on < until]
+        missed = [one for one in self._absences if one.unit == unit.code and one.arose_on < until]
         if not missed:
             return None
         days = ", ".join(map(viet_day, sorted({one.arose_on for one in missed})))
@@ -163,10 +152,9 @@ class _RecordedFacts:
 
     def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Otherwise | None:
         """Full points are for the highest level, unless the line's table gives them for less."""
-        known = known_in_memory(self._ratings.get(unit.code, {}), self._season, unit.code)
-        facts = case(known or NOTHING_KNOWN).facts
-        level = facts.party_rating
-        if level is None or level == "EXCELLENT":
+        facts, level = unit.facts, unit.facts.party_rating
+        ratings = {r.position for r in self._of.of(Event, "party-rating")}  # not what replaces one
+        if level is None or level == "EXCELLENT" or ratings.isdisjoint(facts.party_positions):
             return None
         name = fold_marks(PARTY_LEVELS[level])
         keys = {level.casefold(), name, name.removesuffix(" nhiem vu"), _SHORT.get(level)}
@@ -176,63 +164,3 @@ class _RecordedFacts:
             return None
         says = f"sổ ghi tổ chức đảng xếp loại «{PARTY_LEVELS[level]}»"
         return _Otherwise(says, facts.party_positions, due)
-
-    @cached_property
-    def _ratings(self) -> Mapping[str, Mapping[str, Sequence[AnyRecorded]]]:
-        """The histories of the ratings that cover each unit."""
-        by_unit: dict[str, dict[str, Sequence[AnyRecorded]]] = defaultdict(dict)
-        for stream, history in self._below("party-rating").items():
-            rating = PartyRating.folded(stream, history).rating
-            for unit in rating.covers if rating else ():
-                by_unit[unit][stream] = history
-        return by_unit
-
-    @cached_property
-    def _meetings(self) -> Mapping[str | None, list[str]]:
-        """The streams of the meetings that each cluster held."""
-        by_cluster: dict[str | None, list[str]] = defaultdict(list)
-        for stream, history in self._below("meeting").items():
-            for cluster in {r.facts.cluster for r in history if isinstance(r.facts, MeetingHeld)}:
-                by_cluster[cluster].append(stream)
-        return by_cluster
-
-    def _below(self, kind: str) -> Mapping[str, Sequence[AnyRecorded]]:
-        read = self._record.read
-        return read.histories(read.streams(f"{kind}/{self._season}/"))
-
-    def _year(self, cluster: str) -> Dossier:
-        if cluster not in self._years:
-            record = self._record
-            read = _OwnMeetings(record.read, self._meetings.get(cluster, ()))
-            self._years[cluster] = dossier(
-                read, self._season, cluster, record.on, regulations=record.regulations
-            )
-        return self._years[cluster]
-
-
-class _OwnMeetings(NamedTuple):
-    """The sources of a dossier that has its cluster's meetings, and nothing else of the season.
-
-    A whole dossier goes through every meeting and rating of the season, for each cluster again.
-    """
-
-    read: DossierSources
-    meetings: Sequence[str]
-
-    def streams(self, prefix: str) -> Sequence[str]:
-        """Return the ids of streams that begin with a prefix, in order."""
-        if Meeting.owns(prefix):
-            return self.meetings
-        left_out = prefix.startswith(
-            (
-                Dispute.stream_prefix(),
-                PartyRating.stream_prefix(),
-                ReprimandBatch.stream_prefix(),
-                CriteriaSet.stream_prefix(),
-            )
-        )
-        return () if left_out else self.read.streams(prefix)
-
-    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        """Return the events of streams by stream."""
-        return self.read.histories(streams)

@@ -10,9 +10,7 @@ from decimal import Decimal
 from itertools import combinations
 
 from ledger.aggregates.criteria import Criterion
-from ledger.audit.signals.changes import UnitRecord
-from ledger.audit.signals.record import SeasonRecord
-from ledger.audit.signals.scored_tables import scored_tables
+from ledger.audit.signals.self_scores import SentScore
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
 
 COPIED = SignalKind(
@@ -27,14 +25,13 @@ _Marks = frozenset[int]
 """A self-score: one number for each line with its points."""
 
 
-def copied(record: SeasonRecord) -> Iterator[SignalView]:
+def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
     """Yield one signal for each unit whose self-score is nearly an earlier one."""
-    tables: dict[object, tuple[list[Criterion], list[UnitRecord]]] = {}
-    for leaves, units in scored_tables(record):
-        same = tuple((leaf.code, leaf.name, leaf.max) for leaf in leaves)
-        own = (unit for unit in units if unit.card.entered_by is None)
-        tables.setdefault(same, (leaves, []))[1].extend(own)
-    for leaves, units in tables.values():
+    tables: dict[object, list[SentScore]] = defaultdict(list)
+    for unit in scores:
+        tables[tuple((leaf.code, leaf.name, leaf.max) for leaf in unit.leaves)].append(unit)
+    for units in tables.values():
+        leaves = units[0].leaves
         for unit, earlier, differing, partial in _alike(leaves, units):
             agreeing = len(leaves) - differing
             where = f"{agreeing} trong {len(leaves)}" if differing else f"cả {agreeing}"
@@ -58,8 +55,8 @@ def copied(record: SeasonRecord) -> Iterator[SignalView]:
 
 
 def _alike(
-    leaves: Sequence[Criterion], units: Sequence[UnitRecord]
-) -> Iterator[tuple[UnitRecord, UnitRecord, int, int]]:
+    leaves: Sequence[Criterion], units: Sequence[SentScore]
+) -> Iterator[tuple[SentScore, SentScore, int, int]]:
     """Yield a unit, the closest earlier one, the lines that differ, and equal ones below full.
 
     Not all pairs are compared. Two self-scores that differ on at most `most` lines share two of
@@ -67,11 +64,11 @@ def _alike(
     """
     most = len(leaves) // 5
     numbers: dict[tuple[str, Decimal | None], int] = {}
-    forms: list[tuple[UnitRecord, _Marks, _Marks]] = []
+    forms: list[tuple[SentScore, _Marks, _Marks]] = []
     for unit in sorted(units, key=lambda unit: unit.self_score.order):
         marks, partial = set(), set()
         for leaf in leaves:
-            points = unit.card.own.get(leaf.code)
+            points = unit.points.get(leaf.code)
             marks.add(mark := numbers.setdefault((leaf.code, points), len(numbers)))
             if points and leaf.max and 0 < points < leaf.max:
                 partial.add(mark)

@@ -6,10 +6,11 @@ only raises that end just above a threshold are strong. Points count net for eac
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from operator import attrgetter
+from typing import NamedTuple
 
 from ledger.aggregates.scorecard import (
     LOCKED,
@@ -20,9 +21,10 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
 )
 from ledger.audit.signals.changes import ScoreChange, UnitRecord, remaining
-from ledger.audit.signals.record import ClusterRecord, SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import from_to, totals_around
 from ledger.audit.signals.steps import Weight, known_from, weighed
+from ledger.audit.signals.uneven import Prices, priced_papers
 from ledger.audit.signals.view import (
     NO_POINTS,
     NO_STAKE,
@@ -53,107 +55,166 @@ _WHEN: Mapping[Weight, str] = {
 }  # fmt: skip
 
 
-def crossed(record: SeasonRecord) -> Iterator[SignalView]:
+class _Effect(NamedTuple):
+    """What is left of some steps: points by line, and what those decide.
+
+    `known` are the outcomes that the steps are compared with, `then` the first that they changed.
+    """
+
+    steps: Sequence[OutcomeStep]
+    lines: Mapping[str, Decimal]
+    stake: Stake
+    known: Sequence[Baseline]
+    then: AwardOutcome | None
+
+
+def crossed(
+    record: ClusterRecord, of_season: Prices = (), related: Collection[ClusterRecord] = ()
+) -> Iterator[SignalView]:
     """Yield at most one signal for each unit, the strongest.
 
-    If a rival's points moved a unit, the unit is named in the rival's signal.
+    If a rival's points moved a unit, the unit is named in the rival's signal. `related` are the
+    clusters in which its units' former rivals are now.
     """
     by_unit = {
         unit.code: [signal]
         for unit in record.units.values()
-        if unit.changes and (signal := _in_review(unit, record.clusters[unit.cluster]))
+        if unit.changes and (signal := _in_review(unit, record))
     }
-    for history, groups in weighed(record):
-        raised = (_caused(record, history, w, groups[w]) for w in _WHEN if w in groups)
-        by_unit[history.unit] = [*filter(None, raised), *by_unit.get(history.unit, ())]
-    strongest = [max(some, key=_is_strong) for some in by_unit.values() if some]
+    clusters = record, *related
+    papers = (paper for one in clusters for paper in priced_papers(one, of_season))
+    with_rivals = replace(
+        record,
+        units={code: unit for one in clusters for code, unit in one.units.items()},
+        outcomes={code: past for one in clusters for code, past in one.outcomes.items()},
+    )
+    for history, groups in weighed(record, papers):
+        effects = ((w, _effect(record, history, groups[w])) for w in _WHEN if w in groups)
+        raised = (_caused(with_rivals, history, w, effect) for w, effect in effects if effect)
+        by_unit[history.unit] = [*raised, *by_unit.get(history.unit, ())]
+    yield from _joined([max(some, key=_is_strong) for some in by_unit.values() if some])
+
+
+def _joined(signals: Sequence[SignalView]) -> list[SignalView]:
+    """Return the signals; one without points only adds its unit to another that has its events."""
     told: list[SignalView] = []
-    for signal in sorted(strongest, key=lambda s: not s.points):
+    for signal in sorted(signals, key=lambda s: not s.points):
         same = (
             n
             for n, other in enumerate(told)
             if _is_strong(other) >= _is_strong(signal) and not other.routine
-            if other.cluster == signal.cluster and {*signal.positions} <= {*other.positions}
+            if {*signal.positions} <= {*other.positions}
         )
         if signal.points or (n := next(same, None)) is None:
             told.append(signal)
         else:
             told[n] = replace(told[n], units=(*told[n].units, *signal.units))
-    yield from told
+    return told
 
 
 def _is_strong(signal: SignalView) -> bool:
     return signal.strength == "STRONG"
 
 
-def _caused(
-    record: SeasonRecord,
+def _effect(
+    record: ClusterRecord,
     history: OutcomeHistory,
-    weight: Weight,
     steps: Sequence[OutcomeStep],
     known: Sequence[Baseline] = (),
-) -> SignalView | None:
-    """Return the signal of some steps, if they changed the outcome or their points decide it.
+) -> _Effect | None:
+    """Return the effect of some steps, if they changed the outcome or their points decide it.
 
     Points count from the first of the `known` outcomes that they changed.
     """
-    code, known = history.unit, known or known_from(history, steps[0])
-
-    def changed_by(some: Sequence[OutcomeStep]) -> list[Baseline]:
-        return [b for b in known if _lasts(some, b.outcome, history.outcome, b.position)]
-
+    known = known or known_from(history, steps[0])
     by_anybody = _lines(history.since(known[0]))
     net = {line: remaining(points, by_anybody[line]) for line, points in _lines(steps).items()}
-    points, unit = sum(net.values(), NO_POINTS), record.units.get(code)
-    stake = record.stakes(unit).of_points(unit, points) if unit and points else NO_STAKE
-    changed = changed_by(steps)
-    if not stake.is_award and not changed:
+    points, unit = sum(net.values(), NO_POINTS), record.units.get(history.unit)
+    stake = record.stakes.of_points(unit, points) if unit and points else NO_STAKE
+    first = next((baseline for baseline in known if _lasts(steps, baseline, history)), None)
+    if stake.is_award or first is known[0]:
+        return _Effect(steps, net, stake, known, first.outcome if first else None)
+    if first is None:
         return None
-    if not stake.is_award and changed[0] is not known[0]:
-        later = [step for step in steps if step.position > changed[0].position]
-        return _caused(record, history, weight, later, changed)
+    later = [step for step in steps if step.position > first.position]
+    return _effect(record, history, later, [b for b in known if _lasts(steps, b, history)])
 
-    own = [step for step in steps if any(net[line] for line in step.lines)]
-    others = [s for s in steps if s.moved and not s.lines and not _is_undone(record, code, s)]
-    others = others if changed_by(others) else []
-    if others and not (stake.is_award or changed_by(own)):  # its own points were to no effect
-        own, points = [], NO_POINTS
-    steps = sorted((*own, *others), key=attrgetter("position")) or steps
-    stake, gains = _told(stake, changed[0].outcome if changed else None, history, record.rules)
+
+def _deciding(
+    record: ClusterRecord, history: OutcomeHistory, effect: _Effect
+) -> tuple[list[OutcomeStep], list[OutcomeStep]]:
+    """Return the steps that made an effect: those on the unit's own points, and the others."""
+
+    def decide(steps: Sequence[OutcomeStep]) -> bool:
+        return any(_lasts(steps, baseline, history) for baseline in effect.known)
+
+    own = [step for step in effect.steps if any(effect.lines[line] for line in step.lines)]
+    moving = (step for step in effect.steps if step.moved and not step.lines)
+    others = [step for step in moving if not _is_undone(record, history.unit, step)]
+    if not decide(others):
+        return own, []
+    return own if effect.stake.is_award or decide(own) else [], others
+
+
+def _caused(
+    record: ClusterRecord, history: OutcomeHistory, weight: Weight, effect: _Effect
+) -> SignalView:
+    """Return the signal that tells an effect by its deciding steps."""
+    code = history.unit
+    own, others = _deciding(record, history, effect)
+    steps = sorted((*own, *others), key=attrgetter("position")) or effect.steps
     events = [r for step in steps for r in _events_on(record, code, step)]
+    points = sum(effect.lines.values(), NO_POINTS) if own else NO_POINTS
+    stake, gains = _told(effect.stake, effect.then, history, record.rules)
+    leads = code in {record.head, *(step.author.body for step in steps)}
+    strong = weight == "INTERESTED" or (weight == "MEETING" and leads and (gains or points > 0))
+
+    figures = [*_line_figures(record, code, events)]
     before, after = steps[0].total_before, steps[-1].total_after
-    totals = None if before is None or after is None or before == after else (before, after)
-    cause = max(reversed(own or steps), key=lambda step: step.moved or not step.corrector)
-    when, last = _WHEN[weight], _events_on(record, code, cause)[-1]
-    if cause.corrector:
-        when += f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
-    elif type(last.facts) is EnteredInError:
-        when += ", do một việc bị tuyên bố ghi nhầm"
-    elif type(last.facts) not in {CriterionScored, CriterionAdjusted}:
-        when += f", qua việc «{last.facts.viet_name}»"
-    elif unit_of(last) != code:
-        when += f", do đổi điểm của {record.name(unit_of(last) or code)}"
-    leaders = {record.clusters[history.cluster].head, *(step.author.body for step in steps)}
-    gains = gains or points > 0
-    positions = {*map(record.present, events)}
-    changes = [c for c in unit.changes if c.position in positions] if unit else []
+    if before is None or after is None or before == after:
+        totals, points = None, NO_POINTS
+    else:
+        totals = before, after
+        figures += totals_around(code, before, after)
+    when = _WHEN[weight] + _through(record, code, own or steps)
     return CROSSED.seen(
-        _sentence(record.name(code), points if totals else NO_POINTS, when, totals, stake),
-        cluster=history.cluster,
+        _sentence(record.names[code], points, when, totals, stake),
+        cluster=record.code,
         units=[code],
-        positions=positions,
-        strong=weight == "INTERESTED" or (weight == "MEETING" and gains and code in leaders),
-        points=points if totals else NO_POINTS,
+        positions=map(record.present, events),
+        strong=strong,
+        points=points,
         stake=stake._replace(figures=tuple(f for f in stake.figures if f.part == "MARK")),
-        figures=(
-            *(unit.figures(changes) if unit else ()),
-            *(figure for r in events for figure in _voided_figures(record, r)),
-            *(totals_around(code, *totals) if totals else ()),
-        ),
+        figures=figures,
     )
 
 
-def _is_undone(record: SeasonRecord, unit: str, step: OutcomeStep) -> bool:
+def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
+    """Return in words the last step that matters, unless it simply changed the unit's points."""
+    cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
+    last = _events_on(record, unit, cause)[-1]
+    if cause.corrector:
+        return f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
+    if type(last.facts) is EnteredInError:
+        return ", do một việc bị tuyên bố ghi nhầm"
+    if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
+        return f", qua việc «{last.facts.viet_name}»"
+    scored = Scorecard.part(last.stream, "unit")
+    return "" if scored == unit else f", do đổi điểm của {record.names[scored]}"
+
+
+def _line_figures(
+    record: ClusterRecord, code: str, events: Sequence[AnyRecorded]
+) -> Iterator[SignalFigure]:
+    """Yield the points that some events set on a unit's lines, then those that they made void."""
+    positions = {*map(record.present, events)}
+    if unit := record.units.get(code):
+        yield from unit.figures(c for c in unit.changes if c.position in positions)
+    for event in events:
+        yield from _voided_figures(record, event)
+
+
+def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
     """Tell whether a step is on the card of a rival whose own outcome is again as it was."""
     cards = {unit_of(r) if Scorecard.owns(r.stream) else None for r in step.events}
     rivals = [record.outcomes.get(code or "") if code != unit else None for code in cards]
@@ -184,11 +245,11 @@ def _told(
     return stake, any(gained for gained, _ in said)
 
 
-def _voided_figures(record: SeasonRecord, event: AnyRecorded) -> Iterator[SignalFigure]:
+def _voided_figures(record: ClusterRecord, event: AnyRecorded) -> Iterator[SignalFigure]:
     """Yield a line's points before and after the change that an event declared an error."""
     if type(event.facts) is not EnteredInError or not Scorecard.owns(event.stream):
         return
-    for r in record.read.histories([event.stream])[event.stream]:
+    for r in record.histories[event.stream]:
         if r.position == event.facts.position and isinstance(r.facts, _OF_ONE_LINE):
             before = getattr(r.facts, "before", None)  # first points have none
             for when, value in (("trước", before), ("sau", r.facts.after)):
@@ -208,13 +269,14 @@ def _lines(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
     return gained
 
 
-def _lasts(steps: Sequence[OutcomeStep], then: AwardOutcome, now: AwardOutcome, since: int) -> bool:
-    """Tell whether the steps after a position, taken together, made a difference that is left."""
+def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
+    """Tell whether the steps after a baseline, taken together, made a difference that is left."""
     moved: Counter[tuple[str, str]] = Counter()
-    for step in (step for step in steps if step.position > since):
+    for step in (step for step in steps if step.position > since.position):
         moved.update(_parts(step.after))
         moved.subtract(_parts(step.before))
-    gained, lost = _parts(now) - _parts(then), _parts(then) - _parts(now)
+    then, now = _parts(since.outcome), _parts(history.outcome)
+    gained, lost = now - then, then - now
     return any(moved[part] > 0 for part in gained if part[0] != "nominated") or any(
         moved[part] < 0 for part in lost
     )
@@ -233,7 +295,7 @@ def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
     }
 
 
-def _events_on(record: SeasonRecord, unit: str, step: OutcomeStep) -> Sequence[AnyRecorded]:
+def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[AnyRecorded]:
     """Return a step's events on a unit whose points it moved; else all of them.
 
     An agreement gives way to the meeting's changes that it made count.

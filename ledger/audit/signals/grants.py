@@ -1,14 +1,13 @@
-"""The grants and nominations of a season that stand, for the signals about them."""
+"""The grants and nominations of a cluster that stand, for the signals about them."""
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ledger.aggregates.award import Award, AwardDecided, AwardNominated
-from ledger.aggregates.cluster import Cluster
-from ledger.audit.signals.record import SeasonRecord
+from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.audit.signals.changes import UnitRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalFigure
-from ledger.kernel.events import AnyRecorded, Recorded, standing
-from ledger.questions.organising.rosters import places
+from ledger.kernel.events import AnyRecorded, Recorded
 
 
 class StandingGrant(NamedTuple):
@@ -34,34 +33,18 @@ class StandingGrant(NamedTuple):
             )  # fmt: skip
 
 
-def standing_grants(record: SeasonRecord) -> Iterator[StandingGrant]:
-    """Yield the grants to members of the record's clusters, also to those without a self-score."""
-    read, year = record.read, record.season
-    homes = {
-        unit: stream.partition("/")[2]
-        for stream, history in read.histories(
-            [Cluster.stream_id(c) for c in record.clusters]
-        ).items()
-        for unit, _ in places(Cluster.folded(stream, history), year, record.on)
-    }
-    for stream, history in read.histories(
-        [Award.stream_id(year.code(1), u) for u in homes]
-    ).items():
-        award = Award.folded(stream, history)
+def standing_grants(record: ClusterRecord) -> Iterator[StandingGrant]:
+    """Yield the grants to a cluster's members, also to those without a self-score."""
+    for unit in record.members:
+        award = record.result.units[unit].award
         granted = {one.position for one in award.decisions.values() if one.stands}
-        if not granted:
-            continue
-        unit, valid = award.code(2), standing(history)
-        if scored := record.units.get(unit):
-            name, cluster = scored.name, scored.cluster
-        else:
-            name, cluster = record.name(unit), homes[unit]
-        yield from (
-            StandingGrant(unit, name, cluster, r, valid) for r in valid if r.position in granted
-        )
+        for decided in (r for r in award.past if r.position in granted):
+            yield StandingGrant(unit, record.names[unit], record.code, decided, award.past)
 
 
-def nominations(award: Award, history: Sequence[AnyRecorded]) -> list[Recorded[AwardNominated]]:
-    """Return the nominations of a unit that stand, from its awards and their stream."""
-    last = {r.facts.level: r for r in standing(history) if type(r.facts) is AwardNominated}
-    return [r for level, r in last.items() if award.is_nominated(level)]
+def nominations(record: ClusterRecord) -> Iterator[tuple[Recorded[AwardNominated], UnitRecord]]:
+    """Yield the nominations that stand, each with its unit; not of units that left."""
+    for unit in (unit for unit in record.units.values() if not unit.left):
+        award = record.result.units[unit.code].award
+        last = {r.facts.level: r for r in award.past if type(r.facts) is AwardNominated}
+        yield from ((r, unit) for level, r in last.items() if award.is_nominated(level))

@@ -9,7 +9,6 @@ from fractions import Fraction
 from math import comb
 from typing import NamedTuple
 
-from ledger.aggregates.scorecard import LOCKED, CardStage
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord, SeasonRecord
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
@@ -21,7 +20,6 @@ LENIENT = SignalKind(
 )
 _FEWEST_CLUSTERS = 3
 _LEVEL = Fraction(1, 20)
-_PAST_REVIEW = LOCKED | {CardStage.REVIEWED}
 
 
 class ClusterCuts(NamedTuple):
@@ -46,10 +44,7 @@ class ClusterCuts(NamedTuple):
 
 def cluster_cuts(record: SeasonRecord) -> tuple[ClusterCuts, ...]:
     """Return a row for each cluster, by code."""
-    reviewed = {
-        code: tuple(u for u in cluster.units if _PAST_REVIEW & {u.card.stage, u.card.closed_from})
-        for code, cluster in record.clusters.items()
-    }
+    reviewed = {code: cluster.reviewed for code, cluster in record.clusters.items()}
     cuts = {code: sum(unit.net < 0 for unit in units) for code, units in reviewed.items()}
     compared = sum(map(bool, reviewed.values()))
     all_reviewed, all_cut = sum(map(len, reviewed.values())), sum(cuts.values())

@@ -2,11 +2,9 @@
 
 from collections.abc import Iterator
 
-from ledger.aggregates.council import Council
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.actors import Role
-from ledger.kernel.events import standing
 from ledger.questions.inspecting.corrected import first_acts
 
 OWN_CLUSTER = SignalKind(
@@ -16,15 +14,11 @@ OWN_CLUSTER = SignalKind(
 )
 
 
-def own_cluster(record: SeasonRecord) -> Iterator[SignalView]:
-    """Yield one signal for each such cluster; strong if an entry changed somebody's points."""
-    council = Council.stream_id(record.season.council)
-    history = standing(record.read.histories([council])[council])
-    named = {getattr(recorded.facts, "body", None) for recorded in history}
-    within = record.season.within
-    for unit in (unit for unit in record.units.values() if unit.code in named):
-        cluster, of = record.clusters[unit.cluster], record.dossier(unit.cluster)
-        ours = {cluster.code, *(member.unit for member in of.members)}
+def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a signal for such a cluster; strong if an entry changed somebody's points."""
+    of, within = record.dossier, record.dossier.season.within
+    for unit in (unit for unit in record.units.values() if unit.code in record.bodies):
+        ours = {record.code, *(member.unit for member in of.members)}
         entered = {
             r.position: r
             for stream, events in of.streams.items()
@@ -37,12 +31,12 @@ def own_cluster(record: SeasonRecord) -> Iterator[SignalView]:
         if not entered:
             continue
         acts = {*map(first_acts(entered.values()), entered.values())}
-        moved = [c for one in cluster.units for c in one.changes if c.position in entered]
+        moved = [c for one in record.units.values() for c in one.changes if c.position in entered]
         yield OWN_CLUSTER.seen(
-            f"{unit.name} là Thường trực Hội đồng, cùng thi đua ở {cluster.name} và đã ghi thay "
+            f"{unit.name} là Thường trực Hội đồng, cùng thi đua ở {record.name} và đã ghi thay "
             f"{len(acts)} việc ở đây"
             + (f", trong đó có {len(moved)} lần đổi điểm." if moved else "."),
-            cluster=cluster.code,
+            cluster=record.code,
             units=[unit.code],
             positions=[change.position for change in moved] or entered,
             strong=bool(moved),

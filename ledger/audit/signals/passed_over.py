@@ -5,18 +5,17 @@ on the check page.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardNominated
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.grants import nominations
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView, Stake
 from ledger.kernel.events import Recorded
 from ledger.kernel.values import viet
-from ledger.questions.awarding.entrants import votes_in
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import Regulation
@@ -36,62 +35,54 @@ class _Passing(NamedTuple):
     passed: list[UnitRecord]
 
 
-def passed_over(record: SeasonRecord) -> Iterator[SignalView]:
-    """Yield one signal for each cluster and award; weak if each such nomination has a reason.
+def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each award; weak if each such nomination has a reason.
 
     `units` are the nominated ones, the lowest first, then those passed over.
     """
-    for cluster in record.clusters.values():
-        by_level: dict[str, list[_Passing]] = defaultdict(list)
-        for one in _passings(record, [unit for unit in cluster.units if not unit.left]):
-            by_level[one.nomination.facts.level].append(one)
-        for level, passings in by_level.items():
-            bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
-            nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
-            totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
-            award, best = record.rules.award_name(level), passed[0]
-            who = f"{len(passed)} đơn vị đủ điều kiện, cao nhất là " if len(passed) > 1 else ""
-            yield PASSED_OVER.seen(
-                f"{unit.name} ({viet(totals[unit.code])} điểm) được suy tôn {award}, bỏ qua {who}"
-                f"{best.name} ({viet(totals[best.code])} điểm){'' if who else ' cũng đủ điều kiện'}"
-                f"; sổ {'không' if bare else 'có'} ghi lý do.",
-                cluster=cluster.code,
-                units=[*dict.fromkeys((unit.code, *(p.unit.code for p in passings), *totals))],
-                about=[cluster.code, level],
-                positions=(one.nomination.position for one in passings),
-                strong=bool(bare),
-                stake=Stake("AWARD", f"Được suy tôn {award}"),
-                figures=[
-                    SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
-                    for one in (unit, *passed)
-                ],
-            )
+    by_level: dict[str, list[_Passing]] = defaultdict(list)
+    for one in _passings(record):
+        by_level[one.nomination.facts.level].append(one)
+    for level, passings in by_level.items():
+        bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
+        nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
+        totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
+        award, best = record.rules.award_name(level), passed[0]
+        who = f"{len(passed)} đơn vị đủ điều kiện, cao nhất là " if len(passed) > 1 else ""
+        yield PASSED_OVER.seen(
+            f"{unit.name} ({viet(totals[unit.code])} điểm) được suy tôn {award}, bỏ qua {who}"
+            f"{best.name} ({viet(totals[best.code])} điểm){'' if who else ' cũng đủ điều kiện'}"
+            f"; sổ {'không' if bare else 'có'} ghi lý do.",
+            cluster=record.code,
+            units=[*dict.fromkeys((unit.code, *(p.unit.code for p in passings), *totals))],
+            about=[record.code, level],
+            positions=(one.nomination.position for one in passings),
+            strong=bool(bare),
+            stake=Stake("AWARD", f"Được suy tôn {award}"),
+            figures=[
+                SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
+                for one in (unit, *passed)
+            ],
+        )
 
 
-def _passings(record: SeasonRecord, units: Sequence[UnitRecord]) -> Iterator[_Passing]:
+def _passings(record: ClusterRecord) -> Iterator[_Passing]:
     """Yield the nominations that passed over a unit which stood higher then, and still does."""
-    season, rules = record.season.code(1), record.rules
-    histories = record.read.histories([Award.stream_id(season, unit.code) for unit in units])
-    awards = {s.split("/")[2]: Award.folded(s, history) for s, history in histories.items()}
-    votes = votes_in(histories)
-    for unit in units:
-        award = awards[unit.code]
-        for r in nominations(award, histories[award.stream]):
-            level = r.facts.level
-            then, won = (
-                unit.per_cent(unit.total_at(r.order)),
-                votes.get(unit.code, {}).get(level),
-            )
-            passed = [
-                other
-                for other in sorted(units, key=_share, reverse=True)
-                if _share(other) > _share(unit) and other.self_score.order < r.order
-                if other.per_cent(other.total_at(r.order)) > then
-                if level in rules.rank and _is_left_out(other, awards[other.code], level, rules)
-                if won is None or votes.get(other.code, {}).get(level, won) >= won
-            ]
-            if passed:
-                yield _Passing(r, unit, passed)
+    rules, members, votes = record.rules, record.result.units, record.result.votes
+    units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
+    for r, unit in nominations(record):
+        level = r.facts.level
+        then, won = unit.per_cent(unit.total_at(r.order)), votes.get(unit.code, {}).get(level)
+        passed = [
+            other
+            for other in units
+            if _share(other) > _share(unit) and other.self_score.order < r.order
+            if other.per_cent(other.total_at(r.order)) > then
+            if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules)
+            if won is None or votes.get(other.code, {}).get(level, won) >= won
+        ]
+        if passed:
+            yield _Passing(r, unit, passed)
 
 
 def _share(unit: UnitRecord) -> Decimal:

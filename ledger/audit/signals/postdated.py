@@ -3,13 +3,15 @@
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import date
+from itertools import product
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import printed_day, viet_day
 from ledger.questions.answer import documents_of
 
@@ -20,23 +22,16 @@ POSTDATED = SignalKind(
 )
 
 
-def postdated(record: SeasonRecord) -> Iterator[SignalView]:
+def postdated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
-    season = record.season.code(1)
-    streams = {
-        kind.stream_id(season, unit.code): unit
-        for unit in record.units.values()
-        for kind in (Award, Conduct)
-    }
-    histories = [(unit, unit.card.past) for unit in record.units.values()]
-    histories += [(streams[s], standing(h)) for s, h in record.read.histories([*streams]).items()]
-    citing: dict[tuple[str, str, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
-    for unit, history in histories:
-        for r in history:
+    of, cluster = record.dossier, record.code
+    citing: dict[tuple[str, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
+    for unit, kind in product(record.units.values(), (Scorecard, Award, Conduct)):
+        for r in of.streams.get(kind.stream_id(of.code, unit.code), ()):
             for paper in documents_of(r.facts):
                 if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
-                    citing[unit.cluster, paper.printed, dated].append((r, unit))
-    for (cluster, printed, day), cited in citing.items():
+                    citing[paper.printed, dated].append((r, unit))
+    for (printed, day), cited in citing.items():
         cited.sort(key=lambda one: one[0].order)
         first, positions = cited[0][0], {r.position for r, _ in cited}
         units = {unit.code: unit for _, unit in cited}
@@ -45,7 +40,7 @@ def postdated(record: SeasonRecord) -> Iterator[SignalView]:
             for u in units
         }
         stakes = {
-            u: record.stakes(units[u]).of_changes(units[u], changes) if changes else NO_STAKE
+            u: record.stakes.of_changes(units[u], changes) if changes else NO_STAKE
             for u, (changes, _) in moved.items()
         }
         main = units[min(units, key=lambda u: [*STAKES].index(stakes[u].level))]

@@ -1,25 +1,23 @@
 """Queries: the signals of a season, and the strong ones that events would raise."""
 
-from collections.abc import Hashable, Sequence
-from dataclasses import replace
+from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
-from typing import Any
 
 from ledger.aggregates.season import Season
 from ledger.audit.signals.catalogue import signals_in
 from ledger.audit.signals.record import SeasonRecord, season_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
-from ledger.ledger import AsOf, Ledger
+from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
-from ledger.questions.supposing.foreseen_findings import Supposing
-from ledger.questions.working_year.dossier import AtOnce, Upto
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
 _CITERS = 4
@@ -52,30 +50,28 @@ def signals(
 
     `cluster` narrows the list after it is computed for the whole season.
     """
-    record, at = read_record(ledger, season, as_of=as_of, valid_on=valid_on)
-    if cluster is not None and cluster not in record.clusters:
-        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}", field="cluster")
-    rules, cut = record.rules, Cut(at.position, valid_on)
+    cut, at = ledger.cut(as_of, valid_on)
+    read = ledger.reckoning(cut)
+    record, year = read_record(ledger, read, season, cluster), read.state(Season, season)
+    rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
-    record = replace(record, pdfs=cited_pdfs(ledger, season, cut, beside))
+    ranked = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,
-        regulation_status=ledger.regulations.status(rules, record.season, record.on, cut),
-        signals=tuple(s for s in signals_in(record) if cluster in {None, s.cluster}),
+        regulation_status=ledger.regulations.status(rules, year, record.on, cut),
+        signals=tuple(s for s in ranked if cluster in {None, s.cluster}),
     )  # fmt: skip
 
 
-def read_record(
-    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> tuple[SeasonRecord, AsOf]:
-    """Return a season's record and its point in time. Unknown: there is no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    read, stream = AtOnce(ledger.journal, season, cut), Season.stream_id(season)
-    if Season.folded(stream, read.histories([stream])[stream]).starts_on is None:
+def read_record(ledger: Ledger, read: Reckoning, season: str, cluster: str | None) -> SeasonRecord:
+    """Return a whole season's record. Unknown: there is no such season, or it lacks the cluster."""
+    if read.state(Season, season).starts_on is None:
         raise unknown_season(ledger, season)
-    on = valid_on or ledger.today()
-    return season_record(read, season, on, regulations=ledger.regulations), at
+    record = season_record(read, season, read.valid_on or ledger.today())
+    if cluster is not None and cluster not in record.clusters:
+        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}", field="cluster")
+    return record
 
 
 def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
@@ -87,19 +83,17 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     own = [event for event in events if unit_of(event)]
     if not own:
         return ()
-    season, cut = own[0].stream.split("/")[1], Cut(events[0].position - 1)
+    stream, cut = own[0].stream, Cut(events[0].position - 1)
+    season = STREAMS[kind_of(stream)].part(stream, "season")
     only = {*filter(None, map(unit_of, own)), *units_citing(ledger, season, own, _CITERS)}
-    answers: dict[Hashable, Any] = {}
 
-    def strong(coming: Sequence[AnyRecorded]) -> list[SignalView]:
-        read = Upto(Supposing(ledger.journal, coming, answers), cut)
-        record = season_record(
-            read, season, ledger.today(), only=only, regulations=ledger.regulations
-        )
-        return [signal for signal in signals_in(record) if signal.strength == "STRONG"]
+    def strong(read: Reckoning) -> list[SignalView]:
+        record = season_record(read, season, ledger.today(), only)
+        return [signal for signal in signals_in(read, record) if signal.strength == "STRONG"]
 
-    after = strong(events)
-    before = {signal.key: _size(signal) for signal in strong(())} if after else {}
+    recorded = ledger.reckoning(cut)
+    after = strong(recorded.supposing(events))
+    before = {signal.key: _size(signal) for signal in strong(recorded)} if after else {}
     return tuple(
         signal
         for signal in after

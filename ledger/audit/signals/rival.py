@@ -5,7 +5,7 @@ from decimal import Decimal
 from statistics import median
 
 from ledger.audit.signals.changes import UnitRecord
-from ledger.audit.signals.record import ClusterRecord, SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalKind, SignalView
 from ledger.kernel.values import viet
 
@@ -19,16 +19,15 @@ UNDER_MEDIAN = 5
 LEAST_CUT = 10
 
 
-def rival(record: SeasonRecord) -> Iterator[SignalView]:
+def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a unit; `units` are the rival, then the head's."""
-    for cluster in record.clusters.values():
-        head = record.units.get(cluster.head or "")
-        if head is None or head.cluster != cluster.code:
-            continue
-        above = [u for u in cluster.units if u is not head and _claimed(u) >= _claimed(head)]
-        for unit in sorted(above, key=_claimed)[:NEAREST]:
-            if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
-                yield signal
+    head = cluster.units.get(cluster.head or "")
+    if head is None:
+        return
+    above = [u for u in cluster.units.values() if u is not head and _claimed(u) >= _claimed(head)]
+    for unit in sorted(above, key=_claimed)[:NEAREST]:
+        if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
+            yield signal
 
 
 def _claimed(unit: UnitRecord) -> Decimal:
@@ -36,7 +35,7 @@ def _claimed(unit: UnitRecord) -> Decimal:
 
 
 def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
-    others = [u for u in cluster.units if u is not unit and u is not head]
+    others = [u for u in cluster.units.values() if u is not unit and u is not head]
     nets = [u.net for u in others]
     if not nets or unit.net > min(nets) or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
         return None

@@ -4,10 +4,10 @@ With more units it is a common table. A reprimand is left out for the units that
 """
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import combinations
 
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.self_scores import SentScore
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import DocumentRef, fold_marks
 
@@ -18,22 +18,22 @@ _MOST_UNITS = 3
 _KEY_DIGITS = 16
 
 
-def same_file(record: SeasonRecord) -> Iterator[SignalView]:
+def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
     """Yield one signal for each such file; strong if two units cite it as different documents.
 
     The unit that sent it last comes first.
     """
+    by_code = {unit.code: unit for unit in scores}
     citing: dict[str, dict[str, list[DocumentRef]]] = defaultdict(dict)
-    for unit in sorted(record.units.values(), key=lambda u: u.self_score.order, reverse=True):
-        reprimands = {paper.document.file for paper in unit.papers}
+    for unit in sorted(scores, key=lambda u: u.self_score.order, reverse=True):
         for line in unit.self_score.facts.lines:
             for document in line.evidence:
-                if document.file and document.file not in reprimands:
+                if document.file and document.file not in unit.reprimands:
                     citing[document.file].setdefault(unit.code, []).append(document)
     for file, by_unit in citing.items():
         if not 1 < len(by_unit) <= _MOST_UNITS:
             continue
-        units = [record.units[code] for code in by_unit]
+        units = [by_code[code] for code in by_unit]
         titles = [{title for one in cited for title in _titles(one)} for cited in by_unit.values()]
         differ = any(one.isdisjoint(other) for one, other in combinations(titles, 2))
         named = f"{', '.join(unit.name for unit in units[:-1])} và {units[-1].name}"

@@ -1,7 +1,7 @@
 """SIGNED_LATE: a paper's first digital signature is over a week later than the day it bears."""
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.view import SignalKind, SignalView
@@ -18,14 +18,14 @@ _DAYS = 7
 _KEY_DIGITS = 16
 
 
-def signed_late(record: SeasonRecord) -> Iterator[SignalView]:
+def signed_late(record: SeasonRecord, pdfs: Iterable[CitedPdf]) -> Iterator[SignalView]:
     """Yield one signal for each such file in a cluster.
 
     It is strong if a timestamp proves the time, and the day was read from the file: scans, whose
     day is typed, are often signed later as copies.
     """
     citing: dict[tuple[str, str], list[CitedPdf]] = defaultdict(list)
-    for one in record.pdfs:
+    for one in pdfs:
         homes = {record.units[u].cluster for u in units_of(one.event) if u in record.units}
         for cluster in homes or {one.cluster} & record.clusters.keys() or [*record.clusters][:1]:
             citing[str(cluster), str(one.document.file)].append(one)
@@ -47,7 +47,7 @@ def signed_late(record: SeasonRecord) -> Iterator[SignalView]:
             f"«{paper.printed}» được ký số ngày {viet_day(signed)}, sau ngày đề {late} ngày "
             f"({source}; xét theo chứng thư sổ có hôm nay).{shared}",
             cluster=cluster,
-            units=[unit.code for unit in record.clusters[cluster].units if unit.code in concerned],
+            units=[unit for unit in record.clusters[cluster].units if unit in concerned],
             about=[cluster, file[:_KEY_DIGITS]],
             positions=(one.event.position for one in cited),
             strong=proven and report.head.day is not None,

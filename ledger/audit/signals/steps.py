@@ -1,7 +1,7 @@
 """The acts that changed units' outcomes, sorted by how much an inspector should mind them."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Literal
 
 from ledger.aggregates.award import Award
@@ -13,8 +13,8 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
-from ledger.audit.signals.record import SeasonRecord
-from ledger.audit.signals.uneven import priced_papers
+from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.uneven import PricedPaper
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError
 from ledger.projections.projection import kind_of
@@ -36,7 +36,7 @@ _SMALL_PRICE = 5
 
 
 def weighed(
-    record: SeasonRecord,
+    record: ClusterRecord, papers: Iterable[PricedPaper]
 ) -> Iterator[tuple[OutcomeHistory, Mapping[Weight, list[OutcomeStep]]]]:
     """Yield each unit with steps that may raise a signal, and those steps in order.
 
@@ -44,12 +44,10 @@ def weighed(
     """
     ordinary = {
         one.first.position
-        for one in priced_papers(record)
+        for one in papers
         if one.first and one.cost <= (one.usual or one.unit.scaled(_SMALL_PRICE))
     }
-    notified: dict[str, list[int]] = defaultdict(list)
-    for history in record.outcomes.values():
-        notified[history.cluster] += (baseline.position for baseline in history.baselines[1:2])
+    notified = [b.position for history in record.outcomes.values() for b in history.baselines[1:2]]
     for history in record.outcomes.values():
         groups: dict[Weight, list[OutcomeStep]] = defaultdict(list)
         for step in history.steps:
@@ -57,7 +55,7 @@ def weighed(
                 if weight := _weight(record, step, ordinary):
                     groups[weight].append(step)
             elif _replaces_card(step) and (not step.corrector or step.author.role in _INTERESTED):
-                late = any(step.position > at for at in notified[history.cluster])
+                late = any(step.position > at for at in notified)
                 groups["INTERESTED" if late else "SENT_AGAIN"].append(step)
         if groups:
             yield history, groups
@@ -78,7 +76,7 @@ def _replaces_card(step: OutcomeStep) -> bool:
     )
 
 
-def _weight(record: SeasonRecord, step: OutcomeStep, ordinary: Collection[int]) -> Weight | None:
+def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int]) -> Weight | None:
     """Return the weight of an act after the notice; None if it raises no signal."""
     role, facts = step.author.role, [r.facts for r in step.events]
     voids = step.corrector or any(type(one) is EnteredInError for one in facts)

@@ -6,7 +6,7 @@ cite it as a plain document.
 
 from collections.abc import Iterator
 
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
 from ledger.kernel.values import viet
 
@@ -15,7 +15,7 @@ TWICE = SignalKind(
 )
 
 
-def twice(record: SeasonRecord) -> Iterator[SignalView]:
+def twice(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one strong signal for each such paper and unit, of the points after the first."""
     for unit in record.units.values():
         for paper in unit.papers:
@@ -37,7 +37,7 @@ def twice(record: SeasonRecord) -> Iterator[SignalView]:
                 positions=taken,
                 strong=True,
                 points=points,
-                stake=record.stakes(unit).of_points(unit, -points, line),
+                stake=record.stakes.of_points(unit, -points, line),
                 figures=[
                     SignalFigure(name="Điểm trừ lần đầu", value=first, unit=unit.code),
                     SignalFigure(name="Điểm trừ thêm", value=points, unit=unit.code),

@@ -5,14 +5,14 @@ first deductions cost, in the cluster or else in the season.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.reprimand import ReprimandKind
 from ledger.aggregates.scorecard import LOCKED
 from ledger.audit.signals.changes import PaperCost, UnitPaper, UnitRecord
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import viet
@@ -26,6 +26,8 @@ UNEVEN = SignalKind(
 _FEWEST = 3
 _STRONG_FROM = 5
 
+Prices = tuple[tuple[str, Decimal], ...]
+"""Kinds of reprimands, each with its usual price."""
 PriceBasis = Literal["TARIFF", "CLUSTER", "SEASON"]
 _USUALLY: dict[PriceBasis, str] = {
     "TARIFF": "mức trừ theo quy định là",
@@ -55,49 +57,50 @@ class PricedPaper(NamedTuple):
         return self.usual not in {None, self.cost} and not self.excused
 
 
-def priced_papers(record: SeasonRecord) -> tuple[PricedPaper, ...]:
-    """Return each reprimand that stands, once for each unit that it names, by cluster and unit."""
-    paid: dict[tuple[str | None, str], list[Decimal]] = defaultdict(list)
-    charged_to: dict[tuple[str, str], set[str]] = defaultdict(set)
-    for unit in record.units.values():
-        for first, papers in _by_deduction(unit):
-            if first and len(papers) == 1:
-                paid[unit.cluster, papers[0].kind].append(first.points)
-                paid[None, papers[0].kind].append(first.points)
-                charged_to[unit.cluster, papers[0].kind].update(first.criteria)
-    majority = {among: _of_majority(prices) for among, prices in paid.items()}
-    tariff = for_reprimand(record.rules)
+def usual_prices(units: Iterable[UnitRecord]) -> Prices:
+    """Return what most of these units' reprimands of each kind cost, where they agree enough."""
+    paid = Counter((kind, first.points) for kind, first in _paid_alone(units))
+    papers = Counter(kind for kind, _ in paid.elements())
+    return tuple(key for key, n in sorted(paid.items()) if _FEWEST <= papers[key[0]] < 2 * n)
 
-    def usual(unit: UnitRecord, paper: UnitPaper) -> tuple[Decimal | None, PriceBasis | None]:
+
+def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[PricedPaper, ...]:
+    """Return each reprimand that stands, once for each unit that it names, by unit."""
+    charged_to: dict[str, set[str]] = defaultdict(set)
+    for kind, deduction in _paid_alone(record.units.values()):
+        charged_to[kind].update(deduction.criteria)
+    tariff, of_cluster = for_reprimand(record.rules), dict(usual_prices(record.units.values()))
+
+    def usual(paper: UnitPaper) -> tuple[Decimal | None, PriceBasis | None]:
         if tariff:
             return abs(tariff.points), "TARIFF"
-        if price := majority.get((unit.cluster, paper.kind)):
+        if price := of_cluster.get(paper.kind):
             return price, "CLUSTER"
-        price = majority.get((None, paper.kind))
+        price = dict(of_season).get(paper.kind)
         return price, "SEASON" if price else None
 
     rows = []
     for unit in record.units.values():
         for first, papers in _by_deduction(unit):
-            prices = [usual(unit, paper) for paper in papers]
+            prices = [usual(paper) for paper in papers]
             mixed = len({price is None for price, _ in prices}) > 1
             costs = _shares(first.points if first else NO_POINTS, [price for price, _ in prices])
             for paper, cost, (price, basis) in zip(papers, costs, prices, strict=True):
-                lines = first.criteria if first else (*charged_to[unit.cluster, paper.kind],)
+                lines = first.criteria if first else (*charged_to[paper.kind],)
                 no_room = price is not None and cost < price and _at_limit(record, unit, lines)
                 excused = _excuse(unit, first, no_room=no_room, mixed=mixed)
                 rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
     return tuple(rows)
 
 
-def uneven(record: SeasonRecord) -> Iterator[SignalView]:
+def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView]:
     """Yield one signal for each such paper and unit; strong if the difference decides an award."""
-    for row in priced_papers(record):
+    for row in priced_papers(record, of_season):
         unit, paper, first, cost, usual, basis, _ = row
         if not row.is_uneven or usual is None or basis is None:
             continue
         line = first.criteria[0] if first and len(first.criteria) == 1 else None
-        stake = record.stakes(unit).of_points(unit, usual - cost, line)
+        stake = record.stakes.of_points(unit, usual - cost, line)
         taken = f"và đã bị trừ {viet(cost)} điểm" if first else "nhưng chưa bị trừ điểm"
         yield UNEVEN.seen(
             f"{unit.name} bị {names_of(ReprimandKind)[paper.kind]} tại «{paper.document.printed}» "
@@ -128,9 +131,10 @@ def _by_deduction(unit: UnitRecord) -> Iterator[tuple[PaperCost | None, list[Uni
     yield from together.items()
 
 
-def _of_majority(prices: Sequence[Decimal]) -> Decimal | None:
-    ((price, times),) = Counter(prices).most_common(1)
-    return price if len(prices) >= _FEWEST and 2 * times > len(prices) else None
+def _paid_alone(units: Iterable[UnitRecord]) -> Iterator[tuple[str, PaperCost]]:
+    """Yield the first deductions that are for one paper only, each with that paper's kind."""
+    deductions = (one for unit in units if unit.papers for one in _by_deduction(unit))
+    return ((papers[0].kind, first) for first, papers in deductions if first and len(papers) == 1)
 
 
 def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decimal]:
@@ -142,7 +146,7 @@ def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decim
     yield points
 
 
-def _at_limit(record: SeasonRecord, unit: UnitRecord, lines: Sequence[str]) -> bool:
+def _at_limit(record: ClusterRecord, unit: UnitRecord, lines: Sequence[str]) -> bool:
     """Tell whether these lines, or else the card's penalty lines, can lose no more."""
     leaves, limit = unit.card.leaves, record.rules.scale.penalty_highest
     penalties = [code for code, leaf in leaves.items() if leaf.type == "penalty"]

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import from_to, signed
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import viet
@@ -13,13 +13,13 @@ UNEXPLAINED = SignalKind(
 LEAST = 5
 
 
-def unexplained(record: SeasonRecord) -> Iterator[SignalView]:
+def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such changes; strong if enough points decide an award."""
     for unit in record.units.values():
         changes, points = unit.lasting([change for change in unit.changes if not change.explained])
         if not changes:
             continue
-        stake = record.stakes(unit).of_changes(unit, changes)
+        stake = record.stakes.of_changes(unit, changes)
         criteria = {change.criterion for change in changes}
         what = f"{len(criteria)} tiêu chí của {unit.name} được chấm khác tự chấm, cộng lại "
         what += signed(points)

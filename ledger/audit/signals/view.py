@@ -65,6 +65,11 @@ class SignalView:
     routine: bool = False
     """Honest review often does this; it is weak, and comes after all other signals."""
 
+    @property
+    def changes_nothing(self) -> bool:
+        """Whether it is weak, and its points were found to decide no threshold, place or rank."""
+        return self.strength == "WEAK" and self.stake == "NONE" and bool(self.at_stake)
+
 
 class Stake(NamedTuple):
     """What some points decide for a unit, and the figures that show it.

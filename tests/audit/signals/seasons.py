@@ -18,7 +18,10 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.season import RegulationAdopted, SeasonOpened
 from ledger.aggregates.unit import UnitRegistered
 from ledger.audit.signals.catalogue import signals_in
-from ledger.audit.signals.record import season_record
+from ledger.audit.signals.record import cluster_record, season_record
+from ledger.audit.signals.self_scores import sent_scores
+from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Recorded
 from ledger.rulebook.regulation import regulation
@@ -136,25 +139,44 @@ class Played:
         quotas = [{"cluster": "C1", "level": level, "number": n} for level, n in numbers.items()]
         self.add("guidance/2024", AnnualGuidanceIssued(quotas=quotas, document=PAPER))
 
-    # The sources of a record
+    # The journal and the regulations of a reckoning
 
-    def streams(self, prefix):
-        return sorted(stream for stream in self.known if stream.startswith(prefix))
+    def streams(self, prefix, until=None):
+        return tuple(sorted(stream for stream in self.known if stream.startswith(prefix)))
 
-    def histories(self, streams):
-        return {stream: self.known.get(stream, ()) for stream in streams}
+    def histories(self, streams, until=None, *, whole=False):
+        return {stream: tuple(self.known.get(stream, ())) for stream in streams}
 
     def of(self, season, day):
         return self.rules
 
-    def record(self):
-        return season_record(self, "2024", LAST, regulations=self)
+    def by_id(self, _):
+        return self.rules
+
+    def successors(self, *_):
+        return {}
+
+    def reckoning(self):
+        return Reckoning(self, self, Cut(self.position))
+
+    def record(self, cluster="C1"):
+        return cluster_record(self.reckoning(), "2024", cluster, LAST)
+
+    def whole(self):
+        return season_record(self.reckoning(), "2024", LAST)
+
+    def sent(self):
+        read = self.reckoning()
+        return [
+            one for code in self.whole().clusters for one in sent_scores(read, "2024", code, LAST)
+        ]
 
     def signals(self):
-        return signals_in(self.record())
+        read = self.reckoning()
+        return signals_in(read, season_record(read, "2024", LAST))
 
-    def strength(self, find):
-        """Return the strength of the only signal of a kind; None if there is none."""
-        signals = list(find(self.record()))
+    def strength(self, find, of=None):
+        """Return the strength of the only signal of a kind, by default in C1; None if there is none."""
+        signals = list(find(self.record() if of is None else of))
         assert len(signals) <= 1
         return signals[0].strength if signals else None

@@ -2,7 +2,14 @@
 
 import pytest
 
-from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardReviewFlagged, Verdict
+from ledger.aggregates.award import (
+    AwardBallotRecorded,
+    AwardCancelled,
+    AwardDecided,
+    AwardReviewFlagged,
+    Verdict,
+)
+from ledger.audit.signals.against_ballot import against_ballot
 from ledger.audit.signals.award_against_rules import award_against_rules
 from ledger.audit.signals.award_moved import award_moved
 from tests.audit.signals.seasons import PAPER
@@ -75,3 +82,24 @@ def test_a_verdict_that_changed_without_points_is_told_with_its_cause():
     assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
     assert signal.positions == (1, at, flagged)
     assert "khi có 852,00 điểm; sau đó xếp loại tổ chức đảng thay đổi" in signal.says
+
+
+@pytest.mark.parametrize(
+    ("ballots", "how", "strength"),
+    [
+        ([], {}, None), ([("COUNCIL", 12, LEVEL)], {}, None), ([("COUNCIL", 11, LEVEL)], {}, "STRONG"),
+        ([("COUNCIL", 11, LEVEL), ("COUNCIL", 12, LEVEL)], {}, None),
+        ([("CLUSTER", 11, LEVEL), ("COUNCIL", 12, LEVEL)], {}, "STRONG"),
+        ([("COUNCIL", 11, "CITY_FLAG")], {}, None),
+        ([("COUNCIL", 11, LEVEL)], {"outcome": "REFUSED"}, None),
+    ],
+)  # fmt: skip
+def test_a_grant_is_strong_if_a_body_s_last_ballot_on_it_failed(ballots, how, strength):
+    year, _ = decided("850", **how)
+    for voters, votes, level in ballots:
+        ballot = AwardBallotRecorded(
+            level=level, voters=voters, members=15, present=15, in_writing=0, in_favour=votes,
+            against=15 - votes, blank=0, needed=12, met=votes >= 12, document=PAPER,
+        )  # fmt: skip
+        year.add(STREAM, ballot)
+    assert year.strength(against_ballot) == strength

@@ -6,10 +6,16 @@ import pytest
 
 from ledger.aggregates.cluster import ClusterEstablished, MemberAdmitted, MemberLeft
 from ledger.aggregates.dispute import DisagreementRaised
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
+from ledger.audit.signals.catalogue import signals_in
+from ledger.audit.signals.record import season_record
+from ledger.journal.journal import Cut
+from ledger.journal.reckoning import ReckonedMemory, Reckoning
 from ledger.kernel.events import EnteredInError
 from ledger.rulebook.regulation import AwardRule, GradeRule, ScaleRule, ScoringSteps, regulation
-from tests.audit.signals.seasons import FIRST, NOTICE_DAY, PAPER, REVIEW_DAY, STANDING, Played
+from tests.audit.signals.seasons import FIRST, LAST, NOTICE_DAY, PAPER, REVIEW_DAY, STANDING, Played
+from tests.audit.signals.whole_years import Year, leaf
 
 REPRIMAND = {"printed": "Văn bản số 412/UBND-VP"}
 
@@ -26,7 +32,7 @@ def ruled(**tables):
 
 def stake(season, gained, unit="A"):
     record = season.record()
-    return record.clusters["C1"].stakes.of_points(record.units[unit], Decimal(gained))
+    return record.stakes.of_points(record.units[unit], Decimal(gained))
 
 
 def test_only_valid_changes_since_the_last_self_score_count():
@@ -103,7 +109,7 @@ def test_a_unit_that_changed_its_cluster_counts_in_the_last():
         ClusterEstablished(name="Cụm 0", kind="CUM", council="HD", from_day=FIRST, document=PAPER),
     )
     season.add("cluster/C0", MemberAdmitted(unit="A", from_day=NOTICE_DAY, document=PAPER))
-    assert {code: [u.code for u in c.units] for code, c in season.record().clusters.items()} == {
+    assert {code: [*c.units] for code, c in season.whole().clusters.items()} == {
         "C0": ["A"],
         "C1": ["B"],
     }
@@ -140,3 +146,33 @@ def test_grades_shares_and_per_cent_come_from_the_regulation():
     season = Played(rules, "120", A="110", B="105", C="96")
     assert stake(season, "0.01", "C").says == "Đạt mốc 96 điểm: Loại tốt"
     assert [stake(season, gained).level for gained in ("5", "5.01")] == ["NONE", "AWARD"]
+
+
+def test_a_tie_that_the_council_has_decided_against_a_unit_gives_it_no_place():
+    season = Played(A="941", B="940")
+    season.quotas(GOV_FLAG=1)
+    assert stake(season, "1").level == "NONE"
+    order = QuotaTieDecided.model_construct(cluster="C1", level="GOV_FLAG", units=("B", "A"))
+    season.add("guidance/2024", order)
+    assert stake(season, "1").says == "Vào số suất theo điểm: Cờ thi đua của Chính phủ"
+
+
+def test_a_changed_figure_redoes_neither_other_clusters_nor_the_comparison_of_self_scores():
+    year = Year(leaf("I", "50"), *(leaf(f"L{n}", "50") for n in range(9)))
+    year.enter("A", *[41] * 10)
+    year.enter("B", *[41] * 10, cluster="C2")
+    year.score("B", "-1")
+    memory = ReckonedMemory(year.position)
+
+    def cached():
+        read = Reckoning(year, year, Cut(year.position), memory)
+        return {s.key: s for s in signals_in(read, season_record(read, "2024", LAST))}
+
+    before = cached()
+    year.score("A", "-1")
+    memory.changes.append(["scorecard/2024/A"])
+    after = cached()
+    assert (*after.values(),) == year.signals()
+    assert {key: signal is before.get(key) for key, signal in after.items()} == {
+        "COPIED~A~B": True, "UNEXPLAINED~B": True, "UNEXPLAINED~A": False,
+    }  # fmt: skip

@@ -50,7 +50,7 @@ def test_a_paper_that_cost_nothing_is_told_once_the_card_is_agreed():
 def test_the_season_gives_the_price_where_the_cluster_has_none_but_only_for_the_same_kind():
     year = priced(*"555", cluster="C2")
     year.reprimand(413, "A", kind="NHAC_NHO")
-    (signal,) = uneven(year.agree().record())
+    (signal,) = year.agree().signals()
     assert "412" in signal.says
     assert "trong năm" in signal.says
 

@@ -24,18 +24,19 @@ def citing(*documents):
     [("a", None), ("aA", "WEAK"), ("ab", "STRONG"), ("aab", "STRONG"), ("abcd", None)],
 )
 def test_a_file_of_two_or_three_units_is_strong_under_different_titles(titles, strength):
-    assert citing(*({"printed": title} for title in titles)).strength(same_file) == strength
+    year = citing(*({"printed": title} for title in titles))
+    assert year.strength(same_file, year.sent()) == strength
 
 
 def test_references_with_one_key_are_one_document_and_the_later_unit_is_named_first():
-    (signal,) = same_file(citing({"printed": "a"} | KEYED, {"printed": "b"} | KEYED).record())
+    (signal,) = same_file(citing({"printed": "a"} | KEYED, {"printed": "b"} | KEYED).sent())
     assert (signal.strength, signal.units, signal.cluster) == ("WEAK", ("U1", "U0"), "C2")
 
 
 def test_a_reprimand_of_both_units_is_no_shared_evidence():
     year = citing({"printed": "a"}, {"printed": "b"})
     year.reprimand(412, "U0", "U1", file=FILE)
-    assert year.strength(same_file) is None
+    assert year.strength(same_file, year.sent()) is None
 
 
 TABLE = [leaf(f"L{n}", "50") for n in range(20)]
@@ -52,7 +53,7 @@ def test_self_scores_are_alike_by_the_lines_that_differ_and_agree(partial, diffe
     year, full = Year(*TABLE), 19 - partial - differing
     year.enter("A", *[41] * partial, *[50] * full, *[42] * differing)
     year.enter("B", *[41] * partial, *[50] * full, *[43] * differing, cluster="C2")
-    assert year.strength(copied) == strength
+    assert year.strength(copied, year.sent()) == strength
 
 
 def test_equal_points_on_another_table_are_no_copy():
@@ -60,14 +61,14 @@ def test_equal_points_on_another_table_are_no_copy():
     year.enter("A", *[41] * 20)
     year.table = [row | {"name": "Khác"} for row in TABLE]
     year.enter("B", *[41] * 20, cluster="C2")
-    assert year.strength(copied) is None
+    assert year.strength(copied, year.sent()) is None
 
 
 def test_each_of_many_equal_forms_is_told_once_with_the_first():
     year = Year(*TABLE)
     for unit in "ABCD":
         year.enter(unit, *[41] * 9, *[50] * 11)
-    signals = list(copied(year.record()))
+    signals = list(copied(year.sent()))
     assert [signal.units for signal in signals] == [("B", "A"), ("C", "A"), ("D", "A")]
     assert signals[0].says.endswith("ở cả 20 tiêu chí, trong đó 9 tiêu chí không đạt điểm tối đa.")
 
@@ -87,4 +88,4 @@ def test_the_index_finds_whom_a_comparison_of_all_pairs_finds():
 
     expected = {f"U{n}" for n, form in enumerate(forms) if any(alike(form, f) for f in forms[:n])}
     assert 20 < len(expected) < 100
-    assert {signal.units[0] for signal in copied(year.record())} == expected
+    assert {signal.units[0] for signal in copied(year.sent())} == expected

@@ -28,12 +28,6 @@ class Year(Played):
         super().__init__(rules)
         self.table = table or (leaf("I", "1000"), leaf("P", "25", "penalty"))
 
-    def by_id(self, _):
-        return self.rules
-
-    def successors(self, *_):
-        return {}
-
     def join(self, unit, cluster="C1"):
         if f"cluster/{cluster}" not in self.known:
             founded = ClusterEstablished(

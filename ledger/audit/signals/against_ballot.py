@@ -1,0 +1,38 @@
+"""AGAINST_BALLOT: an award stands although a body's last ballot on it had too few votes."""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.award import AwardBallotRecorded, AwardProposed
+from ledger.aggregates.award.terms import VOTERS
+from ledger.audit.signals.grants import standing_grants
+from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.view import SignalKind, SignalView, Stake
+
+AGAINST_BALLOT = SignalKind(
+    "AGAINST_BALLOT",
+    "Khen thưởng khi không đủ phiếu",
+    "Đã bỏ phiếu lại mà sổ chưa ghi, hoặc ghi nhầm số phiếu.",
+)
+
+
+def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one strong signal for each such award, with its ballots, proposals and decision."""
+    for grant in standing_grants(record):
+        level = grant.decided.facts.level
+        steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
+        last = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
+        if failed := [r for r in last.values() if not r.facts.met]:
+            counts = " ".join(
+                f"{VOTERS[b.voters]} có {b.in_favour}/{b.members} phiếu đồng ý, cần {b.needed}."
+                for b in (r.facts for r in failed)
+            )
+            proposals = (r for r in steps if type(r.facts) is AwardProposed)
+            yield AGAINST_BALLOT.seen(
+                f"{grant.name} được tặng {grant.award} dù thiếu phiếu. {counts}",
+                cluster=grant.cluster,
+                units=[grant.unit],
+                about=[grant.unit, level],
+                positions=(r.position for r in (*failed, *proposals, grant.decided)),
+                strong=True,
+                stake=Stake("AWARD", f"Đã tặng {grant.award}"),
+            )
