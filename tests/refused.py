@@ -37,10 +37,10 @@ def asks(says: str) -> bool:
 
 
 def wrong_with(
-    action: Action, where: dict[str, Any], body: BaseModel, answer: LedgerError
+    action: Action, where: dict[str, Any], body: BaseModel, answer: LedgerError, *named: str
 ) -> list[str]:
-    """Return what is wrong with a refusal, in words."""
-    own = [*strings(body.model_dump(mode="json")), *strings(where), *where.values()]
+    """Return what is wrong with a refusal, in words; `named` are the request's other codes."""
+    own = [*named, *strings(body.model_dump(mode="json")), *strings(where), *where.values()]
     wrong = [f"mã {code}: {answer.says}" for code in codes_in(answer.says, map(str, own))]
     for error in answer.errors:
         name = error.path[0] if error.path else None
@@ -67,7 +67,8 @@ def every_refusal_is_read() -> Iterator[None]:
             return submit(request, desk)
         except LedgerError as answer:
             action, where, body = request[:3]
-            wrong = [] if isinstance(answer, Moved) else wrong_with(action, where, body, answer)
+            by = desk.mandate.by.body
+            wrong = [] if isinstance(answer, Moved) else wrong_with(action, where, body, answer, by)
             if wrong:
                 raise AssertionError(f"{action.name}: {'; '.join(wrong)}") from answer
             raise

@@ -117,7 +117,7 @@ class Readers:
 
     def _as(self, person: str, ledger: Ledger | None = None) -> TestClient:
         web().state.ledger = web().state.identity.sessions.ledger = ledger or self.ledger
-        if person not in self.cookies:
+        if not sessions.person_of(self.ledger, self.cookies.get(person, "")):  # an act may end it
             self.cookies[person] = sessions.begin(self.ledger, person)
         self.client.cookies.clear()
         self.client.cookies.set("thidua-session", self.cookies[person])
