@@ -6,6 +6,7 @@ size at any width. Cards with different scales are drawn in per cent of their ow
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
+from functools import lru_cache
 from typing import NamedTuple
 
 from api.pages.awarding.place_words import is_tied
@@ -144,34 +145,15 @@ def dot_chart(
     scale = min(scales) if len(scales) == 1 else None
     limits = thresholds(rules, scale)
 
-    def drawn(row: Standing, points: Decimal | None) -> Decimal:
-        points = (row.figure or Decimal(0)) if points is None else points
-        return points if scale else points * 100 / (row.out_of or SCALE)
-
-    totals = [drawn(row, None) for rows in ranked.values() for row in rows]
-    claims = [drawn(row, row.own) for rows in ranked.values() for row in rows]
+    totals = [_drawn(row, None, scale) for rows in ranked.values() for row in rows]
+    claims = [_drawn(row, row.own, scale) for rows in ranked.values() for row in rows]
     axis = scale_of([*totals, *claims, *(t.value for t in limits)], scale or Decimal(100))
     assert axis is not None  # noqa: S101 — there are totals
-    found = []
-    for code, rows in ranked.items():
-        short = short_names([row.unit for row in clusters[code]], names)
-        dots = []
-        for row in rows:
-            now, own = drawn(row, None), drawn(row, row.own)
-            dots.append(
-                Dot(
-                    row,
-                    brief(now) + ("" if scale else " %"),
-                    axis.place(now),
-                    None if own == now else axis.place(own),
-                    fell=any(now < limit.value <= own for limit in limits),
-                    final=is_past(row, "COUNCIL"),
-                )
-            )
-        height, laid = _in_lanes(
-            dots, short, close=len(clusters) > MANY, all_named=named and len(dots) <= _MOST_NAMED
-        )
-        found.append(DotRow(code, height, laid, tuple(short[r.unit] for r in rows if r.rank == 1)))
+    frame = _Frame(axis, scale, (*limits,), close=len(clusters) > MANY, named=named)
+    found = [
+        _row(code, (*rows,), tuple(names.get(row.unit, row.unit) for row in rows), frame)
+        for code, rows in clusters.items()
+    ]
     lines = _lines(axis, limits)
     return DotChart(
         tuple(found),
@@ -180,6 +162,35 @@ def dot_chart(
         unit="điểm" if scale else "%",
         reached=sum(total >= limits[-1].value for total in totals) if limits else 0,
     )
+
+
+class _Frame(NamedTuple):
+    """What the rows of a chart have in common."""
+
+    axis: BarScale
+    scale: Decimal | None
+    limits: tuple[Threshold, ...]
+    close: bool
+    named: bool
+
+
+def _drawn(row: Standing, points: Decimal | None, scale: Decimal | None) -> Decimal:
+    points = (row.figure or Decimal(0)) if points is None else points
+    return points if scale else points * 100 / (row.out_of or SCALE)
+
+
+@lru_cache(maxsize=256)  # an event seldom changes more than one row
+def _row(cluster: str, rows: tuple[Standing, ...], names: tuple[str, ...], frame: _Frame) -> DotRow:
+    axis, scale, limits, close, named = frame
+    called = {row.unit: name for row, name in zip(rows, names, strict=True)}
+    short, dots = short_names(called, called), []
+    for row in (row for row in rows if row.rank):
+        now, own = _drawn(row, None, scale), _drawn(row, row.own, scale)
+        says, tail = brief(now) + ("" if scale else " %"), None if own == now else axis.place(own)
+        fell = any(now < limit.value <= own for limit in limits)
+        dots.append(Dot(row, says, axis.place(now), tail, fell, is_past(row, "COUNCIL")))
+    height, laid = _in_lanes(dots, short, close=close, all_named=named and len(dots) <= _MOST_NAMED)
+    return DotRow(cluster, height, laid, tuple(short[row.unit] for row in rows if row.rank == 1))
 
 
 def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:

@@ -14,7 +14,7 @@ from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgre
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials
-from ledger.questions.scoring.season_overview import ClusterOverview, progress
+from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.calendar import FindingView
 from ledger.questions.working_year.season_duties import DutyOfMany
@@ -58,9 +58,11 @@ def steps_of(rules: Regulation) -> list[ScoringStep]:
     return [step for step in _STEPS if step.layer in layers]
 
 
-def step_reached(rows: Sequence[Standing], steps: Sequence[ScoringStep]) -> ScoringStep | None:
+def step_reached(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
+) -> ScoringStep | None:
     """Return the first step that some unit has not taken; None once all have a result."""
-    return next((s for s in steps if len({*progress(rows, s.layer)}) > 1), None)
+    return next((s for s in steps if len({*progress(clusters, s.layer)}) > 1), None)
 
 
 def slowest_first(
@@ -69,7 +71,7 @@ def slowest_first(
     """Return clusters by how many units lack each step, the earliest step first."""
 
     def lacking(cluster: ClusterOverview) -> list[int]:
-        return [of - done for done, of in (progress(cluster.rows, step.layer) for step in steps)]
+        return [of - done for done, of in (cluster.progress[step.layer] for step in steps)]
 
     return sorted(clusters, key=lacking, reverse=True)
 
@@ -79,12 +81,12 @@ def heading(
 ) -> str:
     """Return in one sentence how far the scoring of a season has come."""
     rows = [row for cluster in clusters for row in cluster.rows]
-    scored = [cluster for cluster in clusters if progress(cluster.rows, "COUNCIL")[1]]
+    scored = [cluster for cluster in clusters if cluster.progress["COUNCIL"][1]]
     if not scored:
         return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
-    done = [cluster for cluster in scored if not step_reached(cluster.rows, steps)]
-    verified, of = progress(rows, "COUNCIL")
-    step = step_reached(rows, steps)
+    done = [cluster for cluster in scored if not step_reached([cluster], steps)]
+    verified, of = progress(clusters, "COUNCIL")
+    step = step_reached(clusters, steps)
     if step is None:
         who = _counted(done) if len(done) > 1 else f"{of} đơn vị"
         return f"Cả {who} đã có kết quả"
@@ -93,12 +95,14 @@ def heading(
     if done:
         rest = step.awaited if step is steps[-1] else "đang chấm điểm"
         return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
-    return _at_step(rows, steps, step)
+    return _at_step(clusters, steps, step)
 
 
-def _at_step(rows: Sequence[Standing], steps: Sequence[ScoringStep], step: ScoringStep) -> str:
+def _at_step(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], step: ScoringStep
+) -> str:
     """Return how many units have taken the first step that is not complete."""
-    behind, of = progress(rows, step.layer)
+    behind, of = progress(clusters, step.layer)
     if behind:
         return f"{behind} trong {of} đơn vị {step.done}"
     if step is steps[0]:
@@ -189,7 +193,7 @@ def waiting(
             says = f"{len(rows)} ý kiến khác nhau {state}"
             yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
-    final = [cluster for cluster in clusters if not step_reached(cluster.rows, steps)]
+    final = [cluster for cluster in clusters if not step_reached([cluster], steps)]
     if tied := [c.cluster for c in final if any(r.place and is_tied(r.place.says) for r in c.rows)]:
         more = f" và {len(tied) - 1} cụm, khối khác" if len(tied) > 1 else ""
         yield Urgent(
@@ -200,10 +204,10 @@ def waiting(
         )
     begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
     for step in steps if begun else ():
-        there = [cluster for cluster in clusters if step_reached(cluster.rows, steps) is step]
+        there = [cluster for cluster in clusters if step_reached([cluster], steps) is step]
         if not there:
             continue
-        counts = {cluster.cluster: progress(cluster.rows, step.layer) for cluster in there}
+        counts = {cluster.cluster: cluster.progress[step.layer] for cluster in there}
         left = Counter({code: of - done for code, (done, of) in counts.items()})
         where = "; ".join(
             f"{short[code]} còn\u00a0{n}" for code, n in left.most_common(_MOST_NAMED)
@@ -237,6 +241,7 @@ def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
         return "Chưa đơn vị nào có điểm"
     row = first[0]
     who = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
-    leads = "dẫn đầu" if len({*progress(rows, "COUNCIL")}) == 1 else "tạm dẫn đầu"
+    is_final = all(is_left_out(row) or is_past(row, "COUNCIL") for row in rows)
+    leads = "dẫn đầu" if is_final else "tạm dẫn đầu"
     figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
     return f"{who} {leads} với {figure}"

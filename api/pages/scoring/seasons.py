@@ -4,6 +4,7 @@ Each asks all its questions for one point in time.
 """
 
 from collections import Counter
+from collections.abc import Callable, Hashable
 from datetime import date
 from itertools import islice
 from typing import Annotated, NamedTuple
@@ -86,9 +87,19 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         many=len(glance.answer.clusters) > MANY,
         progress=progress,
         step_reached=summary.step_reached,
-        is_left_out=is_left_out,
+        left_out=[row for one in glance.answer.clusters for row in one.rows if is_left_out(row)],
+        once=_drawn_once(ledger, season, cut, glance.names),
         slowest_first=summary.slowest_first,
     )
+
+
+def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Callable[..., str]:
+    """Return what a template calls to draw a part again only when what it shows has changed."""
+
+    def part(key: Hashable, shown: object, caller: Callable[[], str]) -> str:
+        return ledger.kept.made_from((shown, cut, names), ("drawn", page, key), caller)
+
+    return part
 
 
 def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
@@ -141,7 +152,6 @@ def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> 
         names=names_in_season(ledger, season, *cut),
         steps=summary.steps_of(ledger.regulations.by_id(answer.regulation)),
         many=len(answer.clusters) > MANY,
-        progress=progress,
         step_reached=summary.step_reached,
     )
 
@@ -169,6 +179,7 @@ def standings_page(
         names=names,
         heading=summary.cluster_heading(answer.rows, names),
         chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
+        once=_drawn_once(ledger, path, cut, names),
         usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
         awards=awards,
         graded=bool(rules.grades),

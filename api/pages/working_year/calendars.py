@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Mapping
 from functools import partial
-from typing import Annotated
+from typing import Annotated, Any
 
 from fastapi import Query
 from starlette.requests import Request
@@ -22,11 +22,13 @@ from api.pages.working_year.harm import (
     topic_name,
 )
 from api.pages.working_year.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
+from ledger.audit.signals.view import SignalView
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.calendar import (
     FindingsView,
+    FindingView,
     calendar,
     findings_of_cluster,
     findings_of_season,
@@ -89,33 +91,41 @@ def _findings(
     names: Mapping[str, str],
     asked: Narrowed,
 ) -> Response:
-    heading = findings_said(answer.findings)
     signalled = told_as_signals(ledger, answer, PageCut(page.as_of, page.valid_on))
-    answer = answer.model_copy(
-        update={"findings": tuple(f for f in answer.findings if f not in signalled)}
+    sorted_out = ledger.kept.made_from(
+        (answer.findings, answer.on, signalled, names, asked),
+        ("findings shown", answer.season, answer.cluster),
+        partial(_sorted_out, answer, signalled, names, asked),
     )
-    elsewhere = findings_shown(signalled, asked._replace(first=1), answer.on, str)
-    counts = Counter(kind_of(finding).code for finding in answer.findings)
-    cured = {k.code for k in KINDS if k.serious}
-    cured -= {kind_of(finding).code for finding in serious(answer.findings)}
-    to_see = (finding for finding in answer.findings if kind_of(finding).code not in cured)
     return render(
-        request,
-        "findings.html",
-        page,
-        answer=answer,
-        names=names,
-        shown=findings_shown(answer.findings, asked, answer.on, partial(called, names=names)),
-        kinds=[(kind, counts[kind.code]) for kind in KINDS if counts[kind.code]],
-        heading=heading,
-        serious=len(serious(answer.findings)),
-        topics=first_to_see(answer.findings),
-        cured=cured,
-        spread=spread(to_see, by_unit=bool(answer.cluster)),
-        topic_name=topic_name,
-        elsewhere=elsewhere,
-        signalled=signalled,
-    )
+        request, "findings.html", page, answer=answer, names=names, topic_name=topic_name,
+        signalled=signalled, **sorted_out,
+    )  # fmt: skip
+
+
+def _sorted_out(
+    answer: FindingsView,
+    signalled: Mapping[FindingView, SignalView],
+    names: Mapping[str, str],
+    asked: Narrowed,
+) -> dict[str, Any]:
+    """Return the counts and lists of the page, without the findings that signals tell."""
+    found = [finding for finding in answer.findings if finding not in signalled]
+    counts, harmful = Counter(kind_of(finding).code for finding in found), serious(found)
+    cured = {k.code for k in KINDS if k.serious} - {kind_of(finding).code for finding in harmful}
+    to_see = (finding for finding in found if kind_of(finding).code not in cured)
+    return {
+        "heading": findings_said(answer.findings),
+        "all": len(found),
+        "unmended": not all(finding.cured_on for finding in found),
+        "serious": len(harmful),
+        "cured": cured,
+        "kinds": [(kind, counts[kind.code]) for kind in KINDS if counts[kind.code]],
+        "topics": first_to_see(found),
+        "spread": spread(to_see, by_unit=bool(answer.cluster)),
+        "shown": findings_shown(found, asked, answer.on, partial(called, names=names)),
+        "elsewhere": findings_shown(signalled, asked._replace(first=1), answer.on, str),
+    }
 
 
 def _page(what: str, name: str, season: str, cluster: str, cut: PageCut, leaf: str) -> Page:

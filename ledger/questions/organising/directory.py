@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from datetime import date
-from functools import cached_property
+from functools import cached_property, partial
 
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -61,7 +61,9 @@ class Directory(Answer):
 def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
     _, at = ledger.cut(None)
-    return Directory(as_of=cut_view(at), seasons=_listed(ledger))
+    ask = partial(_listed, ledger)
+    seasons = ledger.kept.answer({"season", "cluster"}, "directory", ask, at=at.position)
+    return Directory(as_of=cut_view(at), seasons=seasons)
 
 
 def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]:

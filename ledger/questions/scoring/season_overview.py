@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from functools import cached_property
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
@@ -39,6 +40,12 @@ class ClusterOverview:
     head: str | None = None
     deputy: str | None = None
     rows: tuple[Standing, ...]
+
+    @cached_property
+    def progress(self) -> Mapping[str, tuple[int, int]]:
+        """By layer of scoring, how many units have it behind them, and of how many it is awaited."""
+        awaited = [row for row in self.rows if not is_left_out(row)]
+        return {at: (sum(is_past(row, at) for row in awaited), len(awaited)) for at in _PAST}
 
 
 class SeasonOverview(Answer):
@@ -146,7 +153,7 @@ def is_left_out(row: Standing) -> bool:
     return row.left_on is not None or (ended and row.figure is None)
 
 
-def progress(rows: Sequence[Standing], layer: str) -> tuple[int, int]:
-    """Return how many units have a layer of scoring behind them, and of how many it is awaited."""
-    awaited = [row for row in rows if not is_left_out(row)]
-    return sum(is_past(row, layer) for row in awaited), len(awaited)
+def progress(clusters: Sequence[ClusterOverview], layer: str) -> tuple[int, int]:
+    """Return the `progress` of some clusters together."""
+    each = [cluster.progress[layer] for cluster in clusters]
+    return sum(done for done, _ in each), sum(of for _, of in each)
