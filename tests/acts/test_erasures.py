@@ -8,6 +8,7 @@ import pytest
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
 from ledger.audit.verification import Discrepancy, what_is_erased
 from ledger.journal.erasure import Erased, reapply
+from ledger.journal.reckoning import reckoned
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.questions.inspecting.history import event, events, history
@@ -75,6 +76,19 @@ def test_no_kept_answer_outlasts_an_order(told):
     assert [copy_context().run(request, words) for words in (SECRET, "")] == [SECRET, SECRET]
     order(office, position)
     assert copy_context().run(request, "") == ""
+
+
+def test_no_reckoned_result_outlasts_an_order(told):
+    office, position = told
+    words = reckoned(lambda read: repr(read.histories([f"evidence/2024/{A}"], whole=True)))
+
+    def request():
+        office.stand.ledger.kept.look()
+        return words(office.stand.ledger.reckoning())
+
+    assert SECRET in copy_context().run(request)
+    order(office, position)
+    assert SECRET not in copy_context().run(request)
 
 
 def test_what_is_ordered_gone_is_nowhere_and_everything_else_stands(told):

@@ -20,6 +20,7 @@ from api.switchboard.application import Switchboard
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.unit import Unit
+from ledger.journal.reckoning import reckoned
 from ledger.journal.recorder import DATABASE_AWAY
 from ledger.journal.server import replication
 from ledger.journal.server.replication import NotReplicated, is_not_replicated
@@ -322,9 +323,13 @@ def test_a_role_that_ended_after_a_failover_lost_events_reads_on_no_host(primary
 
 def test_an_answer_is_not_kept_from_one_server_to_the_next_though_the_head_is_the_same(primary):
     """It may have come from events after the last look, which the next server never had."""
+    given = []
+    last = reckoned(lambda _: given[-1])
 
     def request(answer):
         ledger.kept.look()
+        given.append(answer)
+        assert last(ledger.reckoning()) == ledger.kept.answer({"unit"}, "name", lambda: answer)
         return ledger.kept.answer({"unit"}, "name", lambda: answer)
 
     with primary.opened() as ledger:

@@ -9,6 +9,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
+from contextvars import Context
 from dataclasses import asdict
 from decimal import Decimal
 from functools import partial
@@ -32,6 +33,7 @@ from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
+from ledger.audit.signals.query import signals
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -49,13 +51,17 @@ from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feeds import FEEDS, whole_feed
 from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.season_overview import changes_after_notice, season_overview
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import calendar, findings_of_season
-from ledger.questions.working_year.findings import impossible
+from ledger.questions.working_year.dossier import Upto, cluster_dossier, dossier
+from ledger.questions.working_year.findings import findings, impossible
+from ledger.questions.working_year.findings.impossible import impossible_streams
 from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
@@ -279,6 +285,10 @@ def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> 
     many = 12 if whole else walk.sampling.choice((0, 1))
     for person, address in few(walk, walk.readers.seen[-12:], many, whole=False):
         yield partial(is_not_stale, person, address)
+    queries = [(query, s) for s in dict(clusters_of(walk.ledger)) for query in _OF_A_SEASON]
+    yield from (partial(is_reckoned_anew, *q) for q in few(walk, queries, 1, whole=walk.is_over))
+    if walk.is_over:
+        yield from (partial(lacks_nothing, *of) for of in clusters_of(walk.ledger))
     if walk.is_over or walk.sampling.random() < 0.1:
         yield reports_are_the_feeds
     if walk.is_over:
@@ -294,6 +304,33 @@ def follows(feed: str, walk: Any) -> None:
         [r | {"position": 0} for r in rows] for rows in (walk.readers.follow(feed).values(), fresh)
     )
     alike(f"a follower of {feed}, and a fresh reader", *both)
+
+
+_OF_A_SEASON = (season_overview, findings_of_season, award_register, signals, outcome_changes)
+
+
+def is_reckoned_anew(query: Callable, season: str, walk: Any) -> None:
+    """What a request gets from earlier reckonings is what an empty memory gives."""
+
+    def request() -> Any:
+        walk.ledger.kept.look()
+        return query(walk.ledger, season)
+
+    same(
+        f"cached {query.__name__}",
+        Context().run(request),
+        Context().run(query, walk.ledger, season),
+    )
+
+
+def lacks_nothing(season: str, cluster: str, walk: Any) -> None:
+    """What bears on a cluster gives what all streams give; the season's page counts as its list."""
+    ledger, read = walk.ledger, walk.ledger.reckoning()
+    place = season, cluster, ledger.today()
+    both = cluster_dossier(read, *place), dossier(Upto(ledger.journal, read.cut), *place)
+    same(f"findings of {cluster}", *([*findings(of), *impossible_streams(of)] for of in both))
+    listed = event_list(ledger, season, Wanted(after_notice=True), size=1)
+    same("changes after the notice", changes_after_notice(read, season), listed.total)
 
 
 def is_not_stale(person: str, address: str, walk: Any) -> None:

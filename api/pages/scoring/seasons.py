@@ -6,6 +6,7 @@ Each asks all its questions for one point in time.
 from collections import Counter
 from collections.abc import Callable, Hashable
 from datetime import date
+from functools import partial
 from itertools import islice
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
@@ -20,6 +21,7 @@ from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.scoring import season_summary as summary
 from api.pages.scoring.dots import MANY, DotChart, dot_chart
 from api.pages.starting.places import next_season_link
+from api.pages.watching import watched
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import Code
@@ -74,7 +76,8 @@ def cut(
 @router.get("/seasons/{season}")
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a season at a glance."""
-    glance = _glance(ledger, season, cut)
+    ask = partial(_glance, ledger, season, cut)
+    glance = watched(ledger, season, ask) if cut == (None, None) else ask()
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     return render(

@@ -11,6 +11,7 @@ from datetime import date
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
     DisagreementEscalated,
@@ -24,15 +25,15 @@ from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.working_year.calendar import OwedBy
-from ledger.questions.working_year.dossier import MeetingDays, dossier
+from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
 
 StateAsked = Literal["OPEN", "CLOSED"]
@@ -118,42 +119,32 @@ def disputes(
 ) -> Disputes:
     """Return a season's disagreements, or one. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    journal, year = ledger.journal, season_at(ledger, season, cut)
-    on = valid_on or ledger.today()
-    clusters = _Clusters(ledger, year, cut, on)
-    found = []
-    streams = (
-        [Dispute.stream_id(season, code)]
-        if code
-        else journal.streams(Dispute.stream_prefix(season), cut)
-    )
-    for stream, events in journal.histories(streams, cut).items():
-        row = _row(stream, events, clusters)
-        if row is not None and _asked(row, state, turn, cluster):
-            found.append(row)
-    found = _with_changed_figures(ledger, season, found, cut)
+    season_at(ledger, season, cut)
+    read, on = ledger.reckoning(cut), valid_on or ledger.today()
+    asked = (row for row in _rows(read, season, code, on) if _asked(row, state, turn, cluster))
+    found = [_with_changed_figure(read, season, row) for row in asked]
     found.sort(key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
     return Disputes(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found)
     )
 
 
-def _with_changed_figures(
-    ledger: Ledger, season: str, rows: Sequence[DisputeRow], cut: Cut
-) -> list[DisputeRow]:
-    """Return the rows; those without a result say so if their line has another figure now."""
-    streams = {
-        row.dispute: Scorecard.stream_id(season, row.unit)
-        for row in rows
-        if row.is_unresolved and row.unit and row.figure is not None
-    }
-    histories = ledger.journal.histories(sorted({*streams.values()}), cut) if streams else {}
-    figures = {s: Scorecard.folded(s, past).figures(Layer.COUNCIL) for s, past in histories.items()}
-    found = []
-    for row in rows:
-        now = figures.get(streams.get(row.dispute, ""), {}).get(row.criterion or "")
-        found.append(row if now in {None, row.figure} else replace(row, changed_to=now))
-    return found
+@reckoned
+def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
+    clusters, prefix = (
+        _Clusters(read, read.state(Season, season), on),
+        Dispute.stream_prefix(season),
+    )
+    histories = read.histories([Dispute.stream_id(season, code)] if code else read.streams(prefix))
+    return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
+
+
+def _with_changed_figure(read: Reckoning, season: str, row: DisputeRow) -> DisputeRow:
+    """Return a row; one without a result says so if its line has another figure now."""
+    if not (row.is_unresolved and row.unit) or row.figure is None:
+        return row
+    now = read.state(Scorecard, season, row.unit).figures(Layer.COUNCIL).get(row.criterion or "")
+    return row if now in {None, row.figure} else replace(row, changed_to=now)
 
 
 def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
@@ -170,7 +161,7 @@ def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
 
 def reviewer(ledger: Ledger, season: Season, cluster: str | None, cut: Cut) -> OwedBy:
     """Return who reviews a cluster's cards: its head, or the standing body where there is none."""
-    clusters = _Clusters(ledger, season, cut, cut.valid_on or ledger.today())
+    clusters = _Clusters(ledger.reckoning(cut), season, cut.valid_on or ledger.today())
     return clusters.owes(Role.HEAD if clusters.has_heads else Role.STANDING_BODY, cluster)
 
 
@@ -187,15 +178,11 @@ def _asked(
 class _Clusters:
     """The clusters of a season, asked for the place of a disagreement and for its deadlines."""
 
-    def __init__(self, ledger: Ledger, season: Season, cut: Cut, on: date) -> None:
-        self._journal, self._cut, self._on = ledger.journal, cut, on
-        self._season, self._regulations = season, ledger.regulations
-        self.has_heads = ledger.regulations.of(season, season.within(on)).scoring.review
-        standing = {} if self.has_heads else standing_bodies(ledger, on, cut)
-        self._standing_body = standing.get(season.council)
-        every = ledger.states(Cluster, until=cut).values()
+    def __init__(self, read: Reckoning, season: Season, on: date) -> None:
+        self._read, self._season, self._on = read, season, on
+        self.has_heads = read.regulations.of(season, season.within(on)).scoring.review
+        every = read.states(Cluster).values()
         self._known = {c.code(1): c for c in every if c.council == season.council}
-        self._deadlines: dict[str, Mapping[DisputeStage, _Deadline]] = {}
 
     def of(self, unit: str, day: date) -> str | None:
         """Return the cluster in which a unit was on a day of the season."""
@@ -206,7 +193,8 @@ class _Clusters:
         """Return who acts for a cluster, or the council, on the day that is asked about."""
         code: str | None = self._season.council
         if role is Role.STANDING_BODY:
-            code = self._standing_body
+            council = self._read.state(Council, self._season.council)
+            code = None if self.has_heads else council.standing_body(self._on)
         elif role is Role.HEAD:
             day, season = self._season.within(self._on), self._season.code(1)
             code = self._known[cluster].holder("HEAD", day, season) if cluster else None
@@ -222,24 +210,19 @@ class _Clusters:
 
     def deadline(self, cluster: str | None, stage: DisputeStage) -> _Deadline | None:
         """Return for what a disagreement of a cluster has to be ready, and by when."""
-        if cluster is None:
+        if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
-        if cluster not in self._deadlines:
-            read = MeetingDays(self._journal, self._cut)
-            of = dossier(
-                read, self._season.code(1), cluster, self._on, regulations=self._regulations
-            )
-            day = of.day_of("YEAREND", of.conference)
-            before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
-            at_conference = _Deadline(day, "hội nghị tổng kết")
-            met = of.sitting(MeetingKind.PREPARATORY)
-            self._deadlines[cluster] = {
-                DisputeStage.RAISED: _Deadline(before.last, "họp trừ bị")
-                if before and of.agreement_clause and not (met and met.valid)
-                else at_conference,
-                DisputeStage.ESCALATED: at_conference,
-            }
-        return self._deadlines[cluster].get(stage)
+        of = meeting_days(self._read, self._season.code(1), cluster, self._on)
+        day, met = of.day_of("YEAREND", of.conference), of.sitting(MeetingKind.PREPARATORY)
+        before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
+        if (
+            stage is DisputeStage.RAISED
+            and before
+            and of.agreement_clause
+            and not (met and met.valid)
+        ):
+            return _Deadline(before.last, "họp trừ bị")
+        return _Deadline(day, "hội nghị tổng kết")
 
 
 def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> DisputeRow | None:

@@ -43,7 +43,7 @@ class ClusterOverview:
 
     @cached_property
     def progress(self) -> Mapping[str, tuple[int, int]]:
-        """By layer of scoring, how many units have it behind them, and of how many it is awaited."""
+        """By layer, how many units have it behind them, and of how many it is awaited."""
         awaited = [row for row in self.rows if not is_left_out(row)]
         return {at: (sum(is_past(row, at) for row in awaited), len(awaited)) for at in _PAST}
 

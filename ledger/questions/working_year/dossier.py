@@ -89,19 +89,6 @@ class Upto(NamedTuple):
         return self.journal.histories(streams, self.cut)
 
 
-class MeetingDays(Upto):
-    """The journal up to a cut, for a dossier that is only asked for its meetings and due days."""
-
-    def streams(self, prefix: str) -> Sequence[str]:
-        """Return the ids of streams that begin with a prefix, if they bear on those days."""
-        return super().streams(prefix) if prefix.startswith(_OF_DAYS) else ()
-
-    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        """Return the events of streams by stream; none of those that do not bear on the days."""
-        found = super().histories([s for s in streams if s.startswith(_OF_DAYS)])
-        return {stream: found.get(stream, ()) for stream in streams}
-
-
 class AtOnce:
     """The journal up to a cut, with all that concerns a season read in one go.
 
@@ -450,19 +437,30 @@ def cluster_dossier(read: Reckoning, season: str, cluster: str, on: date) -> Dos
     return dossier(_Narrowed(read, cluster), season, cluster, on, regulations=read.regulations)
 
 
+@reckoned
+def meeting_days(read: Reckoning, season: str, cluster: str, on: date) -> Dossier:
+    """Return a dossier that can only be asked for its meetings and due days."""
+    sources = _Narrowed(read, cluster, _OF_DAYS)
+    return dossier(sources, season, cluster, on, regulations=read.regulations)
+
+
 class _Narrowed(NamedTuple):
-    """The streams that bear on one cluster."""
+    """The streams that bear on one cluster, and begin with one of some prefixes."""
 
     read: Reckoning
     cluster: str
+    only: tuple[str, ...] = ("",)
 
     def streams(self, prefix: str) -> Sequence[str]:
+        if not prefix.startswith(self.only):
+            return ()
         if prefix.startswith(_OF_SEASON):
             return bearing_on(self.read, self.cluster, prefix)
         return self.read.streams(prefix)
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        return self.read.histories(streams)
+        wanted = [stream for stream in streams if stream.startswith(self.only)]
+        return dict.fromkeys(streams, ()) | self.read.histories(wanted)
 
 
 def regulations_in(read: DossierSources) -> Regulations:
