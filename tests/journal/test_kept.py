@@ -28,8 +28,8 @@ def asked(stand):
         def request():
             if looks:
                 stand.ledger.kept.look()
-                units = stand.ledger.reckoning().streams("unit/")
-                assert units == stand.journal.streams("unit/")
+                read = stand.ledger.reckoning()
+                assert read.streams("unit/") == stand.journal.streams("unit/", read.cut)
             return stand.ledger.kept.answer({"unit"}, "units", count, at=at)
 
         return copy_context().run(request), len(counted)
