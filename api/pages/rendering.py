@@ -9,10 +9,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from functools import cached_property, lru_cache, partial
+from functools import cached_property, lru_cache
 from threading import RLock
 from types import CodeType
-from typing import Annotated, Any, NamedTuple, Self, TypeVar
+from typing import Annotated, Any, NamedTuple
 from urllib.parse import quote, urlencode
 
 from fastapi import Depends
@@ -39,7 +39,7 @@ from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
-from ledger.aggregates.year import Period
+from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError
@@ -144,22 +144,11 @@ def _whole_day(at: datetime) -> date | None:
     return day if at == end_of_day(day) else None
 
 
-T = TypeVar("T")
-
-
 class PageCut(NamedTuple):
     """The point in time that a page is asked for. An empty form field counts as not given."""
 
     as_of: int | datetime | None
     valid_on: date | None
-
-    def cached(self, ledger: Ledger, ask: Callable[[Ledger, str, Self], T], season: str) -> T:
-        """Return an answer about a season; that of the present is cached until the next event."""
-        answer = partial(ask, ledger, season, self)
-        if self.as_of is not None or self.valid_on:
-            return answer()
-        key = (ask, season, ledger.today(), ledger.certificates.version())
-        return ledger.kept.until_any_event(key, answer)
 
 
 _UNLESS_EMPTY = BeforeValidator(lambda given: None if given == "" else given)
@@ -316,10 +305,13 @@ def season_said(code: str, word: str = "năm") -> str:
     return season_in_words(drawing.ledger, code, word) if drawing else f"{word} {code}"
 
 
-def report_lacking(season: str, period: Period, page: Page) -> str | None:
-    """Return why a page cannot offer the draft of a periodic report."""
+def reports_lacking(season: str, page: Page) -> list[tuple[PaperKind, str | None]]:
+    """Return each periodic report, and why a page cannot offer its draft, if it cannot."""
     ledger = _DRAWN.get().ledger
-    return why_no_report(ledger, season, period, page.valid_on or ledger.today())
+    day, periods = page.valid_on or ledger.today(), ((k, k.trait.period) for k in PERIODIC_REPORTS)
+    return [
+        (kind, why_no_report(ledger, season, period, day)) for kind, period in periods if period
+    ]
 
 
 def layer_said(code: str | None) -> str:
@@ -699,7 +691,7 @@ def _environment() -> Environment:
         given_to_page=lambda: _DRAWN.get().given,
         reader_inspects=reader_inspects,
         rules_of=rules_of,
-        report_lacking=report_lacking,
+        reports_lacking=reports_lacking,
         regulation_title=regulation_title,
         out_of_date=out_of_date,
         mend=mend_link,

@@ -20,13 +20,13 @@ from api.desk.forms.fields import Filled, FormField, drawn
 from api.desk.forms.filled import read_as
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
-from api.pages.rendering import ENVIRONMENT, CutAsked, Page, render
+from api.pages.rendering import CutAsked, Page, render
 from api.routes.papers import Format, folder_file, paper_file
 from ledger.acts.steps import present_scopes
 from ledger.aggregates.season import Season
 from ledger.exports.documents.award_proposal import proposed
 from ledger.exports.documents.drawing import Drawing, WantedPaper
-from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind, kinds_about
+from ledger.exports.documents.kinds import PaperKind, kinds_about
 from ledger.exports.documents.office import Particulars
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError, Refused, Unknown
@@ -50,7 +50,6 @@ from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.questions.working_year.calendar import clusters_of
 
 router = page_router()
-ENVIRONMENT.globals["periodic_reports"] = PERIODIC_REPORTS
 
 _MEETING = frozenset({"began", "ended", "hall", "chair", "secretary"})
 

@@ -1,78 +1,116 @@
 """The page of a season's reports, their charts as files, and who lost what on a criterion."""
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import NamedTuple
-
+from jinja2.runtime import Macro
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router, service_address
 from api.downloads import download
 from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
-from api.pages.reporting.charts import Measure, ReportChart, ReportCharts, mean_days
+from api.pages.reporting.charts import Measure, ReportCharts, mean_days
 from api.routes.season_reports import ReportName
 from ledger.exports.season_reports.files import report_sheet
-from ledger.exports.season_reports.query import ReportBasis
-from ledger.exports.season_reports.rows import ClusterYears, CriterionLoss, ReportRow
-from ledger.exports.season_reports.years import means
+from ledger.exports.season_reports.losses import losses
+from ledger.exports.season_reports.query import REPORTS, ReportBasis
+from ledger.exports.season_reports.rows import ClusterYears
+from ledger.exports.season_reports.years import means, years_of
 from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer
-from ledger.questions.organising.directory import NamesView, season_in_words
+from ledger.questions.organising.directory import season_in_words
 
 router = page_router()
 
 
-class _Reports(NamedTuple):
-    """What the page shows, whoever reads it. `whole` has the means of all units."""
+class _Reports:
+    """The tables and charts of a season. `whole` has the means of all units."""
 
-    answer: Answer
-    names: NamesView
-    previous: str | None
-    heading: str
-    whole: ClusterYears
-    unranked: int
-    measure: Measure
-    tables: Mapping[str, Sequence[ReportRow]]
-    charts: Mapping[str, ReportChart]
-    loss_link: Callable[[CriterionLoss], str]
+    def __init__(self, ledger: Ledger, season: str, cut: PageCut) -> None:
+        self.basis = basis = ReportBasis(ledger, season, *cut)
+        self.units, self.clusters, self.losses = basis.units(), basis.clusters(), basis.losses()
+        self.awards, self.disagreements = basis.awards(), basis.disagreements()
+        self.whole = means(self.units, None, None)
+        self.measure = Measure(self.whole.compared > 0, self.whole.out_of)
+        self.before = season_in_words(ledger, basis.previous) if basis.previous else ""
+        drawn = ReportCharts(season, basis.names, Page("", *cut).link)
+        self.charts = {
+            "clusters": drawn.clusters(self.clusters, self.units, self.measure, self.before),
+            "years": drawn.units(self.units, self.measure, self.whole),
+            "losses": drawn.losses(self.losses),
+            "awards": drawn.awards(self.awards, self.clusters),
+            "disagreements": drawn.disagreements(self.disagreements),
+        }
 
 
 @router.get("/seasons/{season}/reports")
 def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return the reports of a season."""
+    reports, page = _Reports(ledger, season, cut), Page(f"Báo cáo, năm {season}", *cut)
+    basis, measure = reports.basis, reports.measure
+    clusters = (row.cluster for row in reports.clusters if row.cluster)
+    losing = sorted({row.cluster for row in reports.losses if row.cluster})
     return render(
         request,
         "reporting/reports.html",
-        Page(f"Báo cáo, năm {season}", *cut),
-        **cut.cached(ledger, _reports, season)._asdict(),
+        page,
+        **vars(reports),
+        answer=basis.answer,
         season=season,
+        previous=basis.previous,
+        heading=heading(reports.whole, measure, reports.before),
+        unranked=basis.unranked(),
+        provisional=sum(row.provisional for row in reports.units),
+        rescaled={row.previous_out_of for row in reports.units} - {None, measure.scale},
+        year_rows=[
+            _year_rows(basis.read, season, c, basis.previous, measure, page) for c in clusters
+        ],
+        loss_rows=[_loss_rows(basis.read, season, cluster, page) for cluster in losing],
         origin=service_address(request),
         mean_days=mean_days,
     )
 
 
+@reckoned
+def _year_rows(
+    read: Reckoning, season: str, cluster: str, previous: str | None, measure: Measure, page: Page
+) -> tuple[str, str]:
+    """Return as HTML a cluster's row of means, and the rows of its units."""
+    mean, units = years_of(read, season, cluster, previous)
+    of_units = _macro("units")(page, season, previous, measure, units) if units else ""
+    return _macro("means")(page, season, measure, mean), of_units
+
+
+@reckoned
+def _loss_rows(read: Reckoning, season: str, cluster: str, page: Page) -> str:
+    return _macro("losses")(losses(read, season, cluster), ReportCharts(season, {}, page.link).loss)
+
+
+def _macro(name: str) -> Macro:
+    macro: Macro = getattr(ENVIRONMENT.get_template("reporting/cluster_rows.html").module, name)
+    return macro
+
+
 @router.get("/seasons/{season}/reports.xlsx")
 def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return the tables of the page in one workbook."""
-    found = cut.cached(ledger, _reports, season)
-    at = found.answer.as_of
-    book = workbook([report_sheet(name, rows) for name, rows in found.tables.items()], at)
+    basis = ReportBasis(ledger, season, *cut)
+    at = basis.answer.as_of
+    book = workbook([report_sheet(name, kind.rows(basis)) for name, kind in REPORTS.items()], at)
     return download(book, XLSX, f"bao-cao-{season}.xlsx", at)
 
 
 @router.get("/seasons/{season}/reports/{report}.svg")
 def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -> Response:
     """Return a chart as a picture that needs no stylesheet, and says what it is of."""
-    found = cut.cached(ledger, _reports, season)
+    reports = _Reports(ledger, season, cut)
     picture = ENVIRONMENT.get_template("reporting/chart.svg").render(
-        chart=found.charts[report.value],
+        chart=reports.charts[report.value],
         season=season_in_words(ledger, season, "Năm thi đua"),
-        answer=found.answer,
+        answer=reports.basis.answer,
     )
     name = f"bao-cao-{season}-{report.value}.svg"
-    return download(picture.encode(), "image/svg+xml", name, found.answer.as_of)
+    return download(picture.encode(), "image/svg+xml", name, reports.basis.answer.as_of)
 
 
 @router.get("/seasons/{season}/losses")
@@ -87,11 +125,10 @@ def losses_page(
     criterion: Code,
 ) -> Response:
     """Return what each unit lost on one criterion of a set."""
-    found = cut.cached(ledger, _reports, season)
+    basis = ReportBasis(ledger, season, *cut)
     rows = [
         row
-        for row in found.tables["losses"]
-        if isinstance(row, CriterionLoss)
+        for row in losses(basis.read, season, cluster)
         if (row.criteria_set, row.criterion) == (f"{cluster}/{group}", criterion)
     ]
     trail = (("Báo cáo", f"/seasons/{season}/reports"),)
@@ -99,44 +136,10 @@ def losses_page(
         request,
         "reporting/losses.html",
         Page(f"Điểm mất ở tiêu chí {criterion}, năm {season}", *cut, trail=trail),
-        answer=found.answer,
-        names=found.names,
+        answer=basis.answer,
+        names=basis.names,
         season=season,
         rows=rows,
-    )
-
-
-def _reports(ledger: Ledger, season: str, cut: PageCut) -> _Reports:
-    basis = ReportBasis(ledger, season, *cut)
-    units, clusters, losses = basis.units(), basis.clusters(), basis.losses()
-    awards, disagreements = basis.awards(), basis.disagreements()
-    whole = means(units, None, None)
-    measure = Measure(whole.compared > 0, whole.out_of)
-    before = season_in_words(ledger, basis.previous) if basis.previous else ""
-    drawn = ReportCharts(season, basis.names, Page("", *cut).link)
-    return _Reports(
-        Answer(as_of=basis.as_of, valid_on=cut.valid_on),
-        basis.names,
-        basis.previous,
-        heading(whole, measure, before),
-        whole,
-        basis.unranked(),
-        measure,
-        {
-            "clusters": clusters,
-            "years": units,
-            "losses": losses,
-            "awards": awards,
-            "disagreements": disagreements,
-        },
-        {
-            "clusters": drawn.clusters(clusters, units, measure, before),
-            "years": drawn.units(units, measure, whole),
-            "losses": drawn.losses(losses),
-            "awards": drawn.awards(awards, clusters),
-            "disagreements": drawn.disagreements(disagreements),
-        },
-        drawn.loss,
     )
 
 

@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.season import Season
 from ledger.exports.season_reports.losses import losses
@@ -16,8 +17,7 @@ from ledger.exports.season_reports.rows import (
     ReportRow,
     UnitYears,
 )
-from ledger.exports.season_reports.years import compared, means, ranked_units
-from ledger.journal.journal import Cut
+from ledger.exports.season_reports.years import years_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.disputes import DISPUTE, DisputeDraft
@@ -26,7 +26,8 @@ from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.scoring.season_overview import ClusterOverview, season_overview
+from ledger.questions.organising.rosters import rosters
+from ledger.questions.scoring.season_overview import cluster_overview
 from ledger.questions.scoring.self_scoring import season_before
 
 ENDINGS = {
@@ -54,45 +55,31 @@ class ReportBasis:
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
         """Fix the point in time. Unknown: there was no such season by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        seasons = ledger.states(Season, until=Cut(cut.position))
+        self.read = ledger.reckoning(cut)
+        seasons = self.read.states(Season, undated=True)
         if season not in seasons or seasons[season].starts_on is None:
             raise unknown_season(ledger, season)
         self.season, self.previous = season, season_before(seasons, season)
-        self.as_of, self.valid_on = cut_view(at), valid_on
+        self.answer, self.valid_on = Answer(as_of=cut_view(at), valid_on=valid_on), valid_on
         self.names = names_in_season(ledger, season, as_of, valid_on)
-        self._ledger, self._cut, self._asked = ledger, cut, as_of
-        self._standings: dict[str, tuple[ClusterOverview, ...]] = {}
-        self._units: list[UnitYears] | None = None
+        self._ledger, self._cut = ledger, cut
+        self._clusters = rosters(self.read, season, valid_on)
 
-    def _overview(self, season: str) -> tuple[ClusterOverview, ...]:
-        if season not in self._standings:
-            at, on = self._cut.position, self.valid_on
-            found = season_overview(self._ledger, season, as_of=at, valid_on=on)
-            self._standings[season] = found.clusters
-        return self._standings[season]
+    def _years(self) -> list[tuple[ClusterYears, Sequence[UnitYears]]]:
+        return [years_of(self.read, self.season, code, self.previous) for code in self._clusters]
 
     def units(self) -> list[UnitYears]:
         """Return each ranked unit beside itself in the season before."""
-        if self._units is None:
-            self._units = ranked_units(self._overview(self.season), self.names)
-            if self.previous and self._units:
-                names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
-                earlier = ranked_units(self._overview(self.previous), names)
-                self._units = compared(self._units, earlier)
-        return self._units
+        return [row for _, units in self._years() for row in units]
 
     def unranked(self) -> int:
         """Return how many members have no complete figures, and so are in no comparison."""
-        clusters = self._overview(self.season)
+        clusters = (cluster_overview(self.read, self.season, code) for code in self._clusters)
         return sum(not (row.rank or row.left_on) for of in clusters for row in of.rows)
 
     def clusters(self) -> list[ClusterYears]:
         """Return the means of each cluster, also of one without points."""
-        clusters = self._overview(self.season)
-        members: dict[str | None, list[UnitYears]] = {of.cluster: [] for of in clusters}
-        for row in self.units():
-            members[row.cluster].append(row)
-        return [means(rows, code, self._name(code)) for code, rows in members.items()]
+        return [mean for mean, _ in self._years()]
 
     def awards(self) -> list[ClusterAwards]:
         """Return the awards by cluster and level, in the regulation's order of levels."""
@@ -119,18 +106,18 @@ class ReportBasis:
 
     def losses(self) -> list[CriterionLoss]:
         """Return what was lost on each criterion."""
-        return losses(self._ledger.journal, self.season, self._cut, self.names)
+        sets = self.read.streams(CriteriaSet.stream_prefix(self.season))
+        clusters = sorted({CriteriaSet.part(stream, "cluster") for stream in sets})
+        return [row for cluster in clusters for row in losses(self.read, self.season, cluster)]
 
     def disagreements(self) -> list[DisagreementCourse]:
         """Return the disagreements in the order in which they were raised."""
         ledger, cut = self._ledger, self._cut
         answer = disputes(ledger, self.season, as_of=cut.position, valid_on=self.valid_on)
         settled = {
-            key[1]: dict(zip(DISPUTE.names, (*key, *row), strict=True))["settled_on"]
-            for stream, history in ledger.journal.below(
-                Dispute.stream_prefix(self.season), until=cut
-            ).items()
-            for key, row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
+            code: DISPUTE.by_name(row)["settled_on"]
+            for stream, history in self.read.below(Dispute.stream_prefix(self.season)).items()
+            for (_, code), row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
         }
         rows = []
         for row in answer.disputes:
@@ -182,7 +169,7 @@ def season_report(
         raise Unknown(f"không có báo cáo {name}; có: {', '.join(REPORTS)}")
     basis = ReportBasis(ledger, season, as_of, valid_on)
     return SeasonReport(
-        as_of=basis.as_of,
+        as_of=basis.answer.as_of,
         valid_on=valid_on,
         season=season,
         report=name,
