@@ -24,8 +24,10 @@ from ledger.office.desk.corrected import corrections_of, corrections_said
 from ledger.questions.answer import EventView, Moment
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
+from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
+from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.history import history
-from ledger.questions.organising.directory import names_in_season, season_in_words
+from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation
 from ledger.questions.working_year.calendar import FindingsView
@@ -48,17 +50,6 @@ def show_explanation(
     """Print a criterion's points with every step, or the total with what changed it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
 
-    def source(event: EventView) -> str:
-        by, behalf = event.author, event.on_behalf_of
-        role = with_titles(ledger, by.role_name, [by.body], event.on)
-        who = role_at(role, names.on(by.body, event.on))
-        if event.represented:
-            who += " (Thường trực ghi thay)"
-        elif behalf:
-            who += f" (ghi thay {names_of(Authority).get(behalf) or names.on(behalf, event.on)})"
-        said = f"{who}, {viet_day(event.on)} (sự kiện {event.position}){void_mark(event)}"
-        return "; ".join([said, *corrections_said(ledger, event)])
-
     whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
     total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
@@ -80,7 +71,9 @@ def show_explanation(
         for move in moves_of(answer, others=told.entries):
             what = for_officials(move.total.says, names, move.event.on)
             what = f"{move.line.criterion} {move.name}" if move.line else what
-            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
+            rows.append(
+                f"{signed(move.total.delta):>8}  {what}\n{'':10}{_source(ledger, names, move.event)}"
+            )
         show(head, rows, foot, noun="lần đổi điểm")
         return
     line, rows = answer.lines[0], []
@@ -89,7 +82,7 @@ def show_explanation(
     points = "nhóm tiêu chí" if line.heading else points
     for step in line.steps:
         was = "" if step.before is None else f"{viet(step.before)} → "
-        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
+        rows.append(f"· {was}{viet(step.after)}: {_source(ledger, names, step)}")
         if step.computed:
             rows.append(f"  {for_officials(step.says, names, step.on)}")
         if step.reason or step.erased:
@@ -113,6 +106,22 @@ def show_signals(ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: st
     )
     head = [signals_said(answer.signals, {}), _scope(ledger, answer, _places([cluster], names))]
     show(head, rows, [caveat], noun="dấu hiệu", abridged=bool(rows))
+
+
+def show_outcomes(
+    ledger: Ledger, asked: SeasonOutcomes, as_of: Moment, since: BaselineKind
+) -> None:
+    """Print who gained and who lost: before, now, the deciding acts and their authors."""
+    names, rows = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on), []
+    for rank, row in enumerate(asked.rows(asked.moved(since)), start=1):
+        lines = [f"{rank}. {names[row.unit]}: {row.before} → {row.now}"]
+        for act in row.deciding:
+            event = act.telling[0]
+            about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
+            says = for_officials(event.says, names, about=[row.cluster])
+            lines.append(f"   · {about}{says}. {_source(ledger, names, event)}")
+        rows.append("\n".join(lines))
+    show([moved_said(len(rows), since)], rows, noun="đơn vị")
 
 
 def show_findings(ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None) -> None:
@@ -151,6 +160,18 @@ def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
     head = [awards_said(answer.awards, len(faults)), _scope(ledger, answer)]
     show(head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure))
+
+
+def _source(ledger: Ledger, names: NamesView, event: EventView) -> str:
+    by, behalf = event.author, event.on_behalf_of
+    role = with_titles(ledger, by.role_name, [by.body], event.on)
+    who = role_at(role, names.on(by.body, event.on))
+    if event.represented:
+        who += " (Thường trực ghi thay)"
+    elif behalf:
+        who += f" (ghi thay {names_of(Authority).get(behalf) or names.on(behalf, event.on)})"
+    said = f"{who}, {viet_day(event.on)} (sự kiện {event.position}){void_mark(event)}"
+    return "; ".join([said, *corrections_said(ledger, event)])
 
 
 def _scope(

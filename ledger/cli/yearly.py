@@ -27,7 +27,8 @@ from ledger.cli.opening import (
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All, is_brief
 from ledger.kernel.values import viet_day
-from ledger.questions.awarding.outcome_changes import BASELINES, outcome_changes
+from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes, outcome_changes
+from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import DutyView, FindingView
 from ledger.questions.working_year.ics_feed import ics, ledger_mark
@@ -177,10 +178,26 @@ def outcomes_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    *,
+    since: Annotated[
+        BaselineKind,
+        typer.Option(
+            case_sensitive=False,
+            metavar="MỐC",
+            help="Bản rút gọn so với lúc có điểm lần đầu (FIRST_SCORE), thông báo kết quả (NOTICE)"
+            " hay thống nhất điểm (AGREEMENT).",
+        ),
+    ] = "FIRST_SCORE",
+    whole: All = False,
 ) -> None:
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
+        if is_brief(whole=whole or json):
+            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+
+            briefs.show_outcomes(ledger, SeasonOutcomes(ledger, season, at, on, cluster), at, since)
+            return
         answer = outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster)
     end_with_json(answer, wanted=json)
     say(f"Năm {season}: {len(answer.units)} đơn vị có kết quả khác trước")

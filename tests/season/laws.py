@@ -12,9 +12,10 @@ from contextlib import closing, suppress
 from contextvars import Context
 from dataclasses import asdict
 from decimal import Decimal
-from functools import partial
+from functools import cache, partial
 from html import unescape
 from io import BytesIO
+from operator import attrgetter
 from random import Random
 from typing import Any
 from urllib.parse import parse_qsl, unquote
@@ -47,8 +48,10 @@ from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
+from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.inspecting.event_list import Wanted, event_list
@@ -69,7 +72,7 @@ from tests.season.clerk import Clerk
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.oracle import Put
-from tests.season.outcomes import moved, outcomes_of
+from tests.season.outcomes import moved, outcome_without, outcomes_of
 from tests.season.playing import told
 from tests.season.readers import Addresses
 
@@ -575,9 +578,32 @@ def names_both(entry: Entry, events: Sequence[AnyRecorded]) -> None:
 def no_outcome_moves_unseen(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     for season in dict(clusters_of(walk.ledger)) if whole or walk.is_over else ():
         clusters = [cluster for of, cluster in clusters_of(walk.ledger) if of == season]
-        yield from (
-            partial(causes_are_named, season, c) for c in few(walk, clusters, 2, whole=False)
-        )
+        for cluster in few(walk, clusters, 2, whole=False):
+            yield partial(causes_are_named, season, cluster)
+            yield partial(named_acts_decide, season, cluster)
+
+
+def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
+    """Without its deciding acts a change is gone. None can be spared, and no other does it alone."""
+    without = cache(partial(outcome_without, walk.ledger, season))
+    for unit in outcome_changes(walk.ledger, season, cluster=cluster).units:
+        for one in unit.comparisons:
+            then, now = (
+                AwardOutcome(*attrgetter(*AwardOutcome._fields)(v)) for v in (one.then, unit.now)
+            )
+            change = changed_traits(then, now)
+            named, steps = (
+                [frozenset(e.position for e in act.events) for act in acts]
+                for acts in (one.deciding, unit.acts)
+            )
+            said = f"{unit.unit} in {season} since {one.position}: {change} by {named}"
+            assert bool(named) == bool(change), said
+            whole = frozenset().union(*named)
+            fewer = [whole - act for act in named] + [s for s in steps if min(s) > one.position]
+            for gone in filter(None, [whole, *(fewer if named[1:] else ())]):
+                if outcome := without(unit.unit, gone):
+                    is_back = change.isdisjoint(traits_of(then) ^ traits_of(outcome))
+                    assert is_back == (gone == whole), f"{said}; without {gone}: {outcome}"
 
 
 def causes_are_named(season: str, cluster: str, walk: Any) -> None:

@@ -2,13 +2,18 @@
 
 from collections.abc import Collection
 from contextlib import suppress
+from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import CriterionScored, Layer, Scorecard
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.eligibility import VerdictView, eligibilities
+from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
+from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.standings import standings
 
 
@@ -71,3 +76,38 @@ def moved(before: dict[str, Outcome], after: dict[str, Outcome]) -> set[str]:
         for unit, (was, now) in both.items()
         if was[1:] != now[1:] or (was.open != now.open and None not in {was.open, now.open})
     }
+
+
+def outcome_without(
+    ledger: Ledger, season: str, unit: str, positions: Collection[int]
+) -> AwardOutcome | None:
+    """Return an outcome worked out afresh as if some events had never been; None: in no cluster.
+
+    A correction goes as a whole, and an event takes its carried copies along. A line that is then
+    left unscored is scored as the unit scored it.
+    """
+    read = ledger.reckoning(ledger.cut(None)[0])
+    every = ledger.journal.chosen(range(1, ledger.journal.head()[0] + 1))
+    corrections = {r.act for r in every if r.corrects} & {
+        r.act for r in every if r.position in positions
+    }
+    gone = {}
+    for r in every:
+        carries = r.corrects.replaced[-1:] if r.corrects and not r.corrects.changes else ()
+        if r.position in positions or r.act in corrections or gone.keys() & carries:
+            gone[r.position] = r
+    bare, unchanged = read.supposing(without=gone.values()), []
+    for r in gone.values():
+        if isinstance(r.facts, CriterionScored) and r.facts.self_scored is not None:
+            card = Scorecard.folded(r.stream, bare.histories([r.stream])[r.stream])
+            if r.facts.criterion not in card.figures(Layer.REVIEW):
+                same = r.facts.model_copy(update={"after": r.facts.self_scored})
+                unchanged.append(r.model_copy(update={"facts": same}))
+    supposed = read.supposing(unchanged, gone.values())
+    homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
+    results = [cluster_result(supposed, season, cluster) for cluster in homes]
+    if not results:
+        return None
+    return KnownYear(season, date.max, read.regulations, {}, {}, results[0].units, results).outcome(
+        unit
+    )

@@ -1,18 +1,21 @@
 """Query: who gained and who lost in a season, and by which acts (ai được, ai mất, do việc nào)."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from typing import NamedTuple, get_args
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -22,15 +25,16 @@ from ledger.questions.answer import (
     unknown_season,
     voiders,
 )
+from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts, traits_of
 from ledger.questions.awarding.outcomes import (
+    ActEvents,
     AwardOutcome,
     Baseline,
     BaselineKind,
     OutcomeHistory,
-    outcome_histories,
+    cluster_outcomes,
 )
 from ledger.questions.inspecting.corrected import mistaken
-from ledger.questions.working_year.dossier import AtOnce
 from ledger.rulebook.regulation import Regulation
 
 BASELINES: dict[str, str] = {
@@ -49,6 +53,12 @@ _OF_AWARDS = (
 )
 _OUTSIDE = ("nay ngoài số suất", "không còn ngoài số suất")
 _OF_GRADES = (("grade", "xếp loại theo quy định"), ("graded", "xếp loại đã quyết định"))
+_HAVING = {
+    "left": "không ở cụm, khối nào", "open": "được xét", **dict(_OF_GRADES), "inside": "có suất",
+    "outside": "ngoài số suất", "tied": "chờ phân định suất", "granted": "được tặng",
+    "nominated": "được suy tôn", "waiting": "thiếu thông tin để xét",
+}  # fmt: skip
+"""The parts of an outcome, the weightiest first."""
 
 
 class OutcomeDifference(Value):
@@ -83,33 +93,48 @@ class OutcomeView(Value):
     left: bool
 
 
+class CitedAct(Value):
+    """An act's events that bear on a unit's cluster.
+
+    `own`: the positions of those that are about this unit; a rival's act has none.
+    """
+
+    events: tuple[EventView, ...]
+    own: tuple[int, ...]
+
+    @property
+    def telling(self) -> list[EventView]:
+        """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
+        return [event for event in self.events if event.position in self.own] or [*self.events[:3]]
+
+    def rival(self, event: EventView) -> str:
+        """Return the other unit in whose record one of the events stands; empty if in none."""
+        kind = STREAMS[kind_of(event.stream)]
+        return kind.part(event.stream, "unit") if "unit" in kind.stream_key and not self.own else ""
+
+
 class OutcomeComparison(Value):
-    """What was known at a baseline, and how the present differs. The acts after it did that."""
+    """What was known at a baseline, and how the present differs.
+
+    `deciding`: the fewest acts without which the unit would not have gained or lost since then;
+    none if it has only got what it stood to get.
+    """
 
     baseline: BaselineKind
     position: int
     on: date
     then: OutcomeView
     differences: tuple[OutcomeDifference, ...]
+    deciding: tuple[CitedAct, ...]
 
 
-class OutcomeAct(Value):
-    """An act that changed a unit's outcome, or only its card if it has no `differences`.
+class OutcomeAct(CitedAct):
+    """An act that changed a unit's outcome, or only its card if it has no `differences`."""
 
-    `own`: the positions of those events that are about this unit; a rival's act has none.
-    """
-
-    events: tuple[EventView, ...]
-    own: tuple[int, ...]
     total_before: Points | None
     total_after: Points | None
     after_notice: bool
     differences: tuple[OutcomeDifference, ...]
-
-    @property
-    def telling(self) -> list[EventView]:
-        """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
-        return [event for event in self.events if event.position in self.own] or [*self.events[:3]]
 
     @property
     def effect(self) -> str:
@@ -159,35 +184,146 @@ def outcome_changes(
     cluster: str | None = None,
 ) -> OutcomeChanges:
     """Return who gained and who lost. Unknown: there is no such season or cluster by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    read, stream = AtOnce(ledger.journal, season, cut), Season.stream_id(season)
-    year = Season.folded(stream, read.histories([stream])[stream])
-    if year.ends_on is None:
-        raise unknown_season(ledger, season)
-    on = valid_on or year.ends_on  # as in the standings, which count a leaving that is still ahead
-    if cluster is not None and Cluster.stream_id(cluster) not in read.streams(
-        Cluster.stream_prefix()
-    ):
-        raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
-    rules = ledger.regulations.of(year, year.within(on))
-
-    histories = outcome_histories(read, season, on, regulations=ledger.regulations).values()
-    changed = [h for h in histories if cluster in {None, h.cluster} and _compared(h)]
-    changed.sort(key=_rank)
-    cited = {r.position: r.stream for h in changed for step in h.steps for r in step.events}
-    streams = read.histories([*{*cited.values()}]).values()
-    wrong = set[int]().union(*map(mistaken, streams))
-    void = {at: by for history in streams for at, by in voiders(history).items() if at in wrong}
-    # Read again, now with their reasons.
-    events = {
-        r.position: _view(r, void.get(r.position)) for r in ledger.journal.chosen(sorted(cited))
-    }
+    asked = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
+    read, on = asked.read, asked.on
+    histories = (h for c in asked.clusters for h in cluster_outcomes(read, season, c, on).values())
+    changed = sorted(filter(_compared, histories), key=lambda h: (_rank(h), h.unit))
+    acts = [step.events for history in changed for step in history.steps]
+    acts += (act for h in changed for one in _compared(h) for act in asked.deciding(h, one))
+    events = asked.views(acts)
     units = read.histories([Unit.stream_id(history.unit) for history in changed])
-    names = (Unit.folded(*unit).names.on(year.within(on)) for unit in units.items())
+    names = (Unit.folded(*unit).names.on(asked.day) for unit in units.items())
     return OutcomeChanges(
-        as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster,
-        units=tuple(_unit(*one, events, rules) for one in zip(changed, names, strict=True)),
+        as_of=asked.answer.as_of, valid_on=valid_on, season=season, cluster=cluster,
+        units=tuple(_unit(*one, events, asked) for one in zip(changed, names, strict=True)),
     )  # fmt: skip
+
+
+class MovedUnit(NamedTuple):
+    """A unit that has gained or lost since a baseline; the lowest `rank` is shown first."""
+
+    rank: tuple[int, str]
+    history: OutcomeHistory
+    baseline: Baseline
+
+
+class OutcomeRow(NamedTuple):
+    """The same in Vietnamese, with the acts that decided it. `notice`: the first one's position."""
+
+    unit: str
+    cluster: str
+    gained: bool
+    before: str
+    now: str
+    deciding: Sequence[CitedAct]
+    notice: int | None
+
+
+class SeasonOutcomes:
+    """The outcomes of a season or of one cluster. Deciding acts are sought only when asked for."""
+
+    def __init__(
+        self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, cluster: str | None
+    ) -> None:
+        """Raise Unknown if there is no such season or cluster by then."""
+        cut, at = ledger.cut(as_of, valid_on)
+        self.season, self.read = season, ledger.reckoning(cut)
+        self.answer = Answer(as_of=cut_view(at), valid_on=valid_on)
+        year = self.read.state(Season, season)
+        if year.ends_on is None:
+            raise unknown_season(ledger, season)
+        if cluster is not None and not self.read.state(Cluster, cluster).version:
+            raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+        every = self.read.streams(Cluster.stream_prefix())
+        self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in every]
+        self.on = valid_on or year.ends_on  # as in the standings, which count a coming leaving
+        self.day = year.within(self.on)
+        self.rules = ledger.regulations.of(year, self.day)
+
+    def moved(self, since: BaselineKind) -> list[MovedUnit]:
+        """Return who gained or lost since their first baseline of a kind; late changes first."""
+        every = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
+        return sorted(moved for moved in every if moved.baseline.kind == since)
+
+    def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
+        """Return the rows of some of those."""
+        deciding = [self.deciding(history, baseline) for _, history, baseline in units]
+        events, rows = self.views(act for acts in deciding for act in acts), []
+        for (_, history, baseline), acts in zip(units, deciding, strict=True):
+            cited = [_cited(history.unit, act, events) for act in acts]
+            notice = history.baseline("NOTICE")
+            said = before_and_now(baseline, history, self.rules, *history.regulations.values())
+            rows.append(
+                OutcomeRow(
+                    history.unit, history.cluster, *said, cited, notice.position if notice else None
+                )
+            )
+        return rows
+
+    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[ActEvents]:
+        """Return the fewest acts without which a unit would not have gained or lost."""
+        acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
+        return acts.get((history.unit, since.position), ())
+
+    def views(self, acts: Iterable[ActEvents]) -> dict[int, EventView]:
+        """Return the events of acts by position; they are read again, now with their reasons."""
+        cited = {recorded.position: recorded.stream for act in acts for recorded in act}
+        streams = self.read.histories([*{*cited.values()}]).values()
+        wrong = set[int]().union(*map(mistaken, streams))
+        void = {at: by for history in streams for at, by in voiders(history).items() if at in wrong}
+        return {r.position: _view(r, void.get(r.position)) for r in self.read.chosen(sorted(cited))}
+
+
+@reckoned
+def _moved(read: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
+    return [
+        MovedUnit((_rank(history), unit), history, baseline)
+        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        for baseline in map(history.baseline, get_args(BaselineKind))
+        if baseline and changed_traits(baseline.outcome, history.outcome)
+    ]
+
+
+def moved_said(count: int, since: BaselineKind) -> str:
+    """Return the heading of a list of so many units."""
+    who = f"{count} đơn vị được hoặc mất" if count else "Không đơn vị nào được hay mất"
+    return f"{who} so với lúc {BASELINES[since]}"
+
+
+def before_and_now(
+    then: Baseline, now: OutcomeHistory, *rules: Regulation
+) -> tuple[bool, str, str]:
+    """Return whether the weightiest change is a gain, and both sides of all that changed."""
+    change = changed_traits(then.outcome, now.outcome)
+    awards, grades = _names(rules)
+
+    def said(side: Baseline | OutcomeHistory) -> str:
+        has, parts = traits_of(side.outcome), []
+        shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
+        for part, words in _HAVING.items():
+            names = grades if part in dict(_OF_GRADES) else awards
+            if codes := [code for code in names if (part, code) in shown]:
+                parts.append(f"{words} {', '.join(names[code] for code in codes)}")
+            elif part == "left" and side.outcome.left:
+                parts.append(words)
+            elif part == "open" and part in dict(change):
+                rest = ", ".join(awards[code] for code in side.outcome.open)
+                parts.append(f"chỉ {words} {rest}" if rest else f"không {words} khen thưởng")
+        points = "Chưa có" if side.total is None else viet(side.total)
+        return "; ".join([f"{points} điểm", *parts])
+
+    ranks = {**rules[0].rank, **rules[0].grade_rank}
+    first = min(change, key=lambda t: ([*_HAVING].index(t[0]), ranks.get(t[1], len(ranks)), t))
+    is_good = first[0] not in {"left", "outside", "waiting"}
+    if first[0] == "graded" and not then.outcome.graded:
+        is_good = bool(_rises(now.outcome.grade or "", first[1], rules[0].grade_rank))
+    return (first in traits_of(now.outcome)) == is_good, said(then), said(now)
+
+
+def _names(rules: Sequence[Regulation]) -> tuple[dict[str, str], dict[str, str]]:
+    """Return what the first of some regulations that has them calls awards, and grades."""
+    awards = {a.code: one.award_name(a.code) for one in reversed(rules) for a in one.awards}
+    return awards, {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
 
 
 def _view(recorded: AnyRecorded, voided_by: int | None) -> EventView:
@@ -203,12 +339,8 @@ def _view(recorded: AnyRecorded, voided_by: int | None) -> EventView:
 def differences(
     before: AwardOutcome, after: AwardOutcome, *rules: Regulation
 ) -> list[tuple[bool | None, str]]:
-    """Return in Vietnamese what differs, each with whether it is a gain; None: it is neither.
-
-    Awards and grades are called as the first of the regulations that has them calls them.
-    """
-    awards = {a.code: one.award_name(a.code) for one in reversed(rules) for a in one.awards}
-    grades = {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
+    """Return in Vietnamese what differs, each with whether it is a gain; None: it is neither."""
+    awards, grades = _names(rules)
     said: list[tuple[bool | None, str]] = []
     for part, gains, loses in _OF_AWARDS:
         was, now = getattr(before, part), getattr(after, part)
@@ -274,15 +406,16 @@ def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
     )
 
 
-def _is_about(unit: str, recorded: AnyRecorded) -> bool:
-    return recorded.stream.endswith(f"/{unit}") or unit in recorded.facts.concerns()
+def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedAct:
+    own = (r.position for r in act if r.stream.endswith(f"/{unit}") or unit in r.facts.concerns())
+    return CitedAct(events=tuple(events[recorded.position] for recorded in act), own=tuple(own))
 
 
 def _unit(
-    history: OutcomeHistory, name: str, events: Mapping[int, EventView], rules: Regulation
+    history: OutcomeHistory, name: str, events: Mapping[int, EventView], asked: SeasonOutcomes
 ) -> UnitOutcomeChange:
     def between(before: AwardOutcome, after: AwardOutcome) -> Iterator[OutcomeDifference]:
-        for gained, says in differences(before, after, rules, *history.regulations.values()):
+        for gained, says in differences(before, after, asked.rules, *history.regulations.values()):
             yield OutcomeDifference(gained=gained, says=says)
 
     baselines = _compared(history)
@@ -291,13 +424,13 @@ def _unit(
             baseline=one.kind, position=one.position, on=one.on,
             then=OutcomeView(total=one.total, **one.outcome._asdict()),
             differences=tuple(between(one.outcome, history.outcome)) or (_UNDONE,),
+            deciding=tuple(_cited(history.unit, a, events) for a in asked.deciding(history, one)),
         )
         for one in baselines
     )  # fmt: skip
     acts = (
         OutcomeAct(
-            events=tuple(events[recorded.position] for recorded in step.events),
-            own=tuple(r.position for r in step.events if _is_about(history.unit, r)),
+            **vars(_cited(history.unit, step.events, events)),
             total_before=step.total_before, total_after=step.total_after, after_notice=step.late,
             differences=tuple(between(step.before, step.after)),
         )

@@ -1,29 +1,24 @@
 """What each unit of a season may get and gets (its outcome), and how each act changed that.
 
 The season is replayed in the order of the journal, so each outcome is the one that was known then:
-a later declaration of error is an act like any other. After each act, of whatever kind, the rules
-are asked again about the units whose facts it changed, and about their clusters. A correction
-in place is one act of whoever made it, with its net effect.
+a later declaration of error is an act like any other. After each act, of whatever kind, the
+cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
 While a layer of a card is incomplete, the last complete one counts, as in the standings.
 """
 
-from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
+from functools import lru_cache
 from itertools import groupby
 from math import inf
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Literal, NamedTuple, cast
 
-from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.conduct import Conduct
-from ledger.aggregates.grade import grade_stream
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     ResultNotified,
@@ -37,33 +32,25 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.terms import Layer
-from ledger.projections.eligibility import (
-    DRAFTS,
-    FACT,
-    NOTHING_KNOWN,
-    SEASON_ITSELF,
-    KnownFacts,
-    case,
+from ledger.projections.projection import carry_on
+from ledger.projections.scores import SCORE, CardDraft
+from ledger.questions.awarding.cluster_result import (
+    OF_A_UNIT,
+    ClusterResult,
+    Histories,
+    MemberResult,
+    result_of,
 )
-from ledger.projections.projection import RowBuilder, carry_on, kind_of
-from ledger.projections.scores import FIGURE, SCORE, ZERO, CardDraft
-from ledger.questions.awarding.entrants import (
-    RankedCase,
-    entrant_of,
-    place_entrants,
-    streams_on_places,
-    votes_in,
-)
-from ledger.questions.organising.rosters import places
-from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
-from ledger.questions.working_year.dossier import DossierSources, _Narrowed, regulations_in
+from ledger.questions.organising.rosters import MemberPlace, bearing_on, places
+from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
-from ledger.rulebook.placing import Entrant, Placing, comparable, depends_on_cluster
+from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 
+ActEvents = tuple[AnyRecorded, ...]
 BaselineKind = Literal["FIRST_SCORE", "NOTICE", "AGREEMENT"]
 _BASELINES: Mapping[type, BaselineKind] = {ResultNotified: "NOTICE", ScoresAgreed: "AGREEMENT"}
+_FIGURES = itemgetter("whole_sum", "scale", "zero")
 
 
 class AwardOutcome(NamedTuple):
@@ -157,7 +144,88 @@ class OutcomeHistory:
         return [] if baseline.outcome == self.outcome else self.since(baseline)
 
 
-@reckoned
+@dataclass(frozen=True)
+class KnownYear:
+    """The results of a cluster, and of those that shared a member with it, by some events.
+
+    `streams` are, by unit, those that bear on its own case.
+    """
+
+    season: str
+    on: date
+    regulations: Regulations
+    streams: Mapping[str, Sequence[str]]
+    histories: Histories = field(default_factory=dict)
+    units: Mapping[str, MemberResult] = field(default_factory=dict)
+    results: Sequence[ClusterResult] = ()
+
+    def after(self, changed: Histories) -> "KnownYear":
+        """Return the same with other histories of some streams; untouched members are reused."""
+        season, histories = self.season, {**self.histories, **changed}
+        touched = [u for u, own in self.streams.items() if not changed.keys().isdisjoint(own)]
+        results, units = self.results, dict(self.units)
+        stream = Season.stream_id(season)
+        year = Season.folded(stream, histories[stream])
+        rules = self.regulations.of(year, year.within(self.on))
+        if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
+            clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
+            touched, results = (
+                [*self.streams],
+                [
+                    result_of(season, c.code(1), places(c, year, self.on), rules, histories)
+                    for c in clusters
+                    if c.council == year.council
+                ],
+            )
+        own = {s: histories.get(s, ()) for unit in touched for s in self.streams[unit]}
+        units |= result_of(season, "", [MemberPlace(u, None) for u in touched], rules, own).units
+        results = [replace(r, units={unit: units[unit] for unit in r.units}) for r in results]
+        return replace(self, histories=histories, units=units, results=results)
+
+    def home(self, unit: str) -> ClusterResult | None:
+        """Return the result of the cluster in which a unit stays, or else which it left last."""
+        homes = (result for result in self.results if unit in result.units)
+        return max(
+            homes, key=lambda r: (dict(r.members)[unit] or date.max, r.cluster), default=None
+        )
+
+    def outcome(self, unit: str) -> AwardOutcome:
+        """Return what a unit may get and gets."""
+        member, home = self.units[unit], self.home(unit)
+        award, rules = member.award, member.rules
+        stays = home is not None and (unit, None) in home.members
+        if home and stays and (home.quotas or depends_on_cluster(rules)):
+            own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
+            own = own._replace(
+                inside=tuple(
+                    a for a, p in filled.items() if unit in p.inside and p.number is not None
+                ),
+                tied=tuple(a for a, p in filled.items() if unit in p.contending),
+                outside=_outside(unit, own.open, home.placing, rules.titles),
+            )
+        else:
+            own = _chances(member.entrant.facts, rules)
+        return own._replace(
+            nominated=tuple(sorted(filter(award.is_nominated, award.levels))),
+            granted=tuple(sorted(member.entrant.facts.holds)),
+            left=not stays,
+        )
+
+
+@dataclass(frozen=True)
+class ReplayedYear:
+    """The histories of a cluster's units, the events and acts behind them, and where those led.
+
+    `idle` are the first positions of the acts that were only about cards, and changed no figure.
+    """
+
+    histories: Mapping[str, OutcomeHistory]
+    events: Histories
+    acts: Sequence[ActEvents]
+    idle: Collection[int]
+    now: KnownYear = field(compare=False)
+
+
 def cluster_outcomes(
     read: Reckoning,
     season: str,
@@ -165,178 +233,156 @@ def cluster_outcomes(
     on: date,
     reviews: bool = True,  # noqa: FBT001, FBT002
 ) -> Mapping[str, OutcomeHistory]:
-    """Return the `outcome_histories` of the units whose last cluster this is."""
-    stream = Cluster.stream_id(cluster)
-    units = {unit for r in read.histories([stream])[stream] for unit in r.facts.concerns()}
-    histories = outcome_histories(
-        _Narrowed(read, cluster),
-        season,
-        on,
-        regulations=read.regulations,
-        only=units,
-        reviews=reviews,
-    )
-    return {unit: history for unit, history in histories.items() if history.cluster == cluster}
+    """Return the history of each unit that has had a score, and whose last cluster this is.
 
-
-def outcome_histories(
-    read: DossierSources,
-    season: str,
-    on: date,
-    *,
-    regulations: Regulations | None = None,
-    only: Collection[str] | None = None,
-    reviews: bool = True,
-) -> dict[str, OutcomeHistory]:
-    """Return the history of each unit that has had a score, by code.
-
-    `on` is the day whose regulation and members count. With `only`, just the clusters of these
-    units are replayed. Without `reviews`, which is quicker, a cluster's history begins just before
-    its first notice, agreement or replaced card; the position of FIRST_SCORE then means nothing.
+    `on` is the day whose regulation and members count. Without `reviews`, the histories begin just
+    before the cluster's first notice, agreement or replaced card; the position of FIRST_SCORE then
+    means nothing.
     """
-    clusters = read.histories(read.streams(Cluster.stream_prefix()))
-    named = {s: {u for r in past for u in r.facts.concerns()} for s, past in clusters.items()}
-    wanted = set().union(*(us for us in named.values() if only is None or us & {*only}))
-    # A unit that changed its cluster has had rivals in both.
-    named = {stream: units for stream, units in named.items() if units & wanted}
-    streams = [Season.stream_id(season), Guidance.stream_id(season)]
-    streams += read.streams(PartyRating.stream_prefix(season))
-    for unit in sorted(set().union(*named.values())):
-        streams += (kind.stream_id(season, unit) for kind in (Scorecard, Conduct, Matters, Award))
-        streams.append(grade_stream(season, unit))
-    histories = {**read.histories(streams), **{stream: clusters[stream] for stream in named}}
-    events = sorted((r for past in histories.values() for r in past), key=attrgetter("position"))
+    return replayed_year(read, season, cluster, on, reviews).histories
 
-    first = next((n for n, r in enumerate(events) if Scorecard.owns(r.stream)), None)
-    if first is None:
-        return {}
-    replay = _Replay(season, on, regulations or regulations_in(read))
-    early, later = events[:first], events[first:]
-    if not reviews:
-        ends = _ends_of_reviews(later, named.values())
-        others = min(ends.values(), default=inf)
-        end = {
-            s: ends.get(s.rpartition("/")[2], others) if Scorecard.owns(s) else others
-            for s in histories
-        }
-        early += (r for r in later if r.position < end[r.stream])
-        later = [r for r in later if r.position >= end[r.stream]]
-    replay.take(tuple(early))
+
+@reckoned
+def replayed_year(
+    read: Reckoning,
+    season: str,
+    cluster: str,
+    on: date,
+    reviews: bool,  # noqa: FBT001
+) -> ReplayedYear:
+    """Return the same with what it came from."""
+    named = dict(_neighbours(read, cluster))
+    streams = {
+        unit: [kind.stream_id(season, unit) for kind in OF_A_UNIT]
+        for units in named.values()
+        for unit in units
+    }
+    ratings = {s for c in named for s in bearing_on(read, c, PartyRating.stream_prefix(season))}
+    for stream, history in read.histories(sorted(ratings)).items():
+        for unit in streams.keys() & {unit for r in history for unit in r.facts.concerns()}:
+            streams[unit].append(stream)
+    shared = Season.stream_id(season), Guidance.stream_id(season), *map(Cluster.stream_id, named)
+    stored = read.histories(sorted({*shared}.union(*streams.values())))
+    events = sorted((r for past in stored.values() for r in past), key=attrgetter("position"))
+
+    of_cards = [r for r in events if Scorecard.owns(r.stream)]
+    replay = _Replay(KnownYear(season, on, read.regulations, streams))
+    if not of_cards:
+        return ReplayedYear({}, {}, (), (), replay.known)
+    begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
+    later = [r for r in events if r.position >= begins]
     # What a command recorded for several bodies is an act of each, unless it is a correction.
     corrections = {r.act for r in later if r.corrects}
-    for _, act in groupby(later, lambda r: (r.act, r.act in corrections or r.on_behalf_of)):
-        replay.take(tuple(act))
+    by_act = groupby(later, lambda r: (r.act, r.act in corrections or r.on_behalf_of))
+    acts = [tuple(act) for _, act in by_act]
+    for act in (tuple(r for r in events if r.position < begins), *acts):
+        replay.take(act)
+    histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
+    return ReplayedYear(histories, stored, acts, replay.idle, replay.known)
+
+
+@reckoned
+def _neighbours(read: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
+    """Return a cluster and those in which its units had rivals too, each with its units."""
+    named = _ever_named(read)
+    own = named.get(cluster, set())
+    return tuple((code, sorted(units)) for code, units in named.items() if units & own)
+
+
+@reckoned
+def _ever_named(read: Reckoning) -> Mapping[str, set[str]]:
     return {
-        unit: history
-        for unit, history in sorted(replay.histories.items())
-        if unit in wanted and history.cluster and history.baselines
+        Cluster.part(stream, "cluster"): {unit for r in history for unit in r.facts.concerns()}
+        for stream, history in read.below(Cluster.stream_prefix()).items()
     }
 
 
-def _ends_of_reviews(
-    events: Sequence[AnyRecorded], clusters: Iterable[Collection[str]]
-) -> dict[str, float]:
-    """Return by unit the position of its cluster's first notice, agreement or replaced card."""
+def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
+    """Return the position of the first notice, agreement or replaced card."""
     sent: dict[str, int] = {}
-    own: dict[str, int] = {}
-    for r in events:
-        kind, unit = type(r.facts), r.stream.rpartition("/")[2]
-        again = kind is SelfScoreSubmitted and sent.setdefault(unit, r.position) != r.position
-        void = kind is EnteredInError and r.facts.position == sent.get(unit)
+    for r in of_cards:
+        kind = type(r.facts)
+        again = kind is SelfScoreSubmitted and sent.setdefault(r.stream, r.position) != r.position
+        void = kind is EnteredInError and r.facts.position == sent.get(r.stream)
         if void and r.corrects:
-            del sent[unit]
+            del sent[r.stream]
         elif again or void or kind is ScorecardReturned or kind in _BASELINES:
-            own.setdefault(unit, r.position)
-    ends: dict[str, float] = {}
-    for units in clusters:
-        end = min((own[unit] for unit in units if unit in own), default=inf)
-        ends |= {unit: min(end, ends.get(unit, inf)) for unit in units}
-    return ends
+            return r.position
+    return inf
 
 
-def _telling(act: tuple[AnyRecorded, ...]) -> tuple[AnyRecorded, ...]:
+def telling_events(act: ActEvents) -> ActEvents:
     """Return an act's events; of a correction, those that it changed, or else its first."""
     if not any(r.corrects for r in act):
         return act
     return tuple(r for r in act if r.corrects and r.corrects.changes) or act[:1]
 
 
-@dataclass
-class _Unit:
-    """What is known of a unit during the replay; `facts` are by stream."""
-
-    score: Score = NO_SCORE
-    known: KnownFacts = NOTHING_KNOWN
-    lines: Mapping[str, Decimal] = field(default_factory=dict)
-    facts: dict[str, tuple[str, int]] = field(default_factory=dict)
-    nominated: tuple[str, ...] = ()
-    granted: tuple[str, ...] = ()
-    stays: dict[str, date | None] = field(default_factory=dict)
-    """Its clusters in the season, each with the day on which it left."""
-    own: AwardOutcome = field(default_factory=AwardOutcome)
-    entry: object = None
-    """All that its place depends on, but for its rank."""
-
-
 class _Replay:
-    """A season as it was known after the acts taken so far."""
+    """The histories of some units after the acts taken so far."""
 
-    def __init__(self, season: str, on: date, regulations: Regulations) -> None:
-        self.season, self.on, self.regulations = season, on, regulations
-        self.seen: dict[str, list[AnyRecorded]] = defaultdict(list)
-        self.drafts: dict[str, RowBuilder] = {}
-        self.units: dict[str, _Unit] = defaultdict(_Unit)
-        self.entrants: dict[str, Entrant] = {}
-        self.placed: dict[str, dict[str, AwardOutcome]] = {}
-        self.bases: dict[str, object] = {}
-        self.members: dict[str, list[str]] = {}
-        self.year = Season(stream=Season.stream_id(season))
-        self.rules = regulations.of(self.year, on)
+    def __init__(self, known: KnownYear) -> None:
+        self.known = known
+        self.seen: dict[str, ActEvents] = defaultdict(tuple)
+        self.cards: dict[str, tuple[CardDraft, dict[str, Decimal], object]] = {}
+        self.idle: set[int] = set()
         self.applied: dict[str, Regulation] = {}
-        self.numbered: set[str] = set()
-        self.histories: dict[str, OutcomeHistory] = {}
-
-    def take(self, act: tuple[AnyRecorded, ...]) -> None:
-        """Fold an act's events, and note what it changed for whom."""
-        by_stream: dict[str, list[AnyRecorded]] = defaultdict(list)
-        for recorded in act:
-            by_stream[recorded.stream].append(recorded)
-        changed: set[str] = set()
-        lines: dict[str, dict[str, Decimal]] = {}
-        for stream, new in by_stream.items():
-            changed.update(self._fold(stream, new, lines))
-        changed.discard(SEASON_ITSELF)
-        self.applied[self.rules.id] = self.rules
-        returned = {
-            r.stream.rpartition("/")[2]
-            for r in act
-            if type(r.facts) is ScorecardReturned and not r.corrects
+        self.histories = {
+            unit: OutcomeHistory(unit, self.applied) for unit in sorted(known.streams)
         }
 
-        for unit in changed:
-            self._judge(unit)
-        clusters = {cluster for unit in changed for cluster in self.units[unit].stays}
-        rivals = {unit for cluster in clusters for unit in self._place(cluster)}
-        first = any(self._is_first_score(unit) for unit in changed)
-        for unit in {*changed, *rivals, *lines, *returned}:
-            self._note(unit, act, lines.get(unit, {}), first=first, returned=unit in returned)
+    def take(self, act: ActEvents) -> None:
+        """Note what an act changed for whom."""
+        changed: dict[str, ActEvents] = {}
+        lines: dict[str, dict[str, Decimal]] = {}
+        by_stream = attrgetter("stream")
+        for stream, (*new,) in groupby(sorted(act, key=by_stream), by_stream):
+            matters = not Scorecard.owns(stream) or self._fold_card(stream, new, lines)
+            self.seen[stream] += tuple(new)
+            if matters:
+                changed[stream] = self.seen[stream]
+        if changed:
+            self.known = self.known.after(self.seen if any(map(Season.owns, changed)) else changed)
+        else:
+            self.idle.add(act[0].position)
 
-        for recorded in act:
-            kind = _BASELINES.get(type(recorded.facts))
-            if kind and (history := self.histories.get(recorded.stream.rpartition("/")[2])):
-                if recorded.corrects and history.baseline(kind):
-                    continue
+        of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
+        returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}
+        first = any(self._is_first_score(unit) for unit, _ in of_cards)
+        for unit in self.histories if changed else returned:
+            self._note(unit, act, lines.get(unit, {}), first=first, returned=unit in returned)
+        for unit, recorded in of_cards:
+            kind, history = _BASELINES.get(type(recorded.facts)), self.histories[unit]
+            if kind and not (recorded.corrects and history.baseline(kind)):
                 known = history.outcome, history.total
                 history.baselines.append(Baseline(kind, act[-1].position, recorded.on, *known))
 
-    def _is_first_score(self, code: str) -> bool:
-        history = self.histories.get(code)
-        return self.units[code].score.figure is not None and not (history and history.baselines)
+    def _fold_card(
+        self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
+    ) -> bool:
+        """Note the points that a card gained; tell whether a figure changed, as few acts do."""
+        card, was, before = self.cards.get(stream) or (CardDraft(stream), {}, None)
+        card = cast("CardDraft", carry_on(card, self.seen[stream], new))
+        card.finish()
+        now, row = card.latest(), card.rows[SCORE.name].get((card.season, card.unit))
+        score = SCORE.by_name(row) if row and card.at else None
+        by_lines = any(rules.tie_criteria for rules in self.applied.values())
+        figures = score and (_FIGURES(score), not score["layer"], by_lines and score["whole_layer"])
+        self.cards[stream] = card, now, figures
+        if now != was:
+            gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
+            lines[card.unit] = {criterion: points for criterion, points in gained if points}
+        return (now, figures) != (was, before)
+
+    def _is_first_score(self, unit: str) -> bool:
+        return (
+            not self.histories[unit].baselines and self.known.units[unit].score.figure is not None
+        )
 
     def _note(
         self,
-        code: str,
-        act: tuple[AnyRecorded, ...],
+        unit: str,
+        act: ActEvents,
         lines: Mapping[str, Decimal],
         *,
         first: bool,
@@ -347,15 +393,9 @@ class _Replay:
         `first`: the act gave some unit its first score. A place means nothing while the first
         scores come in, so the history of a unit to which nothing else has happened begins anew.
         """
-        if code not in self.histories:
-            self.histories[code] = OutcomeHistory(code, self.applied)
-        unit, history = self.units[code], self.histories[code]
-        total, stays = unit.score.figure, unit.stays
-        home = max(stays, key=lambda cluster: (stays[cluster] or date.max, cluster), default="")
-        outcome = self.placed.get(home, {}).get(code, unit.own)
-        left = not home or bool(stays[home])
-        if unit.nominated or unit.granted or left:
-            outcome = outcome._replace(nominated=unit.nominated, granted=unit.granted, left=left)
+        member, history = self.known.units[unit], self.histories[unit]
+        outcome, total = self.known.outcome(unit), member.score.figure
+        self.applied[member.rules.id] = member.rules
         if lines or returned or (outcome, total) != (history.outcome, history.total):
             untouched = not (lines or history.steps) and all(
                 b.kind == "FIRST_SCORE" for b in history.baselines
@@ -366,123 +406,17 @@ class _Replay:
             elif history.baselines and not (first and untouched):
                 late = history.baseline("NOTICE") is not None
                 change = history.outcome, outcome, history.total, total
-                history.steps.append(OutcomeStep(_telling(act), *change, lines, late, corrector))
+                history.steps.append(
+                    OutcomeStep(telling_events(act), *change, lines, late, corrector)
+                )
             elif total is not None:
                 last = act[-1]
                 history.baselines = [
                     Baseline("FIRST_SCORE", last.position, last.on, outcome, total)
                 ]
         history.outcome, history.total = outcome, total
-        history.cluster = home or history.cluster
-
-    # Folding. Each returns the units about which the rules must be asked again.
-
-    def _fold(
-        self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
-    ) -> Iterable[str]:
-        kind, past, code = kind_of(stream), self.seen[stream], stream.rpartition("/")[2]
-        if builder := CardDraft if Scorecard.owns(stream) else DRAFTS.get(kind):
-            draft = carry_on(self.drafts.get(stream) or builder(stream), past, new)
-            draft.finish()
-            self.drafts[stream] = draft
-        past += new
-        if Scorecard.owns(stream):
-            return self._card(code, cast("CardDraft", draft), lines)
-        if Cluster.owns(stream):
-            return self._roster(code)
-        if Award.owns(stream):
-            award, unit = Award.folded(stream, past), self.units[code]
-            unit.nominated = tuple(sorted(filter(award.is_nominated, award.levels)))
-            unit.granted = tuple(sorted(filter(award.granted, award.decisions)))
-            return [code]
-        if Guidance.owns(stream):
-            self.numbered = {cluster for cluster, _ in Guidance.folded(stream, past).quotas}
-            return [*self.entrants]
-        about = {unit: row for (_, unit, _), row in draft.rows[FACT.name].items()}
-        for code, row in about.items():
-            self.units[code].facts[stream] = row[0], row[1]
-        if not Season.owns(stream):
-            return about
-        self.year = Season.folded(stream, past)
-        self.rules = self.regulations.of(self.year, self.year.within(self.on))
-        return [*self.entrants, *(u for cluster in [*self.members] for u in self._roster(cluster))]
-
-    def _card(self, code: str, card: CardDraft, lines: dict[str, dict[str, Decimal]]) -> list[str]:
-        unit, row = self.units[code], card.rows[SCORE.name].get((self.season, code))
-        score, known = NO_SCORE, NOTHING_KNOWN
-        if row:
-            score = score_in(row)
-            # Only whether there is a layer and an event matters, and they change less often.
-            layer: Layer | None = "SELF" if row[FIGURE + 1] else None
-            at = min(row[-2], 1)
-            known = KnownFacts(score.figure, layer, at, 0, (), score.scale, bool(row[ZERO]))
-        was, now = unit.lines, card.latest()
-        if now != was:
-            gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
-            lines[code] = {criterion: points for criterion, points in gained if points}
-        same = (known, score.whole_sum) == (unit.known, unit.score.whole_sum)
-        unit.score, unit.known, unit.lines = score, known, now
-        return [] if same and code in self.entrants and not self.rules.tie_criteria else [code]
-
-    def _roster(self, cluster: str) -> list[str]:
-        stream = Cluster.stream_id(cluster)
-        state = Cluster.folded(stream, self.seen[stream])
-        ours = state.council == self.year.council
-        now = dict(places(state, self.year, self.on) if ours else ())
-        was = {unit: self.units[unit].stays.pop(cluster) for unit in self.members.get(cluster, ())}
-        for unit, left_on in now.items():
-            self.units[unit].stays[cluster] = left_on
-        self.members[cluster] = [*now]
-        return [] if now == was else [*was, *now]
-
-    # Asking the rules
-
-    def _judge(self, code: str) -> None:
-        """Work out what a unit's own case gives it."""
-        unit, rules = self.units[code], self.rules
-        score, facts = unit.score, case(unit.known._replace(facts=[*unit.facts.values()])).facts
-        ranked = RankedCase(facts, score.figure, score.ranks_by(rules), score.whole_layer)
-        self.entrants[code] = entrant = entrant_of(self.season, code, ranked, self.seen, rules)
-        grounds = UnitGrounds(entrant.facts, rules)
-        unit.own = _chances(grounds, grounds.grade().highest if rules.grades else None)
-        reach = [(grounds.admits(a.code), grounds.at_best(a.code)) for a in rules.awards]
-        pointless = entrant._replace(facts=entrant.facts._replace(points=None), ranks_by=None)
-        unit.entry = pointless, unit.own, reach
-
-    def _place(self, cluster: str) -> Iterable[str]:
-        """Work out what their places give the units of a cluster; return those it was done for.
-
-        Points that change neither the order nor what any unit reaches change no place.
-        """
-        season, rules = self.season, self.rules
-        staying = [u for u in self.members[cluster] if self.units[u].stays[cluster] is None]
-        entrants = [self.entrants[unit] for unit in staying]
-        figures, _ = comparable({e.unit: (e.ranks_by, e.facts.scale) for e in entrants})
-        order = sorted(figures.values())
-        guided, *awards = streams_on_places(season, staying)
-        basis = (
-            [self.units[unit].entry for unit in staying],
-            {unit: bisect_left(order, figure) for unit, figure in figures.items()},
-            votes_in({stream: self.seen[stream] for stream in awards if self.seen[stream]}),
-            len(self.seen[guided]),
-            rules.id,
-        )
-        if basis == self.bases.get(cluster):
-            return ()
-        self.bases[cluster], self.placed[cluster] = basis, {}
-        if cluster not in self.numbered and not depends_on_cluster(rules):
-            return staying
-        placing = place_entrants(season, cluster, entrants, self.seen, rules)
-        filled = placing.awards.items()
-        for code in staying:
-            grounds, own = placing.grounds[code], self.units[code].own
-            if grounds.facts is not self.entrants[code].facts:  # the cluster has set it limits
-                own = _chances(grounds, placing.grades[code].highest if rules.grades else None)
-            inside = tuple(a for a, p in filled if code in p.inside and p.number is not None)
-            tied = tuple(a for a, p in filled if code in p.contending)
-            outside = _outside(code, own.open, placing, rules.titles)
-            self.placed[cluster][code] = own._replace(inside=inside, tied=tied, outside=outside)
-        return staying
+        if home := self.known.home(unit):
+            history.cluster = home.cluster
 
 
 def _outside(
@@ -499,12 +433,13 @@ def _outside(
     return tuple(missed)
 
 
-def _chances(grounds: UnitGrounds, grade: str | None) -> AwardOutcome:
+@lru_cache(maxsize=256)
+def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
     """Return the awards that are open to a unit, and its grades; without points there are none."""
-    rules, facts = grounds.rules, grounds.facts
     if facts.points is None:
         return AwardOutcome(graded=facts.grade)
-    sure, possible = set(), set()
+    grounds, sure, possible = UnitGrounds(facts, rules), set(), set()
+    grade = grounds.grade().highest if rules.grades else None
     for requested in rules.requestable:
         verdict = grounds.verdict(requested)
         sure.add(verdict.award)
