@@ -5,6 +5,8 @@ Names are looked up on the way, so the ledger must still be open.
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from functools import partial
+from textwrap import shorten
 
 from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
 from api.pages.scoring.moves import moves_of
@@ -49,6 +51,7 @@ def show_explanation(
 ) -> None:
     """Print a criterion's points with every step, or the total with what changed it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    source = partial(_source, ledger, names)
 
     whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
@@ -71,9 +74,7 @@ def show_explanation(
         for move in moves_of(answer, others=told.entries):
             what = for_officials(move.total.says, names, move.event.on)
             what = f"{move.line.criterion} {move.name}" if move.line else what
-            rows.append(
-                f"{signed(move.total.delta):>8}  {what}\n{'':10}{_source(ledger, names, move.event)}"
-            )
+            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
         show(head, rows, foot, noun="lần đổi điểm")
         return
     line, rows = answer.lines[0], []
@@ -82,7 +83,7 @@ def show_explanation(
     points = "nhóm tiêu chí" if line.heading else points
     for step in line.steps:
         was = "" if step.before is None else f"{viet(step.before)} → "
-        rows.append(f"· {was}{viet(step.after)}: {_source(ledger, names, step)}")
+        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
         if step.computed:
             rows.append(f"  {for_officials(step.says, names, step.on)}")
         if step.reason or step.erased:
@@ -118,8 +119,10 @@ def show_outcomes(
         for act in row.deciding:
             event = act.telling[0]
             about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
-            says = for_officials(event.says, names, about=[row.cluster])
-            lines.append(f"   · {about}{says}. {_source(ledger, names, event)}")
+            says = shorten(
+                for_officials(event.says, names, about=[row.cluster]), 110, placeholder="…"
+            )
+            lines.append(f"   · {about}{says} — {_source(ledger, names, event)}")
         rows.append("\n".join(lines))
     show([moved_said(len(rows), since)], rows, noun="đơn vị")
 

@@ -1,11 +1,14 @@
 """`thidua outcomes`: who gained and who lost, on the command line."""
 
+import re
+import sys
+
 from tests.acts.conftest import HEAD, PAPER, UNITS, A, Office, with_office
 from tests.conftest import standing
 
 
 def test_of_an_act_on_many_units_each_gets_its_own_row_with_reason_and_effect(
-    thidua, postgres, template
+    thidua, postgres, template, monkeypatch
 ):
     with standing(postgres, with_office(postgres, template)) as stand:
         office, cuts = Office(stand), {A: "300", UNITS[3]: "379"}
@@ -17,7 +20,15 @@ def test_of_an_act_on_many_units_each_gets_its_own_row_with_reason_and_effect(
             documents=[PAPER],
         )  # fmt: skip
         status, printed, _ = thidua(office, "outcomes", "2024")
+        monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+        brief = thidua(office, "outcomes", "2024")[1]
+        since_notice = thidua(office, "outcomes", "2024", "--since", "notice")[1]
     *_, act, reason, effect = printed.splitlines()
     assert (status, "379,00" in printed, "thành 300,00" in act) == (0, False, True)
     assert reason.strip() == "Lý do: Báo cáo chậm"
     assert effect.strip().startswith("Hệ quả: không còn được xét")
+    assert brief.startswith("1 đơn vị được hoặc mất so với lúc có điểm lần đầu")
+    assert re.search(
+        r"947,50 điểm.*→ 867,50 điểm.*thành 300,00.*Cụm trưởng", " ".join(brief.split())
+    )
+    assert since_notice.startswith("Không đơn vị nào")

@@ -31,6 +31,7 @@ def terminal(monkeypatch):
         ("explain 2024 PX03 I.1", "điểm (tối đa"),
         ("explain 2024 PX03", "năm 2024: tổng"),
         ("signals 2024", "dấu hiệu"),
+        ("outcomes 2024", "so với lúc"),
         ("findings 2024", "phát hiện"),
         ("findings 2024 --unit PX03", "phát hiện"),
         ("awards 2024", "Chưa có đơn vị nào được suy tôn"),

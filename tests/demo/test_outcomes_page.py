@@ -1,5 +1,7 @@
 """Who gained and who lost in the demo's seasons, in answers and on the page."""
 
+from types import SimpleNamespace
+
 import pytest
 from starlette.testclient import TestClient
 
@@ -7,9 +9,10 @@ from ledger.acts.act import ACTIONS, put
 from ledger.aggregates.scorecard import CriterionAdjusted
 from ledger.demo.persons import CLERK
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.awarding.outcome_changes import BASELINES, outcome_changes
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import Visit
+from tests.season.laws import named_acts_decide
 
 pytestmark = pytest.mark.slow
 
@@ -50,36 +53,47 @@ def test_a_cut_that_is_declared_an_error_is_named_with_its_reason(ledger, inspec
     before = ledger.journal.head()[0]
     put(ledger, "event.declare-error", {"position": cut.position}, body, by=CLERK.actor())
 
-    page = inspector.read("/seasons/NAM-NAY/outcomes?cluster=CUM-06")
-    (said,) = (card.text for card in page.main.all("section") if "Mẫu A" in card.one("h2").text)
+    said = rows_of(inspector, "NAM-NAY/outcomes?cluster=CUM-06&since=NOTICE")["UBND phường Mẫu A"]
     for words in (
-        "So với lúc thông báo kết quả, thống nhất điểm: được xét Cờ thi đua",
-        "Việc bị bỏ: Điều chỉnh tiêu chí I.4: từ 62,00 thành 54,00",
-        "Ghi nhầm đơn vị", "Thường trực", "từ 928,00 thành 936,00 điểm",
+        "928,00 điểm chỉ được xét", "936,00 điểm (được lợi) được xét Cờ thi đua",
+        "Việc bị bỏ: Điều chỉnh tiêu chí I.4: từ 62,00 thành 54,00", "Ghi nhầm đơn vị", "Thường trực",
     ):  # fmt: skip
         assert words in said
     earlier = inspector.read(f"/seasons/NAM-NAY/outcomes?cluster=CUM-06&as_of={before}").main.text
     assert "Ghi nhầm đơn vị" not in earlier
-    assert "từ 936,00 thành 928,00 điểm" in earlier
+    assert "928,00 điểm (bị thiệt)" in earlier
 
 
-def test_a_difference_is_told_once_under_the_baselines_against_which_it_holds(inspector):
-    page = inspector.read("/seasons/2024/outcomes?cluster=CUM-06")
-    (card,) = (card for card in page.main.all("section") if "Mẫu A" in card.one("h2").text)
-    lost, granted = card.one("dl").all("div")
-    assert lost.text.startswith("So với lúc có điểm lần đầu, thông báo kết quả: không còn được xét")
-    assert "thông báo kết quả, thống nhất điểm: được suy tôn" in granted.text
-    assert card.one("dl").text.count("được tặng") == 1
+def rows_of(inspector, address):
+    rows = inspector.read(f"/seasons/{address}").main.one("tbody").all("tr")
+    return {row.all("a")[0].text: row.text for row in rows}
 
 
-def test_units_that_were_only_nominated_are_counted_and_folded(ledger, inspector):
-    units = outcome_changes(ledger, "NAM-NAY").units
-    routine = sum(unit.routine for unit in units)
-    main = inspector.read("/seasons/NAM-NAY/outcomes").main
-    (fold,) = (one for one in main.all("details") if one.all("section"))
-    assert fold.text.startswith(f"{routine} đơn vị chỉ")
-    assert "open" not in fold.attributes
-    assert len(main.all("section")) - len(fold.all("section")) == len(units) - routine
+def test_the_head_who_cut_a_point_is_named_and_not_who_completed_the_review(inspector):
+    rows = rows_of(inspector, "2024/outcomes")
+    for school, cut in (("11", 803), ("07", 787)):
+        said = rows[f"Trường Tiểu học Mẫu {school}"]
+        assert f"số {cut} Khối trưởng" in said
+        assert "Nội vụ" not in said
+
+
+@pytest.mark.parametrize(("since", "count"), [("FIRST_SCORE", 13), ("NOTICE", 9), ("AGREEMENT", 8)])
+def test_heading_choice_and_rows_count_the_same_units(inspector, since, count):
+    main = inspector.read(f"/seasons/2024/outcomes?since={since}").main
+    assert main.one("h1").text.startswith(f"{count} đơn vị")
+    assert f"{BASELINES[since]} ({count})" in main.text
+    assert len(main.one("tbody").all("tr")) == count
+
+
+def test_units_that_only_got_what_they_stood_to_get_have_no_row(ledger, inspector):
+    units = outcome_changes(ledger, "2024").units
+    assert any(unit.routine and unit.now.granted for unit in units)
+    assert [*rows_of(inspector, "2024/outcomes")] == [u.name for u in units if not u.routine]
+
+
+def test_the_named_acts_decide_in_every_cluster(ledger):
+    for cluster in {unit.cluster for unit in outcome_changes(ledger, "2024").units}:
+        named_acts_decide("2024", cluster, SimpleNamespace(ledger=ledger))
 
 
 def test_passing_over_is_not_drawn_as_a_shared_file(inspector):

@@ -600,10 +600,11 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
             assert bool(named) == bool(change), said
             whole = frozenset().union(*named)
             fewer = [whole - act for act in named] + [s for s in steps if min(s) > one.position]
-            for gone in filter(None, [whole, *(fewer if named[1:] else ())]):
+            enough = whole, frozenset(at for act in one.deciding for at in act.decisive)
+            for gone in filter(None, [*enough, *(fewer if named[1:] else ())]):
                 if outcome := without(unit.unit, gone):
                     is_back = change.isdisjoint(traits_of(then) ^ traits_of(outcome))
-                    assert is_back == (gone == whole), f"{said}; without {gone}: {outcome}"
+                    assert is_back == (gone in enough), f"{said}; without {gone}: {outcome}"
 
 
 def causes_are_named(season: str, cluster: str, walk: Any) -> None:

@@ -5,18 +5,16 @@ criterion that it scored counts as scored with the points that it had: otherwise
 be incomplete without any one scorer, and each of them would decide.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from functools import lru_cache
-from itertools import combinations, islice
-from typing import cast
+from functools import lru_cache, partial
+from itertools import chain, combinations, islice
+from typing import NamedTuple
 
 from ledger.aggregates.scorecard import CriterionScored
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS
+from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded
-from ledger.projections.projection import drafted
-from ledger.projections.scores import CardDraft
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -34,6 +32,13 @@ Traits = set[tuple[str, str]]
 """Fields of an outcome, each with an award or a grade that it has."""
 MOST_SETS = 60
 """So many sets of several acts are tried in the search for a smaller one."""
+
+
+class Cause(NamedTuple):
+    """A deciding act, and the positions of its events that did it: an act may fill a table."""
+
+    events: ActEvents
+    decisive: tuple[int, ...]
 
 
 def traits_of(outcome: AwardOutcome) -> Traits:
@@ -70,44 +75,61 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
 @reckoned
 def deciding_acts(
     read: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
-) -> Mapping[tuple[str, int], Sequence[ActEvents]]:
+) -> Mapping[tuple[str, int], Sequence[Cause]]:
     """Return the acts that decided each change, by unit and by the position of its baseline."""
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
-    acts = {act[0].position: act for act in year.acts}
-
-    @lru_cache(maxsize=256)
-    def without(some: frozenset[int]) -> KnownYear:
-        return _without(year, [recorded for at in some for recorded in acts[at]])
-
-    def decided(history: OutcomeHistory, baseline: Baseline, change: Traits) -> list[ActEvents]:
-        had = traits_of(baseline.outcome) & change
-
-        def undoes(some: Iterable[int]) -> bool:
-            return traits_of(without(frozenset(some)).outcome(history.unit)) & change == had
-
-        steps = {s.position: s.moved for s in history.since(baseline)}
-        later = [at for at in reversed(acts) if at > baseline.position]
-        moved = {at: steps.get(telling_events(acts[at])[-1].position) for at in later}
-        # The unit's own steps are the likeliest; the latest of those that moved it comes first.
-        likely = sorted(
-            (at for at in later if at not in year.idle),
-            key=lambda at: (not moved[at], moved[at] is None),
-        )
-        # An act that only set the same points again would uphold them without the first.
-        repeating = [at for at in later if at in year.idle and acts[at][0].topic in SETTING_TOPICS]
-        fewest = (
-            fewest_that(undoes, likely)
-            or fewest_that(undoes, likely + repeating)
-            or filter(moved.get, later)
-        )
-        return [telling_events(acts[at]) for at in sorted(fewest)]
-
+    without = lru_cache(maxsize=256)(partial(_without, year))
     return {
-        (unit, baseline.position): decided(history, baseline, change)
+        (unit, baseline.position): [*_causes(year, without, history, baseline)]
         for unit, history in year.histories.items()
         for baseline in history.baselines
-        if baseline.kind == since and (change := changed_traits(baseline.outcome, history.outcome))
+        if baseline.kind == since and changed_traits(baseline.outcome, history.outcome)
     }
+
+
+def _causes(
+    year: ReplayedYear,
+    without: Callable[[frozenset[int]], KnownYear],
+    history: OutcomeHistory,
+    baseline: Baseline,
+) -> Iterator[Cause]:
+    """Yield the fewest acts that decided a change; if no set does, those at which it showed."""
+    change, had = changed_traits(baseline.outcome, history.outcome), traits_of(baseline.outcome)
+    acts = {a[0].position: a for a in reversed(year.acts) if a[0].position > baseline.position}
+
+    def is_undone(*gone: Iterable[int]) -> bool:
+        supposed = without(frozenset(chain(*gone))).outcome(history.unit)
+        return change.isdisjoint(traits_of(supposed) ^ had)
+
+    def undo(some: Sequence[int]) -> bool:
+        return is_undone(r.position for at in some for r in acts[at])
+
+    steps = {step.position: step.moved for step in history.steps}
+    moved = {at: steps.get(telling_events(act)[-1].position) for at, act in acts.items()}
+    # The unit's own steps are the likeliest; the latest of those that moved it comes first.
+    likely = sorted(acts.keys() - year.idle, key=lambda at: (not moved[at], moved[at] is None, -at))
+    # An act that only set the same points again would uphold them without the first.
+    repeating = [at for at in acts if at in year.idle and acts[at][0].topic in SETTING_TOPICS]
+    fewest = fewest_that(undo, likely) or fewest_that(undo, likely + repeating)
+
+    gone = {at: [r.position for r in acts[at]] for at in fewest or filter(moved.get, acts)}
+    for at in sorted(gone):
+        events = telling_events(acts[at])
+        if events[1:] and not any(r.corrects for r in acts[at]):
+            own_first = sorted(events, key=lambda r: not is_about(history.unit, r))
+            suffice = partial(is_undone, *(gone[other] for other in gone if other != at))
+            moving = [r.position for r in own_first if not _confirms(r)]
+            gone[at] = [*fewest_that(suffice, moving)] or gone[at]
+        yield Cause(events, tuple(r.position for r in events if r.position in gone[at]))
+
+
+def is_about(unit: str, recorded: AnyRecorded) -> bool:
+    """Tell whether an event stands in a unit's own record, or names it."""
+    return recorded.stream.endswith(f"/{unit}") or unit in recorded.facts.concerns()
+
+
+def _confirms(recorded: AnyRecorded) -> bool:
+    return type(facts := recorded.facts) is CriterionScored and facts.after == facts.self_scored
 
 
 def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) -> Sequence[int]:
@@ -131,10 +153,11 @@ def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) 
     return next(filter(suffice, islice(smaller, MOST_SETS)), needed)
 
 
-def _without(year: ReplayedYear, events: Sequence[AnyRecorded]) -> KnownYear:
+def _without(year: ReplayedYear, positions: frozenset[int]) -> KnownYear:
     """Return the year without some events, and without the copies that corrections made of them."""
-    gone = {recorded.position for recorded in events}
-    histories: dict[str, list[AnyRecorded]] = {recorded.stream: [] for recorded in events}
+    gone = set(positions)
+    streams = {r.stream for act in year.acts for r in act if r.position in gone}
+    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
     for stream, kept in histories.items():
         for recorded in year.events[stream]:
             if gone.isdisjoint((recorded.position, carried_from(recorded))):
@@ -142,8 +165,8 @@ def _without(year: ReplayedYear, events: Sequence[AnyRecorded]) -> KnownYear:
                 continue
             gone.add(recorded.position)
             if type(facts := recorded.facts) is CriterionScored:
-                points = cast("CardDraft", drafted(CardDraft, stream, kept)).latest()
-                if facts.criterion in points:
+                points = {n.criterion: n.after for r in standing(kept) for n in lines_set(r.facts)}
+                if points.get(facts.criterion) is not None:
                     same = facts.model_copy(update={"after": points[facts.criterion]})
                     kept.append(recorded.model_copy(update={"facts": same}))
     return year.now.after(histories)

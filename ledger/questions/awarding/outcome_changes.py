@@ -1,5 +1,6 @@
 """Query: who gained and who lost in a season, and by which acts (ai được, ai mất, do việc nào)."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -25,7 +26,13 @@ from ledger.questions.answer import (
     unknown_season,
     voiders,
 )
-from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts, traits_of
+from ledger.questions.awarding.deciding_acts import (
+    Cause,
+    changed_traits,
+    deciding_acts,
+    is_about,
+    traits_of,
+)
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -107,10 +114,22 @@ class CitedAct(Value):
         """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
         return [event for event in self.events if event.position in self.own] or [*self.events[:3]]
 
+
+class DecidingAct(CitedAct):
+    """An act without which a change would not be; `decisive`: the positions of what did it."""
+
+    decisive: tuple[int, ...]
+
+    @property
+    def telling(self) -> list[EventView]:
+        """The first of the decisive events."""
+        return [event for event in self.events if event.position in self.decisive][:3]
+
     def rival(self, event: EventView) -> str:
         """Return the other unit in whose record one of the events stands; empty if in none."""
         kind = STREAMS[kind_of(event.stream)]
-        return kind.part(event.stream, "unit") if "unit" in kind.stream_key and not self.own else ""
+        is_other = "unit" in kind.stream_key and event.position not in self.own
+        return kind.part(event.stream, "unit") if is_other else ""
 
 
 class OutcomeComparison(Value):
@@ -125,7 +144,7 @@ class OutcomeComparison(Value):
     on: date
     then: OutcomeView
     differences: tuple[OutcomeDifference, ...]
-    deciding: tuple[CitedAct, ...]
+    deciding: tuple[DecidingAct, ...]
 
 
 class OutcomeAct(CitedAct):
@@ -189,7 +208,7 @@ def outcome_changes(
     histories = (h for c in asked.clusters for h in cluster_outcomes(read, season, c, on).values())
     changed = sorted(filter(_compared, histories), key=lambda h: (_rank(h), h.unit))
     acts = [step.events for history in changed for step in history.steps]
-    acts += (act for h in changed for one in _compared(h) for act in asked.deciding(h, one))
+    acts += (act.events for h in changed for one in _compared(h) for act in asked.deciding(h, one))
     events = asked.views(acts)
     units = read.histories([Unit.stream_id(history.unit) for history in changed])
     names = (Unit.folded(*unit).names.on(asked.day) for unit in units.items())
@@ -215,7 +234,7 @@ class OutcomeRow(NamedTuple):
     gained: bool
     before: str
     now: str
-    deciding: Sequence[CitedAct]
+    deciding: Sequence[DecidingAct]
     notice: int | None
 
 
@@ -248,9 +267,9 @@ class SeasonOutcomes:
     def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
         """Return the rows of some of those."""
         deciding = [self.deciding(history, baseline) for _, history, baseline in units]
-        events, rows = self.views(act for acts in deciding for act in acts), []
+        events, rows = self.views(act.events for acts in deciding for act in acts), []
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
-            cited = [_cited(history.unit, act, events) for act in acts]
+            cited = [_decided(history.unit, act, events) for act in acts]
             notice = history.baseline("NOTICE")
             said = before_and_now(baseline, history, self.rules, *history.regulations.values())
             rows.append(
@@ -260,7 +279,7 @@ class SeasonOutcomes:
             )
         return rows
 
-    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[ActEvents]:
+    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[Cause]:
         """Return the fewest acts without which a unit would not have gained or lost."""
         acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
@@ -298,18 +317,18 @@ def before_and_now(
     awards, grades = _names(rules)
 
     def said(side: Baseline | OutcomeHistory) -> str:
-        has, parts = traits_of(side.outcome), []
+        has, verbs = traits_of(side.outcome), defaultdict(list)
         shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
+        shown |= has & {("outside", code) for part, code in change if part == "granted"}
         for part, words in _HAVING.items():
             names = grades if part in dict(_OF_GRADES) else awards
-            if codes := [code for code in names if (part, code) in shown]:
-                parts.append(f"{words} {', '.join(names[code] for code in codes)}")
-            elif part == "left" and side.outcome.left:
-                parts.append(words)
+            if part in dict(shown):
+                verbs[", ".join(names[c] for c in names if (part, c) in shown)].append(words)
             elif part == "open" and part in dict(change):
                 rest = ", ".join(awards[code] for code in side.outcome.open)
-                parts.append(f"chỉ {words} {rest}" if rest else f"không {words} khen thưởng")
+                verbs[rest or "khen thưởng"].append(f"{'chỉ' if rest else 'không'} {words}")
         points = "Chưa có" if side.total is None else viet(side.total)
+        parts = (f"{', '.join(words)} {what}".strip() for what, words in verbs.items())
         return "; ".join([f"{points} điểm", *parts])
 
     ranks = {**rules[0].rank, **rules[0].grade_rank}
@@ -407,8 +426,12 @@ def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
 
 
 def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedAct:
-    own = (r.position for r in act if r.stream.endswith(f"/{unit}") or unit in r.facts.concerns())
+    own = (r.position for r in act if is_about(unit, r))
     return CitedAct(events=tuple(events[recorded.position] for recorded in act), own=tuple(own))
+
+
+def _decided(unit: str, cause: Cause, events: Mapping[int, EventView]) -> DecidingAct:
+    return DecidingAct(**vars(_cited(unit, cause.events, events)), decisive=cause.decisive)
 
 
 def _unit(
@@ -424,7 +447,7 @@ def _unit(
             baseline=one.kind, position=one.position, on=one.on,
             then=OutcomeView(total=one.total, **one.outcome._asdict()),
             differences=tuple(between(one.outcome, history.outcome)) or (_UNDONE,),
-            deciding=tuple(_cited(history.unit, a, events) for a in asked.deciding(history, one)),
+            deciding=tuple(_decided(history.unit, a, events) for a in asked.deciding(history, one)),
         )
         for one in baselines
     )  # fmt: skip

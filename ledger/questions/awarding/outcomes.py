@@ -169,14 +169,13 @@ class KnownYear:
         rules = self.regulations.of(year, year.within(self.on))
         if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
             clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
-            touched, results = (
-                [*self.streams],
-                [
-                    result_of(season, c.code(1), places(c, year, self.on), rules, histories)
-                    for c in clusters
-                    if c.council == year.council
-                ],
-            )
+            results = [
+                result_of(season, c.code(1), places(c, year, self.on), rules, histories)
+                for c in clusters
+                if c.council == year.council
+            ]
+            units = {unit: member for result in results for unit, member in result.units.items()}
+            touched = [unit for unit in self.streams if unit not in units]
         own = {s: histories.get(s, ()) for unit in touched for s in self.streams[unit]}
         units |= result_of(season, "", [MemberPlace(u, None) for u in touched], rules, own).units
         results = [replace(r, units={unit: units[unit] for unit in r.units}) for r in results]
@@ -222,7 +221,7 @@ class ReplayedYear:
     histories: Mapping[str, OutcomeHistory]
     events: Histories
     acts: Sequence[ActEvents]
-    idle: Collection[int]
+    idle: set[int]
     now: KnownYear = field(compare=False)
 
 
@@ -268,7 +267,7 @@ def replayed_year(
     of_cards = [r for r in events if Scorecard.owns(r.stream)]
     replay = _Replay(KnownYear(season, on, read.regulations, streams))
     if not of_cards:
-        return ReplayedYear({}, {}, (), (), replay.known)
+        return ReplayedYear({}, {}, (), set(), replay.known)
     begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
     later = [r for r in events if r.position >= begins]
     # What a command recorded for several bodies is an act of each, unless it is a correction.
@@ -343,13 +342,13 @@ class _Replay:
                 changed[stream] = self.seen[stream]
         if changed:
             self.known = self.known.after(self.seen if any(map(Season.owns, changed)) else changed)
-        else:
+        elif not lines:
             self.idle.add(act[0].position)
 
         of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
         returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}
         first = any(self._is_first_score(unit) for unit, _ in of_cards)
-        for unit in self.histories if changed else returned:
+        for unit in self.histories if changed else {*returned, *lines}:
             self._note(unit, act, lines.get(unit, {}), first=first, returned=unit in returned)
         for unit, recorded in of_cards:
             kind, history = _BASELINES.get(type(recorded.facts)), self.histories[unit]
@@ -360,19 +359,20 @@ class _Replay:
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
     ) -> bool:
-        """Note the points that a card gained; tell whether a figure changed, as few acts do."""
+        """Note the points that a card gained; tell whether that may change the result."""
         card, was, before = self.cards.get(stream) or (CardDraft(stream), {}, None)
         card = cast("CardDraft", carry_on(card, self.seen[stream], new))
         card.finish()
         now, row = card.latest(), card.rows[SCORE.name].get((card.season, card.unit))
         score = SCORE.by_name(row) if row and card.at else None
         by_lines = any(rules.tie_criteria for rules in self.applied.values())
-        figures = score and (_FIGURES(score), not score["layer"], by_lines and score["whole_layer"])
+        ties = (now, score["whole_layer"]) if score and by_lines else None
+        figures = score and (_FIGURES(score), not score["layer"], ties)
         self.cards[stream] = card, now, figures
         if now != was:
             gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
             lines[card.unit] = {criterion: points for criterion, points in gained if points}
-        return (now, figures) != (was, before)
+        return figures != before
 
     def _is_first_score(self, unit: str) -> bool:
         return (

@@ -25,10 +25,13 @@ def test_a_card_sent_again_is_told_with_its_return_and_the_comparisons_point_the
     assert pointer not in read("/seasons/2024/crossings").main.text
     office.put("scorecard.return", HEAD, reason="Chấm lại mục I", **office.of(A))
     office.submitted(A)
-    returned, sent = read("/seasons/2024/outcomes").main.one("ol").all("li")
-    assert "Chấm lại mục I" in returned.text
-    assert "Hệ quả: đơn vị được gửi lại điểm." in returned.text
-    assert "từ 867,50 thành 947,50 điểm" in sent.text
+    returned, sent = outcome_changes(office.stand.ledger, "2024").units[0].acts
+    assert (returned.events[0].reason, returned.effect) == (
+        "Chấm lại mục I",
+        "đơn vị được gửi lại điểm",
+    )
+    assert "từ 867,50 thành 947,50 điểm" in sent.effect
+    assert f"số {sent.own[0]} " in read("/seasons/2024/outcomes").main.one("ol").one("li").text
     for page in ("crossings", "changes?cluster=C1"):
         assert pointer in read(f"/seasons/2024/{page}").main.text
 
@@ -55,10 +58,14 @@ def test_two_notices_are_told_apart_and_each_late_act_says_so(office, at_desk):
     second = notify(office)
     adjust(office, "300", "200")
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
-    for notice in (first, second):
-        assert f"thông báo kết quả (sự kiện số {notice})" in page.one("dl").text
+    (unit,) = outcome_changes(office.stand.ledger, "2024").units
+    assert [(c.position, len(c.deciding)) for c in unit.comparisons[1:]] == [
+        (first, 2),
+        (second, 1),
+    ]
+    assert [act.after_notice for act in unit.acts] == [False, True, True]
     late = ["ghi sau thông báo" in act.text for act in page.one("ol").all("li")]
-    assert late == [False, True, True]
+    assert late == [True, True]
 
 
 def test_an_act_without_a_command_s_id_shows_no_outcome_between_its_events(office):
