@@ -6,12 +6,18 @@ from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.kernel.events import EnteredInError
-from ledger.questions.awarding.outcomes import outcome_histories
+from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
+from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
 
 
-def histories(played, **more):
-    return outcome_histories(played, "2024", LAST, regulations=played, **more)
+def histories(played, cluster="C1"):
+    return cluster_outcomes(played.reckoning(), "2024", cluster, LAST)
+
+
+def deciding(played):
+    acts = deciding_acts(played.reckoning(), "2024", "C1", LAST, "NOTICE")
+    return {unit: [at for act in own for at in act.decisive] for (unit, _), own in acts.items()}
 
 
 def causes(history, kind="NOTICE"):
@@ -134,10 +140,41 @@ def test_a_rating_that_is_taken_back_leaves_the_awards_waiting():
     assert (step.before.waiting, step.after.waiting) == ((), step.before.open)
 
 
-def test_only_the_clusters_of_some_units_can_be_asked_for():
+def test_another_cluster_changes_no_history():
     played = contested()
+    alone = histories(played)
     played.add("cluster/C2", played.known["cluster/C1"][0].facts)
     played.add("cluster/C2", MemberAdmitted(unit="E", from_day=FIRST, document=PAPER))
     played.send("E", 950)
-    whole = histories(played)
-    assert histories(played, only=["B"]) == {unit: whole[unit] for unit in "ABC"} != whole
+    assert (histories(played), [*histories(played, "C2")]) == (alone, ["E"])
+
+
+def test_of_two_cuts_that_each_suffice_both_decide_and_otherwise_the_one_that_does():
+    played = Played(A=900, B=905)
+    played.notify("A")
+    played.notify("B")
+    both = [played.adjust("A", -1), played.adjust("A", -5, "II")]
+    large, _ = played.adjust("B", -8), played.adjust("B", -1, "II")
+    assert deciding(played) == {"A": both, "B": [large]}
+
+
+def test_a_typo_that_was_put_right_does_not_decide():
+    played = Played(A=905)
+    played.notify("A")
+    cut = played.adjust("A", -8, "II")
+    played.adjust("A", 100)
+    played.adjust("A", -100)
+    assert deciding(played) == {"A": [cut]}
+
+
+def test_a_rival_s_act_decides_a_place():
+    played = contested()
+    played.adjust("A", -1)
+    raised = played.adjust("B", 10)
+    assert deciding(played) == {"A": [raised], "B": [raised]}
+
+
+def test_only_an_award_beyond_a_unit_s_place_is_a_change():
+    then = AwardOutcome(open=("FLAG", "MERIT"), inside=("MERIT",), outside=("FLAG",))
+    assert not changed_traits(then, then._replace(nominated=("MERIT",), granted=("MERIT",)))
+    assert changed_traits(then, then._replace(granted=("FLAG",))) == {("granted", "FLAG")}

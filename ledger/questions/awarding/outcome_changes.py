@@ -65,7 +65,7 @@ _HAVING = {
     "outside": "ngoài số suất", "tied": "chờ phân định suất", "granted": "được tặng",
     "nominated": "được suy tôn", "waiting": "thiếu thông tin để xét",
 }  # fmt: skip
-"""The parts of an outcome, the weightiest first."""
+"""The parts of an outcome, the weightiest first; but a granted award outweighs all."""
 
 
 class OutcomeDifference(Value):
@@ -332,7 +332,10 @@ def before_and_now(
         return "; ".join([f"{points} điểm", *parts])
 
     ranks = {**rules[0].rank, **rules[0].grade_rank}
-    first = min(change, key=lambda t: ([*_HAVING].index(t[0]), ranks.get(t[1], len(ranks)), t))
+    granted = {trait for trait in change if trait[0] == "granted"}
+    first = min(
+        granted or change, key=lambda t: ([*_HAVING].index(t[0]), ranks.get(t[1], len(ranks)), t)
+    )
     is_good = first[0] not in {"left", "outside", "waiting"}
     if first[0] == "graded" and not then.outcome.graded:
         is_good = bool(_rises(now.outcome.grade or "", first[1], rules[0].grade_rank))
