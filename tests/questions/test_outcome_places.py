@@ -1,19 +1,15 @@
 """The replay of outcomes gives the totals, places and grades of the ledger's own ranking."""
 
 import re
-from collections import defaultdict
 from random import Random
 
 import pytest
 
 from ledger.aggregates.cluster import MemberAdmitted
 from ledger.aggregates.scorecard import CriterionScored, ReviewOpened
-from ledger.projections.eligibility import case, known_in_memory
-from ledger.questions.awarding.entrants import place_cases
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome
-from ledger.questions.scoring.card_score import scores_of
-from ledger.questions.scoring.standings import ranked_cases
 from ledger.rulebook.regulation import from_text, regulation
 from tests.audit.signals.seasons import FIRST, PAPER, Played
 from tests.questions.test_outcomes import histories, void
@@ -56,10 +52,7 @@ def test_after_any_act_the_places_and_grades_are_those_of_the_ledgers_placing(te
         position = played.adjust(unit, rng.choice([-3, -1, 1, 2]))
         if rng.random() < 0.2:
             void(played, unit, position)
-        known = defaultdict(tuple, played.known)
-        scores = scores_of((s, h) for s, h in played.known.items() if s.startswith("scorecard"))
-        facts = {unit: case(known_in_memory(known, "2024", unit)).facts for unit in scores}
-        placing = place_cases("2024", "C1", ranked_cases(facts, scores, rules), known, rules)
+        placing = cluster_result(played.reckoning(), "2024", "C1").placing
         for unit, history in histories(played).items():
             numbered = [(a, p) for a, p in placing.awards.items() if p.number is not None]
             assert history.outcome.inside == tuple(a for a, p in numbered if unit in p.inside)

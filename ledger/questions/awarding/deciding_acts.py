@@ -104,15 +104,21 @@ def _causes(
     def undo(some: Sequence[int]) -> bool:
         return is_undone(r.position for at in some for r in acts[at])
 
-    steps = {step.position: step.moved for step in history.steps}
-    moved = {at: steps.get(telling_events(act)[-1].position) for at, act in acts.items()}
-    # The unit's own steps are the likeliest; the latest of those that moved it comes first.
-    likely = sorted(acts.keys() - year.idle, key=lambda at: (not moved[at], moved[at] is None, -at))
+    # Preferred is the latest step that moved the unit, then its other steps, then any other act.
+    # A step that only brought it back to where it had been, as after a typo, comes last.
+    steps, been, order = history.since(baseline), set(), {}
+    for step in steps:
+        is_back = (step.after, step.total_after) in been
+        order[step.position] = 3 if is_back and step.moved else 0 if step.moved else 1
+        been.add((step.before, step.total_before))
+    ends = {at: telling_events(act)[-1].position for at, act in acts.items()}
+    likely = sorted(acts.keys() - year.idle, key=lambda at: (order.get(ends[at], 2), -at))
     # An act that only set the same points again would uphold them without the first.
     repeating = [at for at in acts if at in year.idle and acts[at][0].topic in SETTING_TOPICS]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + repeating)
+    fewest = fewest or [at for at in acts for s in steps if s.moved and s.position == ends[at]]
 
-    gone = {at: [r.position for r in acts[at]] for at in fewest or filter(moved.get, acts)}
+    gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
         events = telling_events(acts[at])
         if events[1:] and not any(r.corrects for r in acts[at]):
