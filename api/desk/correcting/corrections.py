@@ -1,7 +1,6 @@
 """The page «Sửa sai»: the way to an entry's form, and taking back what never happened."""
 
 from collections.abc import Sequence
-from copy import copy
 from hashlib import sha256
 from http import HTTPStatus
 from typing import Annotated, NamedTuple, get_args
@@ -27,7 +26,6 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
-from ledger.acts.judging import Rehearsing
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
@@ -35,7 +33,6 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals_raised
-from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import (
     AnyRecorded,
@@ -217,10 +214,8 @@ def form_again(hat: Worn, position: At) -> Response:
 
 
 def _totals_moved_by(ledger: Ledger, act: Sequence[AnyRecorded]) -> list[TotalMoved]:
-    """Return the totals that a recorded act changed."""
-    before = copy(ledger)
-    before.journal = Rehearsing(ledger.journal, Cut(act[0].position - 1))
-    return [one for one in totals_moved(before, act) if one.before != one.after]
+    """Return the totals that an act changed, or would change."""
+    return [one for one in totals_moved(ledger, act) if one.before != one.after]
 
 
 _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."
@@ -283,7 +278,7 @@ def _page(
         preview=_preview(ledger, of, events, names),
         hindrances=[says for one in hindrances.values() for says in one],
         notices=seen.notices if seen else (),
-        totals=[one for one in totals_moved(ledger, events) if one.before != one.after],
+        totals=_totals_moved_by(ledger, events),
         awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
         flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),
         caused=(caused := findings_caused(ledger, events)),

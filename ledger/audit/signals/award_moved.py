@@ -5,12 +5,12 @@ Nothing is judged here: the act that changes a granted award's grounds flags it 
 
 from collections.abc import Iterator
 
-from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.award.terms import CAUSES
 from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
 from ledger.kernel.values import viet
+from ledger.questions.awarding.award_grounds import AwardGrounds
 
 AWARD_MOVED = SignalKind(
     "AWARD_MOVED",
@@ -25,17 +25,13 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
     A change that was undone is none.
     """
     for grant in standing_grants(record):
-        at, then = grant.decided.position, grant.decided.facts.verdict
-        flags = [
-            r
-            for r in grant.history
-            if isinstance(r.facts, AwardReviewFlagged) and r.facts.decided == at
-        ]
+        grounds = AwardGrounds(record.result.units[grant.unit], grant.decided)
+        at, then, flags = grant.decided.position, grounds.then, grounds.flags
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
         changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
         gained = unit.total - then.points if unit and then.points is not None else NO_POINTS
-        if last and (last.after.headline, last.after.award) != (then.headline, then.award):
+        if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
         elif unit and gained and (changes or flags):

@@ -5,7 +5,6 @@ from datetime import date, datetime
 from functools import cached_property
 from typing import NamedTuple, TypedDict
 
-from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, DisputeStage
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.exports.documents.award_decision import award_decision
@@ -24,7 +23,12 @@ from ledger.exports.documents.period_facts import report_facts
 from ledger.exports.documents.periodic_report import periodic_report
 from ledger.exports.documents.review_notice import review_notice
 from ledger.exports.documents.score_sheet import score_sheet, self_score
-from ledger.exports.documents.scores import ClusterNames, ClusterScores, cluster_scores, places
+from ledger.exports.documents.scores import (
+    ClusterNames,
+    ClusterScores,
+    places,
+    scores_in,
+)
 from ledger.exports.documents.summary import summary
 from ledger.exports.documents.upward_proposal import granted_above, upward_proposal
 from ledger.exports.workbooks.results import Results, cluster_results
@@ -35,12 +39,12 @@ from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view, season_at
-from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_register import homes, register_in
 from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.disagreements.dispute import hearing_file
-from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
+from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
+from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.directory import (
@@ -52,10 +56,9 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
-from ledger.questions.organising.rosters import places as members_of
-from ledger.questions.scoring.explanation import Explanation, explanation
-from ledger.questions.supposing.ahead import AHEAD, LedgerAhead
-from ledger.questions.working_year.year import year
+from ledger.questions.scoring.explanation import Explanation, explained
+from ledger.questions.scoring.scorecard import card_in
+from ledger.questions.working_year.year import meetings_in
 from ledger.rulebook.regulation import Regulation
 
 NOTHING_TYPED = Particulars()
@@ -92,15 +95,17 @@ class Drawing:
         """Take the point in time, by default now. Unknown: there was no such season by then.
 
         The council's members are named as far as `seer` may see their names (ADR 14). `coming` are
-        the events of a rehearsed act: the point in time is then the moment after them.
+        the events of a rehearsed act, for the paper that it cites: that is drawn as if they were
+        recorded.
         """
         self._seer = seer
         self._coming = coming
         cut, at = ledger.cut(coming[0].position - 1 if coming else as_of, valid_on)
         self.as_of = cut_view(at)
         self.valid_on = valid_on
-        self._ledger = LedgerAhead(ledger, coming) if coming else ledger
-        self._code = season
+        self._ledger, self._read = ledger, ledger.reckoning(cut).supposing(coming)
+        self._asked = ledger, self._read, at, season
+        self._code, self._proceedings = season, Proceedings(self._read, season)
         self._season = season_at(ledger, season, Cut(cut.position))
         self._settings = settings
         self._scores: dict[str, ClusterScores] = {}
@@ -123,8 +128,7 @@ class Drawing:
             case "dispute":
                 return self._of_dispute(wanted, letter)
             case _:
-                register = award_register(self._ledger, self._code, **self._moment)
-                return award_proposal(register, self._council(), letter)
+                return award_proposal(register_in(*self._asked), self._council(), letter)
 
     def _of_cluster(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
         if period := wanted.kind.trait.period:
@@ -232,7 +236,7 @@ class Drawing:
     def scores(self, cluster: str) -> ClusterScores:
         """Return the scores of a cluster. Unknown: there was no such cluster."""
         if cluster not in self._scores:
-            found = cluster_scores(self._ledger, self._code, cluster, **self._moment)
+            found = scores_in(*self._asked, cluster)
             self._scores[cluster] = found
             self._places[cluster] = found.places
         return self._scores[cluster]
@@ -243,13 +247,13 @@ class Drawing:
 
     def disputes(self, cluster: str) -> list[DisputeRow]:
         """Return the disagreements that a cluster did not settle itself."""
-        found = disputes(self._ledger, self._code, cluster=cluster, **self._moment)
-        return [row for row in found.disputes if row.stage not in _SETTLED]
+        rows = dispute_rows(self._ledger, self._read, self._code)
+        return [row for row in rows if row.cluster == cluster and row.stage not in _SETTLED]
 
     @property
     def position(self) -> int:
-        """Return up to where the papers count events; `as_of` has the last recorded one."""
-        return AHEAD if self._coming else self.as_of.position
+        """Return the position of the last recorded event that the papers count."""
+        return self.as_of.position
 
     @property
     def at(self) -> datetime:
@@ -348,9 +352,8 @@ class Drawing:
     @cached_property
     def _districts(self) -> list[str]:
         """Return the bodies that the council may work for; first the last that decided here."""
-        cut = Cut(self.position, self.valid_on)
         found = districts(self._ledger, self._season.council, self._day, Cut(self.position))
-        last = Proceedings(self._ledger, self._code, cut).last_acts() if found[1:] else {}
+        last = self._proceedings.last_acts() if found[1:] else {}
         named = (code for code in found if code in self._names)
         return sorted(named, key=lambda code: -last.get(code, 0))
 
@@ -362,27 +365,19 @@ class Drawing:
 
     @cached_property
     def _council_year(self) -> CouncilYear:
-        cut, council = Cut(self.position, self.valid_on), self._season.council
-        clusters: dict[str, str] = {}
-        for code, cluster in sorted(self._ledger.states(Cluster, until=cut).items()):
-            for unit, left_on in (
-                members_of(cluster, self._season) if cluster.council == council else ()
-            ):
-                if left_on is None or unit not in clusters:
-                    clusters[unit] = code
+        council = self._season.council
         standing = standing_bodies(self._ledger, self._day, Cut(self.position)).get(council, "")
         return CouncilYear(
             council=self._names.get(council, council),
             standing_body=self._names.get(standing) or self._rules.name_of("STANDING_BODY"),
             names=self._names,
-            clusters=clusters,
+            clusters=homes(self._read, self._code),
             rules=self._rules,
-            proceedings=Proceedings(self._ledger, self._code, cut),
+            proceedings=self._proceedings,
         )
 
     def _roll(self, meeting: str) -> RollCall:
-        cut = Cut(self.position, self.valid_on)
-        return roll_call(self._ledger, self._code, meeting, self._seer, cut)
+        return roll_call(self._ledger, self._code, meeting, self._seer, self._read.cut)
 
     def _matter(self, dispute: str) -> str:
         sheet = self._sheet(dispute)
@@ -398,7 +393,9 @@ class Drawing:
     def _card(self, unit: str) -> Explanation:
         """Return a unit's card. Refused: the unit has not sent its figures."""
         card = next((s.cards[unit] for s in self._scores.values() if unit in s.cards), None)
-        card = card or explanation(self._ledger, self._code, unit, **self._moment)
+        card = card or explained(
+            self._ledger, card_in(*self._asked, unit), self._code, unit, valid_on=self.valid_on
+        )
         if card.totals.own is None:
             name = self._names.get(unit, unit)
             lacking = "gửi điểm tự chấm" if self._rules.scoring.self else "được chấm điểm"
@@ -407,35 +404,30 @@ class Drawing:
 
     def _sheet(self, dispute: str) -> HearingSheet:
         if dispute not in self._sheets:
-            found = hearing_sheet(self._ledger, self._code, dispute, **self._moment)
-            self._sheets[dispute] = found
+            self._sheets[dispute] = sheet_in(*self._asked, dispute)
         return self._sheets[dispute]
 
     def _meeting(self, cluster: str) -> MinutedMeeting:
-        known = year(self._ledger, self._code, cluster, **self._moment).meetings
+        season_at(self._ledger, self._code, self._read.cut)
+        known = meetings_in(self._read, self._code, cluster, {}, self._rules)
         held = [m for m in known if m.kind == MeetingKind.PREPARATORY and m.held_on]
         if not held:
             return MinutedMeeting(None, self.disputes(cluster))
-        past = self._ledger.state(
-            Meeting, self._code, held[-1].meeting, until=Cut(self.position)
-        ).past
+        past = self._read.state(Meeting, self._code, held[-1].meeting, undated=True).past
         signed = next((r.facts.minutes for r in past if isinstance(r.facts, MeetingHeld)), None)
         return MinutedMeeting(held[-1], self.disputes(cluster), signed)
 
     def _council(self) -> ProposingCouncil:
         name = self._names.get(self._season.council, self._season.council)
         to = self._rules.names.get("CHAIR") or self._district or BLANK
-        cut = Cut(self.position, self.valid_on)
-        read = self._ledger.reckoning(cut)
-        proceedings = Proceedings(self._ledger, self._code, cut)
         only = {(subject(r), r.facts.level) for r in self._coming}
         return ProposingCouncil(
             name,
             to,
             self._names,
             self._rules,
-            lambda cluster: cluster_result(read, self._code, cluster).placing,
-            proceedings,
+            lambda cluster: cluster_result(self._read, self._code, cluster).placing,
+            self._proceedings,
             only,
         )
 

@@ -8,15 +8,21 @@ from decimal import Decimal
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet, viet_day
-from ledger.ledger import Ledger
+from ledger.ledger import AsOf, Ledger
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
-from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView
-from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    FigureStep,
+    LineExplained,
+    explained,
+)
+from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView, card_in
+from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import first_points
 
@@ -103,12 +109,19 @@ def cluster_scores(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
 ) -> ClusterScores:
     """Return what is known of a cluster's scores. Unknown: there was no such cluster by then."""
-    ranked = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
-    cards = {}
-    for row in ranked.rows:
-        if row.own is not None:
-            cards[row.unit] = explanation(ledger, season, row.unit, as_of=as_of, valid_on=valid_on)
-    known = places(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
+    cut, at = ledger.cut(as_of, valid_on)
+    return scores_in(ledger, ledger.reckoning(cut), at, season, cluster)
+
+
+def scores_in(
+    ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str
+) -> ClusterScores:
+    """Return the same from a reckoning, which may suppose events after `at`."""
+    ranked, cards = standings_in(ledger, read, at, season, cluster), {}
+    for unit in (row.unit for row in ranked.rows if row.own is not None):
+        card = card_in(ledger, read, at, season, unit)
+        cards[unit] = explained(ledger, card, season, unit, valid_on=read.valid_on)
+    known = places(ledger, season, cluster, as_of=at.position, valid_on=read.valid_on)
     return ClusterScores(season, known, ranked, cards)
 
 

@@ -11,7 +11,8 @@ from itertools import groupby
 
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.events import only_lowered
-from ledger.aggregates.award.wording import Wording
+from ledger.aggregates.award.wording import Wording, recorded_names
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import VIETNAM
 from ledger.projections.eligibility import UnitCase, case, verdict_for
@@ -68,6 +69,11 @@ class AwardGrounds:
             return None
         return relied(case(member.known), level, member.award, member.rules)
 
+    @property
+    def flags(self) -> list[AnyRecorded]:
+        """The flags on the step, if it is a grant; also the closed ones."""
+        return [r for r, _ in self.member.award.reviews if r.facts.decided == self.step.position]
+
     @cached_property
     def is_unmet(self) -> bool:
         """Whether today's verdict is against the award; being lowered spoils no nomination."""
@@ -117,3 +123,15 @@ class AwardGrounds:
         if (scored := member.scored) is None:
             return None
         return AwardReason(position=scored.position, on=scored.on, says=scored.facts.words())
+
+
+@reckoned
+def to_review(read: Reckoning, season: str) -> list[tuple[str, tuple[str, ...]]]:
+    """Return the name of each award that has grants with open flags, and the units of those."""
+    units: dict[Level, list[str]] = {}
+    names: dict[Level, str] = {}
+    for unit, award in read.states(Award, season).items():
+        for level in filter(award.is_flagged, award.decisions):
+            names |= recorded_names(award.past)
+            units.setdefault(level, []).append(unit)
+    return [(names[level], tuple(flagged)) for level, flagged in units.items()]

@@ -29,7 +29,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
-from ledger.ledger import Ledger
+from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import (
     Answer,
     Moment,
@@ -268,17 +268,22 @@ def award_register(
 ) -> AwardRegister:
     """Return the award register. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    read, day = ledger.reckoning(cut), valid_on or ledger.today()
+    return register_in(ledger, ledger.reckoning(cut), at, season)
+
+
+def register_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str) -> AwardRegister:
+    """Return the same from a reckoning, which may suppose events after `at`."""
+    day = read.valid_on or ledger.today()
     if not (year := read.state(Season, season)).version:
         raise unknown_season(ledger, season)
     rules = ledger.regulations.of(year, day)
     structure, awards = quotas_and_awards(read, season, rules.id)
     return AwardRegister(
         as_of=cut_view(at),
-        valid_on=valid_on,
+        valid_on=read.valid_on,
         season=season,
         regulation=rules.id,
-        regulation_status=ledger.regulations.status(rules, year, day, cut),
+        regulation_status=ledger.regulations.status(rules, year, day, read.cut),
         guidance=_guidance(read.state(Guidance, season)),
         structure=structure,
         awards=awards,

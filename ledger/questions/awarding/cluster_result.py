@@ -4,7 +4,7 @@ It is a pure function of the events that bear on it. A supposition is the same f
 events, or the same value with another member put in.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -23,7 +23,14 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.eligibility import SEASON_ITSELF, KnownFacts, case, facts_by_unit, known_of
+from ledger.projections.eligibility import (
+    NOTHING_SAID,
+    SEASON_ITSELF,
+    KnownFacts,
+    case,
+    facts_by_unit,
+    known_of,
+)
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.questions.organising.rosters import MemberPlace, bearing_on, places, rosters
@@ -51,6 +58,8 @@ class MemberResult:
     known: KnownFacts
     award: Award
     card_events: Sequence[AnyRecorded]
+    has_facts: bool
+    """Whether anything but its card bears on its verdicts."""
 
     @cached_property
     def card(self) -> Scorecard:
@@ -193,6 +202,7 @@ def result_of(
             season=season, unit=unit, rules=rules, score=score_in(row) if row else NO_SCORE,
             known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,
             award=Award.folded(award, histories.get(award, ())),
+            has_facts=any(text != NOTHING_SAID for text, _ in facts[unit]),
         )  # fmt: skip
     guided = Guidance.stream_id(season)
     guidance = Guidance.folded(guided, histories.get(guided, ()))
@@ -224,6 +234,14 @@ def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> Clus
     year = read.state(Season, season, undated=True)
     members = places(read.state(Cluster, cluster, undated=True), year, read.valid_on)
     return result_among(read, season, cluster, members, read.regulations.by_id(regulation))
+
+
+def own_results(
+    read: Reckoning, season: str, units: Iterable[str], rules: Regulation
+) -> Mapping[str, MemberResult]:
+    """Return what is recorded of some units, in whichever cluster they are, or in none."""
+    members = [MemberPlace(unit, None) for unit in units]
+    return result_among(read, season, NO_CLUSTER, members, rules).units if members else {}
 
 
 def result_among(

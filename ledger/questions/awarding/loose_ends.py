@@ -17,15 +17,17 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows, disputes
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.scoring.reprimands import reprimands
-from ledger.questions.supposing.foreseen_findings import supposing
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands, reprimands_in
+from ledger.questions.supposing.foreseen import before_and_after
 
 _SETTLING = (
     ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined, GradeDecided,
@@ -50,12 +52,19 @@ def loose_ends(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> list[LooseEnd]:
     """Return what may still move the points of a season's units, the reprimands first."""
+    papers = reprimands(ledger, season, as_of=as_of, valid_on=valid_on).papers
+    return _ends(season, papers, disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes)
+
+
+def _ends(
+    season: str, papers: Sequence[ReprimandView], rows: Sequence[DisputeRow]
+) -> list[LooseEnd]:
     ends = []
-    for paper in reprimands(ledger, season, as_of=as_of, valid_on=valid_on).papers:
+    for paper in papers:
         if paper.state in _OF_PAPER and (paper.belongs_to or paper.season) == season:
             code, says = _OF_PAPER[paper.state]
             ends.append(LooseEnd(paper.unit, code, says.format(paper.document.printed)))
-    for row in disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes:
+    for row in rows:
         if row.is_unresolved:
             about = f" về tiêu chí {row.criterion}" if row.criterion else ""
             says = f"còn ý kiến khác nhau{about} chưa giải quyết"
@@ -68,10 +77,13 @@ def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -
     settled: dict[str, dict[str, None]] = {}
     for event in events:
         if isinstance(event.facts, _SETTLING):
-            _, season, unit, *_ = event.stream.split("/")
+            kind = STREAMS[kind_of(event.stream)]
+            season, unit = kind.part(event.stream, "season"), kind.part(event.stream, "unit")
             settled.setdefault(season, {})[unit] = None
     for season, units in settled.items():
-        for end in loose_ends(supposing(ledger, events), season):
+        _, after = before_and_after(ledger, events)
+        papers = reprimands_in(after, season, units)
+        for end in _ends(season, papers, dispute_rows(ledger, after, season)):
             if end.unit in units:
                 yield f"{names.get(end.unit, end.unit)}: {end.says}"
         if unrated := [names.get(unit, unit) for unit in _unrated(ledger, season, units)]:

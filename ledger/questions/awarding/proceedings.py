@@ -9,9 +9,8 @@ from ledger.aggregates.award.procedure_events import AwardBallotRecorded
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
-from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
-from ledger.ledger import Ledger
 
 E = TypeVar("E", bound=Event)
 
@@ -28,18 +27,17 @@ class Proceedings:
     cite the same document.
     """
 
-    def __init__(self, ledger: Ledger, season: str, cut: Cut) -> None:
+    def __init__(self, read: Reckoning, season: str) -> None:
         """Read nothing yet."""
-        self._ledger, self._season, self._cut = ledger, season, cut
+        self._read, self._season = read, season
 
     @cached_property
     def _events(self) -> list[AnyRecorded]:
-        journal, cut = self._ledger.journal, self._cut
         kinds = (Award, UnitGrade, Dispute, Meeting)
         streams = [
-            s for kind in kinds for s in journal.streams(kind.stream_prefix(self._season), cut)
+            s for kind in kinds for s in self._read.streams(kind.stream_prefix(self._season))
         ]
-        histories = journal.histories(streams, cut, whole=True).values()
+        histories = self._read.histories(streams, whole=True).values()
         return sorted((r for one in histories for r in standing(one)), key=lambda r: r.order)
 
     def of(

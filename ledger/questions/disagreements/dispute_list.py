@@ -31,7 +31,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, season_at
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
@@ -119,14 +119,21 @@ def disputes(
 ) -> Disputes:
     """Return a season's disagreements, or one. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    season_at(ledger, season, cut)
-    read, on = ledger.reckoning(cut), valid_on or ledger.today()
-    asked = (row for row in _rows(read, season, code, on) if _asked(row, state, turn, cluster))
-    found = [_with_changed_figure(read, season, row) for row in asked]
-    found.sort(key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
-    return Disputes(
-        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=tuple(found)
-    )
+    rows = dispute_rows(ledger, ledger.reckoning(cut), season, code)
+    asked = tuple(row for row in rows if _asked(row, state, turn, cluster))
+    on = valid_on or ledger.today()
+    return Disputes(as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=asked)
+
+
+def dispute_rows(
+    ledger: Ledger, read: Reckoning, season: str, code: str | None = None
+) -> list[DisputeRow]:
+    """Return their rows from a reckoning, which may suppose events."""
+    if not read.state(Season, season).version:
+        raise unknown_season(ledger, season)
+    rows = _rows(read, season, code, read.valid_on or ledger.today())
+    rows = sorted(rows, key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
+    return [_with_changed_figure(read, season, row) for row in rows]
 
 
 @reckoned

@@ -27,13 +27,14 @@ from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfSc
 from ledger.aggregates.scorecard.movements import movements
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
-from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, event_view, reason_of
-from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, disputes
+from ledger.ledger import AsOf, Ledger
+from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, reason_of
+from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows, disputes
 from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
 from ledger.questions.disagreements.hearing import papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
@@ -153,16 +154,22 @@ def hearing_sheet(
 
     Unknown: there was no such disagreement by then.
     """
-    known = disputes(ledger, season, code=code, as_of=as_of, valid_on=valid_on)
-    if not known.disputes:
+    cut, at = ledger.cut(as_of, valid_on)
+    return sheet_in(ledger, ledger.reckoning(cut), at, season, code, tried)
+
+
+def sheet_in(
+    ledger: Ledger, read: Reckoning, at: AsOf, season: str, code: str, tried: Decimal | None = None
+) -> HearingSheet:
+    """Return the same from a reckoning; supposed events count for matter, ballot and decision."""
+    if not (rows := dispute_rows(ledger, read, season, code)):
         raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
-    (row,) = known.disputes
-    cut = Cut(known.as_of.position, valid_on)
+    row, cut, valid_on = rows[0], read.cut, read.valid_on
     unit = row.unit or row.raised_by
     of_season = Season.stream_id(season)
     card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
     stream = Dispute.stream_id(season, code)
-    histories = ledger.journal.histories([stream, card, award, of_season], cut, whole=True)
+    histories = read.histories([stream, card, award, of_season], whole=True)
     state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
     scored = Scorecard.folded(card, histories[card])
     on_card = row.criterion is not None and row.criterion in scored.leaves
@@ -174,7 +181,7 @@ def hearing_sheet(
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     beside = _voted_in(ledger, season, row.cluster, cut) if state.is_with_council else []
     return HearingSheet(
-        as_of=known.as_of,
+        as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         council=year.council,

@@ -1,6 +1,6 @@
 """The totals of a scorecard, by which its unit is ranked."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, NamedTuple
 
@@ -47,6 +47,7 @@ class Score(NamedTuple):
         return self.figure if rules.scale.ranked == "CAPPED" else self.whole_sum
 
 
+Scores = Mapping[str, Score]
 NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
 
 

@@ -14,6 +14,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -46,25 +47,34 @@ def reprimands(
     Unknown: there is no such season, cluster or unit by that cut.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    journal, known = ledger.journal, Cut(cut.position)
-    seasons = ledger.states(Season, until=known)
-    if season not in seasons or seasons[season].starts_on is None:
+    # Cards of all seasons are read, which would crowd the present one out of the shared memory.
+    read = Reckoning(ledger.journal, ledger.regulations, cut)
+    year = read.states(Season, undated=True).get(season)
+    if year is None or year.starts_on is None:
         raise unknown_season(ledger, season, "season")
-    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
-    among = _among(ledger, seasons[season], cluster, unit, cut)
-    batches = journal.below(*(ReprimandBatch.stream_prefix(c) for c in here), until=cut)
-    named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
-    units = named if among is None else named & among
-    cards = journal.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)], cut)
-    states = reprimand_states(batches, cards, here)
     return Reprimands(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
         unit=unit,
-        papers=tuple(r for r in states if r.unit in units and season in {r.belongs_to, r.season}),
+        papers=reprimands_in(read, season, _among(ledger, year, cluster, unit, cut)),
     )
+
+
+def reprimands_in(
+    read: Reckoning, season: str, among: Collection[str] | None = None
+) -> tuple[ReprimandView, ...]:
+    """Return the documents of a season that exists, on some units or on all."""
+    seasons = read.states(Season, undated=True)
+    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
+    every = read.below(ReprimandBatch.stream_prefix())
+    batches = {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}
+    named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
+    units = named if among is None else named.intersection(among)
+    cards = read.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)])
+    states = reprimand_states(batches, cards, here)
+    return tuple(r for r in states if r.unit in units and season in {r.belongs_to, r.season})
 
 
 def reprimands_of_card(

@@ -18,6 +18,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet, viet_day, viet_moment
@@ -164,6 +165,15 @@ def card(
     if not history:
         raise _no_card(ledger, season, unit)
     return _with_criteria(ledger, CardHistory(history, at, cut, "", None, evidence=handed))
+
+
+def card_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, unit: str) -> CardHistory:
+    """Return the same, whole, from a reckoning, which may suppose events after `at`."""
+    streams = [Scorecard.stream_id(season, unit), Evidence.stream_id(season, unit)]
+    history, handed = read.histories(streams, whole=True).values()
+    if not history:
+        raise _no_card(ledger, season, unit)
+    return _with_criteria(ledger, CardHistory(history, at, read.cut, "", None, evidence=handed))
 
 
 def cards(

@@ -20,15 +20,13 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger, head_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.awarding.cluster_result import (
     cluster_result,
-)
-from ledger.questions.awarding.entrants import (
-    RankedCase,
 )
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
@@ -40,9 +38,8 @@ from ledger.questions.awarding.place_views import (
     places_of_units,
 )
 from ledger.questions.organising.rosters import MemberPlace, places
-from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
+from ledger.questions.scoring.card_score import NO_SCORE, Score, Scores, scores_of
 from ledger.questions.scoring.scorecard import LayerPoints, ScaleCut, scale_cut
-from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import per_cent
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster, ranks_of
 from ledger.rulebook.regulation import Regulation
@@ -100,24 +97,47 @@ def standings(
     """Return a cluster's standings. Unknown: there was no such season or cluster by then."""
     streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
     histories, cut, at = ledger.histories(streams, as_of)
-    of_season, of_cluster = histories.values()
-    if not of_season:
-        raise unknown_season(ledger, season)
-    if not of_cluster:
-        raise Unknown(f"không có cụm, khối {cluster}")
-    state = Cluster.folded(streams[1], of_cluster)
-    year = Season.folded(streams[0], of_season)
-    members = places(state, year, valid_on)
-    day = year.within(valid_on or date.max)
-    rules = ledger.regulations.of(year, day)
+    year = Season.folded(streams[0], histories[streams[0]])
+    state = Cluster.folded(streams[1], histories[streams[1]])
+    _expect_known(ledger, year, state)
+    members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     if as_of is None and valid_on is None:
         scores, names, at = _now(ledger, season, members, day)
     else:
         then = Cut(cut.position, valid_on)
         scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
-    placing = None
+    return _standings(ledger.reckoning(Cut(at.position, valid_on)), at, year, state, scores, names)
+
+
+def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:
+    """Return the same from a reckoning, which may suppose events after `at`."""
+    year = read.state(Season, season, undated=True)
+    state = read.state(Cluster, cluster, undated=True)
+    _expect_known(ledger, year, state)
+    result = cluster_result(read, season, cluster)
+    names = _names(ledger, result.members, read.cut, year.within(read.valid_on or date.max))
+    return _standings(read, at, year, state, result.scores, names)
+
+
+def _expect_known(ledger: Ledger, year: Season, cluster: Cluster) -> None:
+    if not year.version:
+        raise unknown_season(ledger, year.code(1))
+    if not cluster.version:
+        raise Unknown(f"không có cụm, khối {cluster.code(1)}")
+
+
+def _standings(
+    read: Reckoning,
+    at: AsOf,
+    year: Season,
+    state: Cluster,
+    scores: Scores,
+    names: Mapping[str, str],
+) -> Standings:
+    season, cluster, valid_on = year.code(1), state.code(1), read.valid_on
+    members, day = places(state, year, valid_on), year.within(valid_on or date.max)
+    rules, placing = read.regulations.of(year, day), None
     if depends_on_cluster(rules):
-        read = ledger.reckoning(Cut(at.position, valid_on))
         placing = cluster_result(read, season, cluster, rules).placing
     rows = ranked(members, scores, names, rules, placing)
     return Standings(
@@ -127,7 +147,7 @@ def standings(
         cluster=cluster,
         name=state.names.on(day),
         regulation=rules.id,
-        regulation_status=ledger.regulations.status(rules, year, day, Cut(at.position, valid_on)),
+        regulation_status=read.regulations.status(rules, year, day, read.cut),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
         rows=rows,
         places=places_of_awards(placing, rules) if placing else (),
@@ -135,24 +155,9 @@ def standings(
     )
 
 
-def ranked_cases(
-    facts: Mapping[str, Facts], scores: Mapping[str, Score], rules: Regulation
-) -> dict[str, RankedCase]:
-    """Return each unit's facts with the figures by which it is ranked."""
-    return {
-        unit: RankedCase(
-            one,
-            (score := scores.get(unit, NO_SCORE)).figure,
-            score.ranks_by(rules),
-            score.whole_layer,
-        )
-        for unit, one in facts.items()
-    }
-
-
 def ranked(
     members: Sequence[MemberPlace],
-    scores: Mapping[str, Score],
+    scores: Scores,
     names: Mapping[str, str],
     rules: Regulation,
     placing: Placing | None = None,

@@ -1,6 +1,7 @@
 """Queries: what follows from events that are not recorded yet, so that people can check them."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
+from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -9,17 +10,22 @@ from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
+from ledger.projections.eligibility import case, verdicts
+from ledger.questions.awarding.cluster_result import OF_A_UNIT, MemberResult, own_results
 
-_JUDGED = (
-    Scorecard.stream_prefix(),
-    Conduct.stream_prefix(),
-    Matters.stream_prefix(),
-    PartyRating.stream_prefix(),
-)
-"""Begins the streams on which it depends which award a unit may be proposed for."""
+_JUDGED = (Scorecard, Conduct, Matters, PartyRating)
+"""The kinds of streams on which it depends which award a unit may be proposed for."""
+
+
+def before_and_after(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Reckoning, Reckoning]:
+    """Return what was recorded before the first of some events, and the same with them."""
+    before = ledger.reckoning(Cut(events[0].position - 1))
+    return before, before.supposing(events)
 
 
 class TotalMoved(NamedTuple):
@@ -34,11 +40,12 @@ class TotalMoved(NamedTuple):
 def totals_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[TotalMoved, ...]:
     """Return the totals of the scorecards that the events belong to, before and after them."""
     cards = list(dict.fromkeys(e.stream for e in events if Scorecard.owns(e.stream)))
-    histories = ledger.journal.histories(cards) if cards else {}
+    if not cards:
+        return ()
+    before, after = (read.histories(cards) for read in before_and_after(ledger, events))
     found = []
-    for stream, history in histories.items():
-        card = Scorecard.folded(stream, history)
-        then = Scorecard.folded(stream, [*history, *(e for e in events if e.stream == stream)])
+    for stream in cards:
+        card, then = (Scorecard.folded(stream, histories[stream]) for histories in (before, after))
         found.append(TotalMoved(card.code(1), card.code(2), _total(card), _total(then)))
     return tuple(found)
 
@@ -59,8 +66,7 @@ def set_last(ledger: Ledger, season: str, unit: str, criterion: str) -> AnyRecor
 
 def unit_of(event: AnyRecorded) -> str | None:
     """Return the unit on whose record an event is; None for records of other things."""
-    kind, *codes = event.stream.split("/")
-    return codes[1] if kind in {"scorecard", "award", "conduct", "matter", "grade"} else None
+    return next((k.part(event.stream, "unit") for k in OF_A_UNIT if k.owns(event.stream)), None)
 
 
 def units_concerned(events: Sequence[AnyRecorded]) -> tuple[str, ...]:
@@ -86,36 +92,29 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
 
     Units are left out whose points would be incomplete: nothing is decided about them then.
     """
-    season = next((e.stream.split("/")[1] for e in events if e.stream.startswith(_JUDGED)), None)
-    if season is None:
+    seasons = (k.part(e.stream, "season") for e in events for k in _JUDGED if k.owns(e.stream))
+    if (season := next(seasons, None)) is None:
         return ()
-    found = []
-    for unit in units_concerned(events):
-        streams = streams_about(ledger.journal, season, unit)
-        streams += [
-            e.stream for e in events if e.stream.startswith(PartyRating.stream_prefix(season))
-        ]
-        histories = ledger.journal.histories(list(dict.fromkeys(streams)))
-        then = {s: [*h, *(e for e in events if e.stream == s)] for s, h in histories.items()}
-        before, after = (_highest(ledger, h, season, unit) for h in (histories, then))
-        if after not in {_PENDING, before}:
-            found.append(AwardMoved(unit, None if before == _PENDING else before, after, season))
-    return tuple(found)
+
+    def highest(read: Reckoning) -> dict[str, str | None]:
+        rules = read.regulations.of(read.state(Season, season), date.max)
+        members = own_results(read, season, units_concerned(events), rules)
+        return {unit: _highest(member) for unit, member in members.items()}
+
+    before, after = map(highest, before_and_after(ledger, events))
+    return tuple(
+        AwardMoved(unit, None if was == _PENDING else was, after[unit], season)
+        for unit, was in before.items()
+        if after[unit] not in {_PENDING, was}
+    )
 
 
-def _highest(
-    ledger: Ledger, histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
-) -> str | None:
-    """Return the highest award that a unit may be proposed for by these events, by its name.
-
-    `_PENDING` says that this is not known yet.
-    """
-    known = known_in_memory(histories, season, unit)
-    if known is None:
+def _highest(member: MemberResult) -> str | None:
+    """Return the name of the highest award that a unit may be proposed for, or `_PENDING`."""
+    if not (member.known.at or member.has_facts):
         return None
-    of = case(known)
-    rules = ledger.regulations.by_id(of.regulation)
-    found = [verdict for _, verdict in verdicts(of, rules)]
+    rules = member.rules
+    found = [verdict for _, verdict in verdicts(case(member.known), rules)]
     awards = {verdict.award for verdict in found}
     pending = any(verdict.headline == "PENDING" for verdict in found)
     names = (rules.award_label(code) for code in rules.rank if code in awards)

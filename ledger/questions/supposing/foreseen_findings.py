@@ -5,9 +5,9 @@ it is and of the journal with those events, and returns what is new.
 """
 
 import re
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
-from copy import copy
-from typing import Any, NamedTuple, TypeVar
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from typing import NamedTuple
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
@@ -17,24 +17,24 @@ from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.aggregates.year import ClusterYear
-from ledger.journal.journal import Cut, Journal
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.awarding.award_register import (
+    AwardProgress,
+    quotas_and_awards,
+)
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.organising.rosters import places
-from ledger.questions.supposing.foreseen import unit_of
-from ledger.questions.working_year.dossier import AtOnce, DossierSources, Upto, dossier
+from ledger.questions.organising.rosters import rosters
+from ledger.questions.supposing.foreseen import before_and_after, unit_of
+from ledger.questions.working_year.dossier import (
+    cluster_dossier,
+)
 from ledger.questions.working_year.findings import Finding, findings
-
-T = TypeVar("T")
-Histories = dict[str, tuple[AnyRecorded, ...]]
 
 _OF_ANY_SEASON = (Cluster.stream_prefix(), Unit.stream_prefix(), ReprimandBatch.stream_prefix())
 """Begins the streams whose events may cause findings in every season."""
-_OF_A_CLUSTER = (ClusterYear.stream_prefix(), CriteriaSet.stream_prefix())
-"""Begins the streams whose second code is the only cluster that they concern."""
 _OF_AWARDS = (Award.stream_prefix(), Guidance.stream_prefix(), Cluster.stream_prefix())
 """Begins the streams on which the breaches in the award register depend."""
 _NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE", "DECISION_NOT_TOLD"}
@@ -59,58 +59,6 @@ class ForeseenFinding(NamedTuple):
     awards: tuple[str, ...] = ()
 
 
-class Supposing(Journal):
-    """A journal that reads as if some events were recorded after all others.
-
-    `answers` holds what the database answered, so that two such journals read it only once.
-    """
-
-    def __init__(
-        self, journal: Journal, coming: Sequence[AnyRecorded], answers: dict[Hashable, Any]
-    ) -> None:
-        self.__dict__.update(journal.__dict__)
-        self._journal, self._answers = journal, answers
-        self._coming: Histories = {}
-        for event in coming:
-            self._coming[event.stream] = (*self._coming.get(event.stream, ()), event)
-
-    def histories(
-        self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
-    ) -> Histories:
-        """Return the events of several streams up to a point in time, then the supposed ones."""
-        recorded = self._once(self._journal.histories, tuple(streams), until, whole=whole)
-        return {s: history + self._coming.get(s, ()) for s, history in recorded.items()}
-
-    def below(
-        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
-    ) -> Histories:
-        """Return the histories of all streams that begin with one of these."""
-        recorded = self._once(self._journal.below, *prefixes, until=until, without=tuple(without))
-        streams = sorted({*recorded, *(s for s in self._coming if s.startswith(prefixes))})
-        return {s: recorded.get(s, ()) + self._coming.get(s, ()) for s in streams}
-
-    def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
-        """Return the ids of streams that begin with a prefix, in order."""
-        recorded = self._once(self._journal.streams, prefix, until)
-        return tuple(sorted({*recorded, *(s for s in self._coming if s.startswith(prefix))}))
-
-    def _once(self, read: Callable[..., T], *args: Hashable, **options: Hashable) -> T:
-        key = (read.__name__, args, *options.items())
-        if key not in self._answers:
-            self._answers[key] = read(*args, **options)
-        answer: T = self._answers[key]
-        return answer
-
-
-def supposing(
-    ledger: Ledger, events: Sequence[AnyRecorded], answers: dict[Hashable, Any] | None = None
-) -> Ledger:
-    """Return a ledger whose journal reads as if the events were recorded; its tables do not."""
-    supposed = copy(ledger)
-    supposed.journal = Supposing(ledger.journal, events, {} if answers is None else answers)
-    return supposed
-
-
 def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[ForeseenFinding, ...]:
     """Return what the events of a rehearsal would cause today: by season, the gravest first.
 
@@ -118,17 +66,16 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
     """
     if not events:
         return ()
-    cut = Cut(events[0].position - 1)
-    answers: dict[Hashable, Any] = {}
-    before, after = supposing(ledger, (), answers), supposing(ledger, events, answers)
+    before, after = before_and_after(ledger, events)
+    today = ledger.today()
     caused: list[ForeseenFinding] = []
-    for season in _seasons(after.journal, events, cut):
+    for season in _seasons(after, events):
         of_awards = any(event.stream.startswith(_OF_AWARDS) for event in events)
-        breaches = [*_breaches(before, after, season.code(1), cut)] if of_awards else []
+        breaches = [*_breaches(before, after, season, today)] if of_awards else []
         # Most breaches are findings too; that about a quota names a cluster and no unit.
         listed = {(b.code, about) for b in breaches for about in (*b.units, *b.clusters)}
-        clusters = _clusters(after.journal, season, events, cut)
-        others = _findings(before, after, season, clusters, cut)
+        clusters = _clusters(after, season, events)
+        others = _findings(before, after, season, clusters, today)
         others = [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
         caused += sorted([*breaches, *_joined(others)], key=lambda f: f.code in _NOT_RECORDED)
     names = NamesView(
@@ -156,47 +103,40 @@ def _joined(caused: Sequence[ForeseenFinding]) -> Iterator[ForeseenFinding]:
         yield one._replace(says="; ".join(units).join(words), units=(*units,))
 
 
-def _seasons(journal: Journal, events: Sequence[AnyRecorded], cut: Cut) -> Iterator[Season]:
+def _seasons(read: Reckoning, events: Sequence[AnyRecorded]) -> Iterator[Season]:
     """Yield the seasons that the events' streams name, and the open ones that they may concern."""
     named = {event.stream.partition("/")[2].partition("/")[0] for event in events}
     of_any = any(event.stream.startswith(_OF_ANY_SEASON) for event in events)
-    for stream, history in journal.below(Season.stream_prefix(), until=cut).items():
-        season = Season.folded(stream, history)
+    for season in read.states(Season).values():
         if season.starts_on and (season.code(1) in named or (of_any and not season.closed)):
             yield season
 
 
-def _clusters(
-    journal: Journal, season: Season, events: Sequence[AnyRecorded], cut: Cut
-) -> list[str]:
+def _clusters(read: Reckoning, season: Season, events: Sequence[AnyRecorded]) -> list[str]:
     """Return the clusters of a season in which the events may cause findings."""
-    members = {
-        cluster.code(1): {place.unit for place in places(cluster, season)}
-        for stream, history in journal.below(Cluster.stream_prefix(), until=cut).items()
-        if (cluster := Cluster.folded(stream, history)).council == season.council
-    }
+    members = {c: {unit for unit, _ in of} for c, of in rosters(read, season.code(1)).items()}
     concerned = {code for event in events for code in _concerned(event, members)}
-    return [code for code, units in members.items() if units and code in concerned]
+    return [code for code in members if code in concerned]
 
 
 def _concerned(event: AnyRecorded, members: Mapping[str, set[str]]) -> list[str]:
     if unit := unit_of(event):
         return [code for code, units in members.items() if unit in units]
-    if event.stream.startswith(_OF_A_CLUSTER):
-        return [event.stream.split("/")[2]]
-    return [*members]
+    kinds = (kind for kind in (ClusterYear, CriteriaSet) if kind.owns(event.stream))
+    return [kind.part(event.stream, "cluster") for kind in kinds] or [*members]
 
 
-def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[ForeseenFinding]:
+def _breaches(
+    before: Reckoning, after: Reckoning, year: Season, today: date
+) -> Iterator[ForeseenFinding]:
     """Yield the register's new breaches, and all those of the awards that come a step further."""
-    register = award_register(after, season, as_of=cut.position)
-    try:
-        awards = award_register(before, season, as_of=cut.position).awards
-    except Unknown:
-        awards = ()  # the act itself opens the season
+    season, cut, rules = year.code(1), before.cut, after.regulations.of(year, today)
+    former = before.regulations.of(before.state(Season, season), today)
+    _, awards = quotas_and_awards(before, season, former.id)
+    _, supposed = quotas_and_awards(after, season, rules.id)
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
     alike: dict[tuple[str, str | None, str, bool], list[AwardProgress]] = {}
-    for award in register.awards:
+    for award in supposed:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
             is_new = (award.unit, award.level, breach) not in known
@@ -204,8 +144,7 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
                 says = breach.says if is_new else award.dated(breach).says
                 key = (breach.code, breach.clause, says, is_new)
                 alike.setdefault(key, []).append(award)
-    rules = after.regulations.by_id(register.regulation)
-    names = {award.level: award.level_name for award in register.awards}
+    names = {award.level: award.level_name for award in supposed}
     for (code, clause, says, is_new), same in alike.items():
         units = tuple(award.unit for award in same)
         lines = tuple(
@@ -213,30 +152,18 @@ def _breaches(before: Ledger, after: Ledger, season: str, cut: Cut) -> Iterator[
             for level in rules.in_order(award.level for award in same)
         )
         clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
-        yield ForeseenFinding(
-            code, clause, says, season, register.regulation, clusters, units, is_new, lines
-        )
+        yield ForeseenFinding(code, clause, says, season, rules.id, clusters, units, is_new, lines)
 
 
 def _findings(
-    before: Ledger, after: Ledger, season: Season, clusters: Sequence[str], cut: Cut
+    before: Reckoning, after: Reckoning, season: Season, clusters: Sequence[str], today: date
 ) -> list[ForeseenFinding]:
     """Return the new findings of some clusters; one that several have is returned once."""
-    code, today = season.code(1), after.today()
-    now, then = (
-        AtOnce(one.journal, code, cut) if len(clusters) > 1 else Upto(one.journal, cut)
-        for one in (before, after)
-    )
-
-    def of(read: DossierSources, cluster: str) -> Sequence[Finding]:
-        try:
-            return findings(dossier(read, code, cluster, today, regulations=after.regulations))
-        except Unknown:
-            return ()  # the act itself begins the season or the cluster
-
+    code = season.code(1)
     where: dict[Finding, list[str]] = {}
     for cluster in clusters:
-        for finding in _new(of(now, cluster), of(then, cluster)):
+        now, then = (_of_cluster(read, code, cluster, today) for read in (before, after))
+        for finding in _new(now, then):
             where.setdefault(finding, []).append(cluster)
     rules = after.regulations.of(season, today).id
     return [
@@ -245,6 +172,14 @@ def _findings(
         )
         for f, within in where.items()
     ]
+
+
+@reckoned
+def _of_cluster(read: Reckoning, season: str, cluster: str, today: date) -> Sequence[Finding]:
+    try:
+        return findings(cluster_dossier(read, season, cluster, today))
+    except Unknown:
+        return ()  # the act itself begins the season or the cluster
 
 
 def _new(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:

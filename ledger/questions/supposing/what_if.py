@@ -4,10 +4,10 @@ They are computed from the recorded events without some of them and all that dep
 with supposed decisions added. Nothing is recorded.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, date, datetime
 from operator import attrgetter
-from typing import Any, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
@@ -16,24 +16,17 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, Figure, Layer, Scorecard
 from ledger.aggregates.season import Season
-from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import AnyRecorded, Event, State, standing
+from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.directory import Membership, belongs_to
-from ledger.projections.eligibility import (
-    NOTHING_KNOWN,
-    case,
-    known_in_memory,
-    streams_about,
-    verdicts,
-)
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_words import AWARDS
+from ledger.questions.awarding.cluster_result import MemberResult, own_results, result_among
 from ledger.questions.awarding.eligibility import VerdictView, verdict_views, verdict_words
-from ledger.questions.awarding.entrants import place_cases, streams_on_places
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
     PlaceOfUnit,
@@ -42,8 +35,8 @@ from ledger.questions.awarding.place_views import (
     places_of_awards,
 )
 from ledger.questions.organising.rosters import MemberPlace, places
-from ledger.questions.scoring.card_score import NO_SCORE, Score, scores_of
-from ledger.questions.scoring.standings import Standing, ranked, ranked_cases
+from ledger.questions.scoring.standings import Standing, ranked
+from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
 from ledger.questions.supposing.scenario import (
     FindShortcoming,
@@ -54,14 +47,11 @@ from ledger.questions.supposing.scenario import (
     UpholdDisagreement,
     WithdrawReprimand,
 )
-from ledger.rulebook.eligibility import grade_of
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import assess_each, grade_of
 from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
-
-S = TypeVar("S", bound=State)
-Histories = dict[str, tuple[AnyRecorded, ...]]
-Scores = Mapping[str, Score]
 
 
 class UnitOutcome(Value):
@@ -122,14 +112,6 @@ class Supposition(Answer):
     """Remaining decisions that relied on something the scenario changes."""
 
 
-class _World(NamedTuple):
-    histories: Histories
-    rules: Regulation
-    on: date | None
-    supposed_rules: bool = False
-    successor: Regulation | None = None
-
-
 class _Outcomes(NamedTuple):
     units: Mapping[str, UnitOutcome]
     clusters: Mapping[str, tuple[tuple[Standing, ...], tuple[PlacesOfAward, ...]]]
@@ -144,32 +126,25 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     cut, at = ledger.cut(scenario.as_of, scenario.valid_on)
     if not (scenario.without or scenario.decisions or scenario.regulation):
         raise Refused("chưa nêu giả định nào: bỏ sự kiện, thêm quyết định hoặc quy định khác")
-    known = _Known(ledger, Cut(cut.position))
-    season = known.state(Season, Season.stream_id(scenario.season))
+    read = ledger.reckoning(cut)
+    season = read.state(Season, scenario.season, undated=True)
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
     other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
     without = left_out(ledger.journal, scenario, cut)
-    units = _units(known, scenario, without.events)
+    units = _units(read, scenario, without.events)
     on = scenario.valid_on or season.ends_on
-    rosters = _rosters(known, units, season, on, without.gone)
-    everyone = dict.fromkeys(
-        [*units, *(p.unit for both in rosters.values() for roster in both for p in roster)]
-    )
-    as_they_are = _histories(ledger, scenario.season, list(everyone), cut)
+    supposed = _supposed(read, scenario, without.events)
+    rosters, would_be = _rosters((read, supposed), units, season, on)
+    members = (place.unit for c in rosters for place in (*rosters[c], *would_be[c]))
+    everyone = [*dict.fromkeys([*units, *members])]
     rules = ledger.regulations.of(season, on)
-    if depends_on_cluster(rules) or (other and depends_on_cluster(other)):
-        on_places = streams_on_places(scenario.season, list(everyone))
-        as_they_are |= ledger.journal.histories(on_places, cut)
     successor = ledger.regulations.successor(rules, season.council, cut)
-    before = _World(as_they_are, rules, scenario.valid_on, successor=successor)
-    supposed = {s: standing(h, without.gone) for s, h in before.histories.items()}
-    would_be = _supposed(known, scenario, supposed, cut)
-    after = before._replace(histories=would_be, rules=other or rules, supposed_rules=bool(other))
-    was, would = (
-        _outcomes(scenario.season, everyone, {c: both[n] for c, both in rosters.items()}, world)
-        for n, world in enumerate((before, after))
-    )
+    status = status_on(rules, season.within(on), successor)
+    was = _outcomes(read, scenario.season, everyone, rosters, rules, status)
+    if other:  # a supposed regulation counts as in force
+        rules, status = other, status_on(other, None, successor)
+    would = _outcomes(supposed, scenario.season, everyone, would_be, rules, status)
     return Supposition(
         as_of=cut_view(at),
         valid_on=scenario.valid_on,
@@ -190,40 +165,25 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     )
 
 
-class _Known(NamedTuple):
-    """The ledger as it was known at the scenario's cut, whichever facts count there."""
-
-    ledger: Ledger
-    cut: Cut
-
-    def history(self, stream: str) -> tuple[AnyRecorded, ...]:
-        return self.ledger.journal.histories([stream], self.cut)[stream]
-
-    def state(self, kind: type[S], stream: str) -> S:
-        return kind.folded(stream, self.history(stream))
-
-
 def _rosters(
-    known: _Known, units: Sequence[str], season: Season, on: date, gone: frozenset[int]
-) -> dict[str, tuple[list[MemberPlace], list[MemberPlace]]]:
+    both: Sequence[Reckoning], units: Sequence[str], season: Season, on: date
+) -> list[dict[str, list[MemberPlace]]]:
     """Return the places in the units' clusters, as they are and as they would be without events.
 
     A unit's clusters are those that the memberships known at the cut say, with the events or
     without them.
     """
-    streams = known.ledger.journal.streams(Cluster.stream_prefix(), known.cut)
-    histories = known.ledger.journal.histories(streams, known.cut)
-    was, would = (
-        {s.partition("/")[2]: Cluster.folded(s, h, without) for s, h in histories.items()}
-        for without in ((), gone)
-    )
+    was, would = (read.states(Cluster, undated=True) for read in both)
     of_units = {
         cluster
         for clusters in (was, would)
         for unit in units
         if (cluster := belongs_to(_memberships(clusters, unit, season), on, season)) is not None
     }
-    return {c: (places(was[c], season, on), places(would[c], season, on)) for c in sorted(of_units)}
+    return [
+        {c: places(of[c], season, on) if c in of else [] for c in sorted(of_units)}
+        for of in (was, would)
+    ]
 
 
 def _memberships(clusters: Mapping[str, Cluster], unit: str, season: Season) -> list[Membership]:
@@ -238,65 +198,55 @@ def _memberships(clusters: Mapping[str, Cluster], unit: str, season: Season) -> 
     return sorted(found, key=attrgetter("from_day"))
 
 
-def _units(known: _Known, scenario: Scenario, left_out: Iterable[AnyRecorded]) -> list[str]:
+def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded]) -> list[str]:
     """Return the units that a scenario names."""
-    units = list(scenario.units)
-    for recorded in left_out:
-        kind, *parts = recorded.stream.split("/")
-        if kind in {"scorecard", "conduct", "matter", "award", "grade"}:
-            units.append(parts[1])
-        units += recorded.facts.concerns()
+    units = [*scenario.units, *units_concerned(left_out)]
     for decision in scenario.decisions:
         match decision:
             case SetLine() | RateParty() | FindShortcoming():
                 units.append(decision.unit)
             case UpholdDisagreement(disagreement=code):
-                matter = _dispute(known, scenario.season, code).matter
+                matter = _dispute(read, scenario.season, code).matter
                 units += matter.parties if matter else ()
             case WithdrawReprimand(batch=batch):
-                for recorded in known.history(ReprimandBatch.stream_id(scenario.season, batch)):
+                stream = ReprimandBatch.stream_id(scenario.season, batch)
+                for recorded in read.histories([stream], undated=True)[stream]:
                     units += recorded.facts.concerns()
     if not units and scenario.regulation:
-        cards = known.ledger.journal.streams(Scorecard.stream_prefix(scenario.season), known.cut)
-        units = [stream.rpartition("/")[2] for stream in cards]
+        cards = read.streams(Scorecard.stream_prefix(scenario.season))
+        units = [Scorecard.part(stream, "unit") for stream in cards]
     elif not units:
         raise Unknown("giả định không liên quan tới đơn vị nào")
     return list(dict.fromkeys(units))
 
 
-def _dispute(known: _Known, season: str, code: str) -> Dispute:
-    dispute = known.state(Dispute, Dispute.stream_id(season, code))
+def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
+    dispute = read.state(Dispute, season, code, undated=True)
     if not dispute.version:
         raise Unknown(f"không có ý kiến khác nhau mang mã {code}")
     return dispute
 
 
-def _histories(ledger: Ledger, season: str, units: Sequence[str], cut: Cut) -> Histories:
-    streams = dict.fromkeys(s for u in units for s in streams_about(ledger.journal, season, u, cut))
-    return ledger.journal.histories(list(streams), cut)
-
-
-def _supposed(known: _Known, scenario: Scenario, left: Histories, cut: Cut) -> Histories:
-    """Return the remaining histories, followed by the supposed decisions."""
-    supposed = dict(left)
+def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
+    """Return the remaining events, followed by the supposed decisions."""
+    coming: list[AnyRecorded] = []
     for n, decision in enumerate(scenario.decisions, start=1):
-        stream, event = _event(known, scenario.season, decision, supposed)
+        stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
-            imagined = _imagined(stream, event, cut.position + n)
-            supposed[stream] = (*supposed.get(stream, ()), imagined)
-    return supposed
+            coming.append(_imagined(stream, event, read.cut.position + n))
+    return read.supposing(coming, without)
 
 
 _PAPER = DocumentRef(printed="giả định")
 
 
 def _event(
-    known: _Known, season: str, decision: Supposed, histories: Mapping[str, Any]
+    read: Reckoning, season: str, decision: Supposed, so_far: Reckoning
 ) -> tuple[str, Event | None]:
     """Return the event that a supposed decision would record, and its stream."""
     match decision:
         case UpholdDisagreement(disagreement=code):
-            dispute = _dispute(known, season, code)
+            dispute = _dispute(read, season, code)
             matter = dispute.matter
             if matter is None or not matter.unit or not matter.criterion or dispute.claimed is None:
                 raise Refused(f"ý kiến {code} không đòi một điểm cụ thể để giả định chấp nhận")
@@ -306,10 +256,9 @@ def _event(
                 criterion=matter.criterion,
                 points=dispute.claimed,
             )
-            return _event(known, season, line, histories)
+            return _event(read, season, line, so_far)
         case SetLine(unit=unit, criterion=criterion, points=points):
-            stream = Scorecard.stream_id(season, unit)
-            card = Scorecard.folded(stream, histories.get(stream, ()))
+            card = so_far.state(Scorecard, season, unit)
             if criterion not in card.leaves:
                 raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
             leaf = card.leaves[criterion]
@@ -319,7 +268,7 @@ def _event(
                 before=card.figure(criterion, Layer.COUNCIL),
                 after=points,
             )
-            return stream, CouncilScoreDetermined(lines=(figure,), document=_PAPER)
+            return card.stream, CouncilScoreDetermined(lines=(figure,), document=_PAPER)
         case RateParty(unit=unit, level=level):
             rating = PartyRatingRecorded(
                 level=level,
@@ -359,45 +308,50 @@ def _unit(unit: str, before: _Outcomes, after: _Outcomes) -> UnitSupposed:
 
 
 def _outcomes(
-    season: str, units: Iterable[str], rosters: Mapping[str, list[MemberPlace]], world: _World
+    read: Reckoning,
+    season: str,
+    units: Sequence[str],
+    rosters: Mapping[str, list[MemberPlace]],
+    rules: Regulation,
+    status: str,
 ) -> _Outcomes:
-    """Return the verdicts, grades and places of units and clusters in one world."""
-    histories, rules = world.histories, world.rules
-    scores = scores_of((s, h) for s, h in histories.items() if Scorecard.owns(s))
-    cases = {}
-    for unit in units:
-        of = case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, world.on)
-        if rules.id != of.regulation:  # a grade that was decided belongs to its own regulation
-            of = of._replace(facts=of.facts._replace(grade=None))
-        cases[unit] = of
-    clusters = {}
-    placings: dict[str, Placing] = {}
-    for cluster, members in rosters.items():
-        placing = None
-        if depends_on_cluster(rules):
-            facts = {unit: cases[unit].facts for unit, left_on in members if left_on is None}
-            entrants = ranked_cases(facts, scores, rules)
-            placing = place_cases(season, cluster, entrants, histories, rules)
-            placings |= dict.fromkeys(facts, placing)
-        rows = ranked(members, scores, {}, rules, placing)
-        clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
-    in_cluster = {row.unit: row for rows, _ in clusters.values() for row in rows if not row.left_on}
-    outcomes = {}
-    for unit, of in cases.items():
-        score, row = scores.get(unit, NO_SCORE), in_cluster.get(unit)
-        grade = row.grade if row else None
+    """Return the verdicts, grades and places of units and clusters, recorded or supposed."""
+    is_adopted = (
+        rules.id == read.regulations.of(read.state(Season, season), read.valid_on or date.max).id
+    )
+
+    def graded(facts: Facts) -> Facts:
+        """Drop a grade that was decided under another regulation."""
+        return facts if is_adopted else facts._replace(grade=None)
+
+    def outcome(one: MemberResult, row: Standing | None, placing: Placing | None) -> UnitOutcome:
+        facts, grade = graded(one.facts), row.grade if row else None
         if rules.grades and grade is None:
-            grade = grade_of_unit(grade_of(of.facts, rules), of.facts, rules)
-        outcomes[unit] = UnitOutcome(
-            figure=score.figure,
-            layer=score.whole_layer,
+            grade = grade_of_unit(grade_of(facts, rules), facts, rules)
+        verdicts = assess_each(facts, rules, rules.requestable)
+        return UnitOutcome(
+            figure=one.score.figure,
+            layer=one.score.whole_layer,
             regulation=rules.id,
-            # A supposed regulation counts as in force.
-            regulation_status=status_on(
-                rules, None if world.supposed_rules else of.day, world.successor
-            ),
-            verdicts=verdict_views(verdicts(of, rules), rules, placings.get(unit), unit),
+            regulation_status=status,
+            verdicts=verdict_views(verdicts, rules, placing, one.unit),
             grade=grade,
             place=row.place if row else None,
         )
-    return _Outcomes(outcomes, clusters)
+
+    outcomes, clusters = {}, {}
+    for cluster, members in rosters.items():
+        result, placing = result_among(read, season, cluster, members, rules), None
+        if depends_on_cluster(rules):
+            entrants = (one.entrant for one in result.staying)
+            placing = result.placing_with(
+                {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
+            )
+        rows = ranked(members, result.scores, {}, rules, placing)
+        clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
+        for row in (row for row in rows if not row.left_on):
+            outcomes[row.unit] = outcome(result.units[row.unit], row, placing)
+    others = own_results(read, season, (unit for unit in units if unit not in outcomes), rules)
+    return _Outcomes(
+        outcomes | {u: outcome(one, None, None) for u, one in others.items()}, clusters
+    )

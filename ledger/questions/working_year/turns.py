@@ -10,8 +10,6 @@ council also granted awards whose basis has changed.
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ledger.aggregates.award import Award, Level
-from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
@@ -30,6 +28,7 @@ from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_candidates import awaited_awards
+from ledger.questions.awarding.award_grounds import to_review
 from ledger.questions.awarding.award_register import AwardProgress, asks_for_files, award_register
 from ledger.questions.awarding.cluster_result import (
     cluster_result,
@@ -434,18 +433,8 @@ def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[
 
 def _doubtful(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the granted awards that the council has to look at again, level by level."""
-    if by.role is not Role.COUNCIL:
-        return
-    found: dict[Level, list[str]] = {}
-    names: dict[Level, str] = {}
-    for stream, history in ledger.journal.below(Award.stream_prefix(season)).items():
-        for level, decision in Award.folded(stream, history).decisions.items():
-            if decision.stands and decision.flags:
-                names |= recorded_names(history)
-                found.setdefault(level, []).append(stream.rpartition("/")[2])
-    for level, units in found.items():
-        says = f"{names[level]} cần xem xét lại: căn cứ đã thay đổi"
-        yield Turn(says=says, units=tuple(units), reviews=True)
+    for name, units in to_review(ledger.reckoning(), season) if by.role is Role.COUNCIL else ():
+        yield Turn(says=f"{name} cần xem xét lại: căn cứ đã thay đổi", units=units, reviews=True)
 
 
 _STEPS: tuple[tuple[str, str, str | None, Callable[[AwardProgress], object]], ...] = (

@@ -22,6 +22,7 @@ from ledger.aggregates.meeting import (
 from ledger.aggregates.season import ResultsAggregated, Season
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -166,7 +167,7 @@ def year(
         name=state.names.last,
         self_score_due=_in_season(due[0], of) if due else None,
         self_score_due_by=due[1] if due else None,
-        meetings=_meetings(ledger, season, cluster, outcomes, known, rules),
+        meetings=meetings_in(ledger.reckoning(known), season, cluster, outcomes, rules),
         **lists,
     )
 
@@ -226,18 +227,18 @@ def _outcomes(
     return found
 
 
-def _meetings(
-    ledger: Ledger,
+def meetings_in(
+    read: Reckoning,
     season: str,
     cluster: str,
     outcomes: Mapping[str, list[_Outcome]],
-    cut: Cut,
     rules: Regulation,
 ) -> tuple[MeetingView, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
-    streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
+    streams = read.streams(Meeting.stream_prefix(season))
     found = []
-    for stream, history in _histories(ledger, streams, cut).items():
+    for stream, recorded in read.histories(streams, whole=True).items():
+        history = as_corrected(recorded)
         kind = _kind(history, cluster)
         if kind is not None:
             meeting = Meeting.folded(stream, history)
