@@ -1,5 +1,6 @@
 """The award register: quotas, ties, steps, papers and contradictions, as of a cut."""
 
+from contextvars import copy_context
 from datetime import date
 
 import pytest
@@ -265,3 +266,16 @@ def test_a_recalled_paper_is_told_by_what_is_printed_where_its_number_is_not_kno
 def test_there_is_no_register_of_a_season_that_is_not(office):
     with pytest.raises(Unknown):
         award_register(office.stand.ledger, "2031")
+
+
+def test_an_award_is_worked_out_again_only_when_something_that_bears_on_it_changes(office):
+    def request():
+        office.stand.ledger.kept.look()
+        return row(office, A)
+
+    up(office, A)
+    first = copy_context().run(request)
+    office.verified(B)
+    assert copy_context().run(request) is first
+    guided(office)
+    assert copy_context().run(request) == row(office, A) != first

@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.awarding.placing import placing_of
 from tests.acts.conftest import (
     ADMIN,
     CITY,
@@ -176,3 +177,8 @@ def test_a_binding_entered_in_error_is_taken_back_by_its_council_only(two):
     two.refused(NotAllowed, "event.declare-error", THEIRS, **undo)
     two.put("event.declare-error", STANDING, **undo)
     two.refused(NotAllowed, "reprimand.forward", OFFICE, **batch(OTHERS, "2024-06"))
+
+
+def test_a_cluster_has_no_units_to_place_in_the_season_of_another_council(two):
+    assert [*placing_of(two.stand.ledger, OTHERS, "D1").grounds] == [UNIT]
+    assert not placing_of(two.stand.ledger, OURS, "D1").grounds
