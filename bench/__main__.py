@@ -1,15 +1,18 @@
-"""`python -m bench [--quick] [NAME …]`: measure, print, write as JSON; 1 on a missed bound.
+"""`python -m bench [--quick] [--against DIR] [NAME …]`: measure, print, write JSON; 1 on a miss.
 
 A NAME is how the names of figures begin, as the JSON has them: only those are measured, and nothing
 is written. `--quick` measures a small history in few rounds. Both are for work on the code: the
-verdict is that of a whole run.
+verdict is that of a whole run. DIR is another checkout, with its `.venv`, to compare first views
+and memory with; without it these are plain figures.
 """
 
 import argparse
 import sys
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Sequence
-from dataclasses import dataclass
+from contextlib import ExitStack
+from dataclasses import dataclass, replace
+from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
@@ -31,11 +34,13 @@ from bench import (
     starting,
     verdicts,
     verifying,
+    views,
 )
 from bench.figures import RESULTS, Figure, table, write
 from bench.ground import Ground, NotDurable, commits_per_second, flushes_per_second, ground
 from bench.history import settle, store
 from bench.invented.honest import SIXTY
+from bench.invented.ledgers import InventedLedgers
 from bench.memory import Peak
 from bench.office import Size
 
@@ -57,9 +62,11 @@ class Plan:
     served: float
     """For how many seconds each load over HTTP lasts."""
     signalled: tuple[int, ...]
-    """The sizes of the clusters of the smaller season whose signals are measured."""
+    """The sizes of the clusters of the smaller season whose signals and pages are measured."""
     reported: tuple[Size, Size]
     """A small and a large ledger from which schema `reports` is filled."""
+    other: Path | None = None
+    """Another checkout to compare with."""
 
 
 WHOLE = Plan(
@@ -126,8 +133,8 @@ PARTS = (
         lambda on, plan, rng, _: proofs.figures(on, plan.rounds, plan.proofs, rng),
     ),
     Part(
-        signals.NAMES,
-        lambda on, plan, rng, _: signals.figures(on, plan.signalled, plan.rounds, rng),
+        (*signals.NAMES, *views.NAMES),
+        lambda on, plan, _rng, wanted: _of_invented(on, plan, wanted),
         on_history=False,
     ),
     Part(
@@ -173,7 +180,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m bench", description="Đo tốc độ của sổ cái")
     parser.add_argument("--quick", action="store_true", help="lịch sử nhỏ, ít lượt: để phát triển")
     parser.add_argument("names", nargs="*", metavar="TÊN", help="phần đầu tên những số đo cần đo")
+    parser.add_argument("--against", type=Path, metavar="THƯ_MỤC", help="bản mã nguồn khác để so")
     given = parser.parse_args()
+    if given.against and not (given.against / ".venv/bin/python").exists():
+        parser.error(f"{given.against} chưa có .venv; hãy chạy «make setup» ở đó")
+    plan = replace(QUICK if given.quick else WHOLE, other=given.against)
     for name in given.names:
         if not any(known.startswith(name) for known in NAMES):
             parser.error(f"không có số đo nào tên «{name}…»; có: {', '.join(NAMES)}")
@@ -181,7 +192,7 @@ def main() -> int:
     figures: list[Figure] = []
     try:
         with ground() as on:
-            for figure in _measure(on, QUICK if given.quick else WHOLE, wanted):
+            for figure in _measure(on, plan, wanted):
                 print(table([figure]), flush=True)
                 figures.append(figure)
     except NotDurable as refused:
@@ -211,6 +222,14 @@ def _measure(on: Ground, plan: Plan, wanted: Sequence[str]) -> Iterator[Figure]:
 def _against_runner(on: Ground, plan: Plan, rng: Random) -> Iterator[Figure]:
     deciding.stock_history(on, plan.projected, rng)
     yield from rebuilding.against_runner(on, plan.acts, plan.projected)
+
+
+def _of_invented(on: Ground, plan: Plan, wanted: Container[str]) -> Iterator[Figure]:
+    with ExitStack() as stack:
+        ledgers = InventedLedgers(on, plan.signalled, stack)
+        if any(name in wanted for name in signals.NAMES):
+            yield from signals.figures(ledgers, plan.rounds)
+        yield from views.figures(ledgers, plan.rounds, plan.other, wanted)
 
 
 def _limit(name: str, says: str, per_second: float) -> Figure:

@@ -1,6 +1,6 @@
 """Memory: what a rebuild holds at its peak, over all its processes, and what each key more costs.
 
-The rebuild runs in a process of its own, as `thidua rebuild` does. Its memory is the proportional
+The rebuild is the command `thidua rebuild`, as an operator runs it. Its memory is the proportional
 set size (PSS) of that process and all below it, sampled all along; the server's is not in it. The
 growth is the peak over the whole history less the peak over its first half, divided by the keys of
 score lines added: the smallest count of keys there is, so that neither rows of other tables nor
@@ -8,11 +8,12 @@ other processes can make it look less.
 """
 
 import contextlib
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import psycopg
 
@@ -37,7 +38,10 @@ class Peak(NamedTuple):
 
 def peak(on: Ground) -> Peak:
     """Rebuild every read model in a process of its own and return what it held at its peak."""
-    most, processes = watched("bench.memory", on.owner)
+    environment = {name: value for name, value in os.environ.items() if "THIDUA_" not in name}
+    environment |= {"DATABASE_URL": on.owner, "THIDUA_DATA": str(on.directory / "rebuilding")}
+    command = [str(Path(sys.executable).with_name("thidua")), "rebuild"]
+    most, processes = _peak_of(subprocess.Popen(command, env=environment))  # noqa: S603 — our own
     with psycopg.connect(on.owner) as owner:
         row = owner.execute("select count(*) from reading.score_line").fetchone()
     return Peak(most, processes, int(row[0]) if row else 0)
@@ -55,6 +59,10 @@ def watched(module: str, given: str, *, every: float = _PAUSE_SECONDS) -> tuple[
         raise RuntimeError("a process without its input")
     process.stdin.write(given)
     process.stdin.close()
+    return _peak_of(process, every)
+
+
+def _peak_of(process: subprocess.Popen[Any], every: float = _PAUSE_SECONDS) -> tuple[int, int]:
     most = processes = 0
     while process.poll() is None:
         family = list(_family(process.pid))
@@ -63,7 +71,7 @@ def watched(module: str, given: str, *, every: float = _PAUSE_SECONDS) -> tuple[
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(every)  # no longer than it runs: some take the time of this
     if process.returncode != 0:
-        raise RuntimeError(f"{module} failed")
+        raise RuntimeError(f"{process.args!r} failed")
     return most, processes
 
 
@@ -110,16 +118,3 @@ def _pss(pid: int) -> int:
     except (FileNotFoundError, ProcessLookupError):
         return 0  # it has just ended
     return next((int(line.split()[1]) for line in text.splitlines() if line.startswith("Pss:")), 0)
-
-
-def _alone() -> None:
-    """Rebuild every read model of the ledger named on standard input."""
-    import ledger.aggregates  # noqa: F401, PLC0415 — only this process must know every topic
-    from ledger.projections.rebuilding import Rebuild  # noqa: PLC0415
-    from ledger.projections.shipped import PROJECTIONS  # noqa: PLC0415
-
-    Rebuild(sys.stdin.read(), PROJECTIONS).run()
-
-
-if __name__ == "__main__":
-    _alone()

@@ -16,7 +16,7 @@ from time import perf_counter
 
 from api.sign_in.sessions import COOKIE
 from bench import season
-from bench.clients import answered, request
+from bench.clients import Answered, answered, request
 from bench.figures import Figure, Turns
 from bench.ground import Ground
 from bench.season import STANDING, YEAR, Served
@@ -35,12 +35,14 @@ def figures(on: Ground, rounds: int, seconds: float) -> Iterator[Figure]:
         clients = [map(next, cycle(of_units[n::MANY])) for n in range(MANY)]
         expect(answered(served.at, [islice(acts, _UNITS // MANY) for acts in clients], inf), 201)
         _load(served, clients, _READERS, seconds)  # compiles the templates
+        watched = 0.0
         sides = [(_READERS, turns.candidate), (0, turns.reference)]
         for _ in range(rounds):
             for readers, times in sides:
-                each, waits = _load(served, clients, readers, seconds)
-                times.append([each])
+                load, waits = _load(served, clients, readers, seconds)
+                times.append([1 / load.rate])
                 views += waits
+                watched += load.took if readers else 0
             sides.reverse()
     shutil.rmtree(data)
     yield Figure(
@@ -49,7 +51,7 @@ def figures(on: Ground, rounds: int, seconds: float) -> Iterator[Figure]:
         rounds=turns.ratios,
         bound=1.5,
         beside=(
-            f"{turns.rates(1, 1)}; {len(views) / rounds / seconds:.1f} trang/s, "
+            f"{turns.rates(1, 1)}; {len(views) / watched:.1f} trang/s, "
             f"mỗi trang {median(views) * 1000:.0f} ms"
         ),
     )
@@ -57,8 +59,8 @@ def figures(on: Ground, rounds: int, seconds: float) -> Iterator[Figure]:
 
 def _load(
     served: Served, clients: Sequence[Iterator[bytes]], readers: int, seconds: float
-) -> tuple[float, list[float]]:
-    """Return the seconds per act, and how long each page took meanwhile."""
+) -> tuple[Answered, list[float]]:
+    """Return how the acts were answered, and how long each page took meanwhile."""
     cookie, ended = f"{COOKIE}={sessions.begin(served.ledger, STANDING.person)}", Event()
     page = request(HTTPMethod.GET, f"/seasons/{YEAR}", {"Cookie": cookie, "Accept": "text/html"})
 
@@ -82,4 +84,4 @@ def _load(
         finally:
             ended.set()
     expect(load, 201)
-    return 1 / load.rate, [wait for waits in reading for wait in waits]
+    return load, [wait for waits in reading for wait in waits]

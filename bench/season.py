@@ -12,7 +12,7 @@ from datetime import date
 from pathlib import Path
 from typing import NamedTuple
 
-from api.main import demo_token
+from api.sign_in.demo_issuer import demo_issuer
 from bench.clients import Address
 from ledger.acts.act import ACTIONS, put
 from ledger.kernel.actors import Actor, Role
@@ -63,7 +63,8 @@ def served(data: Path, units: int, settings: Mapping[str, str] | None = None) ->
         with closing(
             open_ledger(where.service, keyring(configured), promises=promises(configured))
         ) as ledger:
-            tokens = {p: demo_token(configured, p) for p in (*map(person, codes), "van-phong")}
+            issuer = demo_issuer(data, configured.audience)
+            tokens = {p: issuer.issue(p) for p in (*map(person, codes), "van-phong")}
             with running(environment) as at:
                 yield Served(at, codes, tokens, ledger)
 

@@ -1,70 +1,150 @@
-"""First views: pages as whoever opens them first after a new event gets them.
+"""First views: pages as whoever opens them first after one changed figure gets them.
 
-Before each view the council moves one figure of one unit, so no cached answer that depends on a
-scorecard is left. Events and folds stay in the process's memory, as they do in a service.
+Each side of a comparison is a process of its own (`viewer`), which keeps its caches as a worker of
+the service does. Before each view the council moves the same figure in every ledger.
 """
 
-from collections.abc import Callable, Iterator
-from datetime import date
+import json
+import subprocess
+import sys
+from collections.abc import Callable, Container, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
 from decimal import Decimal
-from time import perf_counter
+from itertools import cycle
+from pathlib import Path
+from statistics import median
+from typing import NamedTuple
 
-from starlette.testclient import TestClient
-
-from api.app import create_app
-from api.sign_in.identity import Identity
-from api.sign_in.sessions import BrowserSessions
-from bench.figures import Figure, Turns
-from bench.invented.playing import SEASON, determine
+from bench.figures import Figure, Seconds, Turns
+from bench.invented.honest import SEASON, SIXTY, rosters
+from bench.invented.ledgers import InventedLedger, InventedLedgers
+from bench.invented.playing import determine
 from bench.season import STANDING
-from ledger.ledger import Ledger
 from ledger.office.desk import sessions
 from ledger.questions.scoring.scorecard import scorecard
 
-_UNIT, _CRITERION = "P0103", "I.1"
 PAGES = {
-    "first-view-of-season": ("năm thi đua", f"/seasons/{SEASON}"),
-    "first-view-of-unit": ("đơn vị", f"/seasons/{SEASON}/units/{_UNIT}/scorecard"),
-    "first-view-of-findings": ("phát hiện", f"/seasons/{SEASON}/findings"),
-    "first-view-of-signals": ("dấu hiệu", f"/seasons/{SEASON}/signals"),
-    "first-view-of-start": ("đầu của Thường trực", "/"),
+    "season": ("năm thi đua", f"/seasons/{SEASON}"),
+    "start": ("đầu", "/"),
+    "findings": ("phát hiện", f"/seasons/{SEASON}/findings"),
+    "signals": ("dấu hiệu", f"/seasons/{SEASON}/signals"),
+    "outcomes": ("được, mất", f"/seasons/{SEASON}/outcomes"),
+    "reports": ("báo cáo", f"/seasons/{SEASON}/reports"),
+    "unit": ("đơn vị", f"/seasons/{SEASON}/units/{{}}/scorecard"),
 }
+LARGE, TENTH, SMALL, MEMORY = "first-view-of", "tenth-season", "small-season", "worker-memory"
+NAMES = (*(f"{kind}-{page}" for kind in (LARGE, TENTH, SMALL) for page in PAGES), MEMORY)
+_CRITERION, _EACH = "I.1", 3
+_MOVED = cycle(rosters(SIXTY)["CUM-01"])
+"""The units take turns, so that no card grows much longer than a real one."""
 
 
-def figures(small: Ledger, large: Ledger, units: tuple[int, int], rounds: int) -> Iterator[Figure]:
-    """Measure each page in a season with ten times the units, against that of the smaller one."""
-    views = [viewer(ledger) for ledger in (large, small)]
-    for name, (says, path) in PAGES.items():
-        turns = Turns([], [])
-        for view in views:
-            view(path)  # compiles the templates
-        for _ in range(rounds):
-            turns.candidate.append([views[0](path)])
-            turns.reference.append([views[1](path)])
-        yield Figure(
-            name=name,
-            says=f"lần xem đầu trang {says}, {units[1]} so với {units[0]} đơn vị",
-            rounds=turns.ratios,
-            bound=12.0,
-            beside=turns.milliseconds(),
-        )
+class _View(NamedTuple):
+    seconds: float
+    megabytes: float
 
 
-def viewer(ledger: Ledger) -> Callable[[str], float]:
-    """Return what records an event, opens a page, and tells how many seconds the page took."""
-    ledger.today = lambda: date(int(SEASON), 12, 20)
-    client = TestClient(
-        create_app(ledger, Identity([], BrowserSessions(), None)),
-        headers={"Accept": "text/html"},
-        cookies={"thidua-session": sessions.begin(ledger, STANDING.person)},
+class _Worker(NamedTuple):
+    of: InventedLedger
+    view: Callable[[str], _View]
+
+
+def figures(
+    ledgers: InventedLedgers, rounds: int, other: Path | None, wanted: Container[str]
+) -> Iterator[Figure]:
+    """Measure the wanted pages of the small season beside all that they are compared with."""
+    units = sum(ledgers.sizes)
+    kinds = {kind for kind in (LARGE, TENTH, SMALL) for p in PAGES if f"{kind}-{p}" in wanted}
+    compared = {
+        LARGE: (f"{10 * units} so với {units} đơn vị", 3.0),
+        TENTH: ("năm thứ mười so với năm đầu", 1.3),
+        SMALL: (f"{units} đơn vị, so với bản kia", 1.0),
+    }
+    with ExitStack() as stack:
+        workers = {"": stack.enter_context(_worker(ledgers.small))} if kinds else {}
+        if LARGE in kinds:
+            workers[LARGE] = stack.enter_context(_worker(ledgers.large))
+        if TENTH in kinds:
+            workers[TENTH] = stack.enter_context(_worker(ledgers.old))
+        if SMALL in kinds and other:
+            workers[SMALL] = stack.enter_context(_worker(ledgers.small, other))
+        for page, (title, path) in PAGES.items():
+            names = {kind: name for kind in compared if (name := f"{kind}-{page}") in wanted}
+            times = _times(workers, path, rounds) if names else {}
+            for kind, name in names.items():
+                says, (against, bound) = f"lần xem đầu trang {title}", compared[kind]
+                if kind not in times:
+                    plain = [median(some) * 1000 for some in times[""]]
+                    yield Figure(name=name, says=f"{says}, {units} đơn vị", rounds=plain, unit="ms")
+                    continue
+                sides = times[kind], times[""]
+                turns = Turns(*reversed(sides) if kind == SMALL else sides)
+                yield Figure(
+                    name=name,
+                    says=f"{says}, {against}",
+                    rounds=turns.ratios,
+                    # A unit's page is judged only by how it grows with the season.
+                    bound=bound if page != "unit" or kind == LARGE else None,
+                    beside=turns.milliseconds(),
+                )
+    if MEMORY in wanted:
+        yield _memory(ledgers.large, 10 * units, other)
+
+
+def _times(workers: Mapping[str, _Worker], path: str, rounds: int) -> dict[str, Seconds]:
+    """Return each worker's times. A first round compiles the templates and does not count."""
+    sides = [workers, dict(reversed([*workers.items()]))]
+    _, *seen = [[_views(sides[(r + n) % 2], path) for n in range(_EACH)] for r in range(rounds + 1)]
+    return {name: [[views[name].seconds for views in some] for some in seen] for name in workers}
+
+
+def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
+    """Let new workers go through all pages some times; the figure is what they hold in the end."""
+    says = f"bộ nhớ một tiến trình (RSS) sau mọi trang, {units} đơn vị"
+    checkouts = {"ours": None, "theirs": other} if other else {"ours": None}
+    with ExitStack() as stack:
+        workers = {name: stack.enter_context(_worker(of, at)) for name, at in checkouts.items()}
+        passes = [[_views(workers, path) for _, path in PAGES.values()][-1] for _ in range(_EACH)]
+    ours = [views["ours"].megabytes for views in passes]
+    if other is None:
+        return Figure(name=MEMORY, says=says, rounds=ours, overall=ours[-1], unit="MB")
+    ratios = [views["ours"].megabytes / views["theirs"].megabytes for views in passes]
+    return Figure(
+        name=MEMORY,
+        says=f"{says}, so với bản kia",
+        rounds=ratios,
+        overall=ratios[-1],
+        bound=1.2,
+        beside=f"{ours[-1]:.0f} so với {passes[-1]['theirs'].megabytes:.0f} MB",
     )
 
-    def view(path: str) -> float:
-        line = next(x for x in scorecard(ledger, SEASON, _UNIT).lines if x.criterion == _CRITERION)
-        seen = line.council or line.agreed or Decimal(0)
-        determine(ledger, _UNIT, _CRITERION, seen - Decimal("0.01"), seen)
-        began = perf_counter()
-        client.get(path).raise_for_status()
-        return perf_counter() - began
 
-    return view
+def _views(workers: Mapping[str, _Worker], path: str) -> dict[str, _View]:
+    """Change one figure in each ledger; then let one worker after the other open a page."""
+    unit = next(_MOVED)
+    for ledger in {worker.of.ledger for worker in workers.values()}:
+        line = next(x for x in scorecard(ledger, SEASON, unit).lines if x.criterion == _CRITERION)
+        seen = line.council or line.agreed or Decimal(0)
+        determine(ledger, unit, _CRITERION, seen - Decimal("0.01"), seen)
+    return {name: worker.view(path.format(unit)) for name, worker in workers.items()}
+
+
+@contextmanager
+def _worker(of: InventedLedger, checkout: Path | None = None) -> Iterator[_Worker]:
+    """Yield a worker that runs this checkout's code, or that of another with its own `.venv`."""
+    python = checkout.absolute() / ".venv/bin/python" if checkout else sys.executable
+    program = Path(__file__).with_name("viewer.py").read_text("utf-8")
+    given = [of.service, sessions.begin(of.ledger, STANDING.person), f"{SEASON}-12-20"]
+    with subprocess.Popen(  # noqa: S603 — our own program
+        [python, "-c", program], cwd=checkout, text=True,
+        stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+    ) as process:  # fmt: skip
+
+        def view(path: str) -> _View:
+            print(path, file=process.stdin, flush=True)
+            if not (answer := process.stdout and process.stdout.readline()):
+                raise RuntimeError(f"{python} could not open {path}")
+            return _View(*map(float, answer.split()))
+
+        print(json.dumps(given), file=process.stdin, flush=True)
+        yield _Worker(of, view)

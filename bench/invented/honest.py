@@ -17,6 +17,7 @@ from typing import Literal, NamedTuple
 from ledger.aggregates.reprimand import ReprimandKind
 from ledger.kernel.values import DocumentRef
 
+SEASON = "2024"
 SIXTY = (7, 15, 8, 12, 9, 9)
 """The sizes of the clusters of a season of 60 units."""
 TABLE = list(
@@ -77,6 +78,7 @@ class Rebuke(NamedTuple):
     number: str
     month: int
     deducted_by: Literal["UNIT", "HEAD", "NOBODY"]
+    season: str
 
     @property
     def document(self) -> DocumentRef:
@@ -85,7 +87,7 @@ class Rebuke(NamedTuple):
             {
                 "printed": f"Văn bản mẫu số {self.number}/UBND-VP",
                 "number": self.number, "symbol": "UBND-VP", "issuer": "UBND Mẫu",
-                "date": f"2024-{self.month:02d}-10",
+                "date": f"{self.season}-{self.month:02d}-10",
             }
         )  # fmt: skip
 
@@ -104,6 +106,7 @@ class Story:
     rebukes: list[Rebuke] = field(default_factory=list)
     typos: list[Typo] = field(default_factory=list)
     has_case: bool = False
+    season: str = SEASON
 
     def line(self, criterion: str) -> Decimal:
         """Return a line's points after all moves, without the head's deductions."""
@@ -120,7 +123,9 @@ class Story:
         self, rng: Random, kind: ReprimandKind, by: Literal["UNIT", "HEAD", "NOBODY"]
     ) -> Rebuke:
         """Add a paper that names the unit, and return it."""
-        rebuke = Rebuke(kind, f"{self.unit[1:]}{len(self.rebukes)}", rng.randint(2, 11), by)
+        rebuke = Rebuke(
+            kind, f"{self.unit[1:]}{len(self.rebukes)}", rng.randint(2, 11), by, self.season
+        )
         self.rebukes.append(rebuke)
         if by == "UNIT":
             criterion, price = PRICES[kind]
@@ -137,9 +142,9 @@ def rosters(sizes: Sequence[int]) -> dict[str, list[str]]:
     }
 
 
-def file_of(owner: str, criterion: str = "") -> bytes:
+def file_of(season: str, owner: str, criterion: str = "") -> bytes:
     """Return a unit's file for a criterion, or a cluster's common table."""
-    return f"%PDF-1.4\n% {owner} {criterion}\n%%EOF\n".encode()
+    return f"%PDF-1.4\n% {season} {owner} {criterion}\n%%EOF\n".encode()
 
 
 def halves(rng: Random, least: float, most: float) -> Decimal:
@@ -147,12 +152,12 @@ def halves(rng: Random, least: float, most: float) -> Decimal:
     return Decimal(rng.randint(round(2 * least), round(2 * most))) / 2
 
 
-def honest(sizes: Sequence[int], rng: Random) -> list[Story]:
+def honest(sizes: Sequence[int], rng: Random, season: str = SEASON) -> list[Story]:
     """Draw a season with clusters of these sizes."""
     stories = []
     for cluster, units in rosters(sizes).items():
         strictness = rng.uniform(0.5, 0.95)
-        ours = [_deserving(unit, cluster, rng, is_head=unit == units[0]) for unit in units]
+        ours = [_deserving(season, unit, cluster, rng, is_head=unit == units[0]) for unit in units]
         for story in ours:
             _review(story, strictness, rng)
         if rng.randrange(6) == 0:  # joint work, cited under its one title
@@ -183,7 +188,7 @@ def slip(stories: Sequence[Story], rng: Random) -> None:
                 story.moves[story.moves.index(move)] = move._replace(step=step)
 
 
-def _deserving(unit: str, cluster: str, rng: Random, *, is_head: bool) -> Story:
+def _deserving(season: str, unit: str, cluster: str, rng: Random, *, is_head: bool) -> Story:
     """Draw a unit that claims exactly what it deserves."""
     registered = rng.random() < _SHARES["registered"]
     points = MOST | {code: Decimal(rng.choice(of)) for code, of in _BONUSES.items()}
@@ -194,11 +199,11 @@ def _deserving(unit: str, cluster: str, rng: Random, *, is_head: bool) -> Story:
     for code, weight in weights.items():
         points[code] -= Decimal(round(2 * lost * weight / sum(weights.values()))) / 2
     evidence = {
-        code: _filed(f"Báo cáo mẫu về tiêu chí {code} của {unit}", file_of(unit, code))
+        code: _filed(f"Báo cáo mẫu về tiêu chí {code} của {unit}", file_of(season, unit, code))
         for code in EVIDENCED
     }
-    evidence["I.1"] = _filed(f"Bảng số liệu chung của {cluster}", file_of(cluster))
-    story = Story(unit, cluster, is_head, registered, points, evidence)
+    evidence["I.1"] = _filed(f"Bảng số liệu chung của {cluster}", file_of(season, cluster))
+    story = Story(unit, cluster, is_head, registered, points, evidence, season=season)
     for kind in PRICES:
         if rng.randrange(6) == 0:
             story.rebuke(rng, kind, "UNIT" if rng.random() < _SHARES["own"] else "HEAD")

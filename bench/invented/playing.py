@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
+from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -12,6 +13,7 @@ from bench.invented.honest import (
     LEAVES,
     PRICES,
     REGISTRATION,
+    SEASON,
     TABLE,
     Step,
     Story,
@@ -22,12 +24,13 @@ from bench.season import ADMIN, STANDING, person, write_table
 from ledger.acts.act import ACTIONS, put
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.season_files import init, season_load
+from ledger.rulebook.regulation import regulation
 
-SEASON = "2024"
-_FIRST, _LAST = date(2024, 1, 1), date(2024, 12, 31)
 _OFFICE = Actor(person="van-phong", body="VP", role=Role.OFFICE)
 _DISTRICT = Actor(person="uy-ban", body="UBND", role=Role.DISTRICT)
 _COUNCIL = "HDTDKT"
@@ -37,42 +40,63 @@ _REWARDS = {REGISTRATION: "REGISTERED_IN_TIME"}
 _REASON = "Theo minh chứng đã đối chiếu"
 
 
-def found(owner: Ledger, sizes: Sequence[int]) -> None:
+def found(owner: Ledger, sizes: Sequence[int], season: str = SEASON) -> None:
     """Record what all seasons of these sizes share: units, criteria, people, files, quotas."""
-    clusters = rosters(sizes)
-    init(owner, person=ADMIN.person, body=ADMIN.body, from_day=_FIRST)
-    _grant(owner, STANDING)
-    with TemporaryDirectory() as directory:
-        _write_files(Path(directory), clusters)
-        season_load(owner, Path(directory), by=STANDING)
+    clusters, first = rosters(sizes), date(int(season), 1, 1)
+    init(owner, person=ADMIN.person, body=ADMIN.body, from_day=first)
+    _grant(owner, STANDING, season)
+    _load(owner, clusters, season, season)
     for by in (_OFFICE, _DISTRICT):
         body = {"code": by.body, "name": f"{by.body} Mẫu", "kind": by.role.value}
-        _put(owner, "01-01", STANDING, "body.register", from_day=_FIRST, **body)
-        _grant(owner, by)
+        _put(owner, f"{season}-01-01", STANDING, "body.register", from_day=first, **body)
+        _grant(owner, by, season)
+    for unit in chain(*clusters.values()):
+        _grant(owner, _acting(unit), season)
+    _guide(owner, clusters, season)
+
+
+def open_next(owner: Ledger, sizes: Sequence[int], season: str) -> None:
+    """Close the last season, and prepare another for the same units as `found` does."""
+    earlier = sorted(owner.states(Season))
+    _put(owner, f"{season}-01-01", STANDING, "season.close", earlier[-1], reason="Đã tổng kết")
+    _load(owner, rosters(sizes), season, earlier[0])
+    _guide(owner, rosters(sizes), season)
+
+
+def _guide(owner: Ledger, clusters: dict[str, list[str]], season: str) -> None:
+    """Keep a season's files of evidence, and issue its quotas."""
     for cluster, units in clusters.items():
-        kept = [(cluster, ""), *((unit, code) for unit in units for code in EVIDENCED)]
-        for of, code in kept:
-            owner.keep_file(file_of(of, code), "application/pdf", by=STANDING, command=of + code)
-        for unit in units:
-            _grant(owner, _acting(unit))
+        for of, code in [(cluster, ""), *((unit, code) for unit in units for code in EVIDENCED)]:
+            file = file_of(season, of, code)
+            owner.keep_file(file, "application/pdf", by=STANDING, command=season + of + code)
     quotas = [
         {"cluster": cluster, "level": level, "number": number}
         for cluster in clusters
         for level, number in _QUOTAS.items()
     ]
     guidance = {"printed": "Hướng dẫn mẫu số 1/HD-UBND"}
-    _put(owner, "01-05", _DISTRICT, "guidance.issue", SEASON, quotas=quotas, document=guidance)
+    _put(
+        owner,
+        f"{season}-01-05",
+        _DISTRICT,
+        "guidance.issue",
+        season,
+        quotas=quotas,
+        document=guidance,
+    )
 
 
 def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> None:
     """Record the season in a ledger that `found` has prepared; unless `agreed`, with no meeting."""
+    season = stories[0].season
     for story in stories:
         if story.registered:
             _put(
-                ledger, "01-18", _acting(story.unit), "year.register-model", SEASON, story.cluster,
-                kind="MODEL", title=f"Mô hình mẫu của {story.unit}",
+                ledger, f"{season}-01-18", _acting(story.unit), "year.register-model",
+                season, story.cluster, kind="MODEL", title=f"Mô hình mẫu của {story.unit}",
             )  # fmt: skip
     for month in range(1, 12):
+        batch = _batch(season, month)
         papers = [
             {"code": r.number, "document": r.document, "kind": r.kind, "units": [story.unit]}
             for story in stories
@@ -80,8 +104,8 @@ def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> No
             if r.month == month
         ]
         _put(
-            ledger, f"{month:02d}-22", _OFFICE, "reprimand.forward", SEASON, _batch(month),
-            month=_batch(month), nil=not papers, documents=papers,
+            ledger, f"{season}-{month:02d}-22", _OFFICE, "reprimand.forward", season, batch,
+            month=batch, nil=not papers, documents=papers,
         )  # fmt: skip
     for story in stories:
         lines = [
@@ -90,7 +114,7 @@ def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> No
             for code, points in story.claimed.items()
         ]
         by = _acting(story.unit)
-        _put(ledger, "12-02", by, "scorecard.submit", SEASON, story.unit, lines=lines)
+        _put(ledger, f"{season}-12-02", by, "scorecard.submit", season, story.unit, lines=lines)
     for cluster in dict.fromkeys(story.cluster for story in stories):
         _review(ledger, [story for story in stories if story.cluster == cluster], agreed=agreed)
 
@@ -98,12 +122,12 @@ def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> No
 def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None:  # noqa: C901
     """Take one cluster from the opening of the review to its agreement."""
     cluster, head = stories[0].cluster, _acting(stories[0].unit, Role.HEAD)
-    units = [story.unit for story in stories]
+    season, units = stories[0].season, [story.unit for story in stories]
     standing = {story.unit: dict(story.claimed) for story in stories}
     minutes = {"printed": f"Biên bản rà soát mẫu của {cluster}"}
 
     def act(day: str, name: str, by: Actor = head, /, **body: object) -> None:
-        _put(ledger, day, by, name, SEASON, cluster, **body)
+        _put(ledger, f"{season}-{day}", by, name, season, cluster, **body)
 
     def moved(step: Step) -> list[dict[str, object]]:
         lines: list[dict[str, object]] = []
@@ -137,8 +161,8 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
             seen = standing[story.unit][code]
             standing[story.unit][code] -= price
             _put(
-                ledger, "12-06", head, "scorecard.apply-reprimand", SEASON, story.unit,
-                batch=_batch(rebuke.month), document=rebuke.number, criterion=code,
+                ledger, f"{season}-12-06", head, "scorecard.apply-reprimand", season, story.unit,
+                batch=_batch(season, rebuke.month), document=rebuke.number, criterion=code,
                 points=seen - price, seen=seen, with_deputy=True,
             )  # fmt: skip
     adjust("12-06", "ADJUSTED")
@@ -154,7 +178,7 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
         return
     meeting = f"{cluster}-TRU-BI"
     _put(
-        ledger, "12-18", head, "meeting.hold", SEASON, meeting,
+        ledger, f"{season}-12-18", head, "meeting.hold", season, meeting,
         kind="PREPARATORY", cluster=cluster, chair=head.body, present=units,
         standing_body_present=True, minutes={"printed": f"Biên bản họp mẫu của {cluster}"},
     )  # fmt: skip
@@ -164,13 +188,14 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
 
 def _mistype(ledger: Ledger, stories: Sequence[Story], *, late: bool) -> None:
     """Record a cluster's typos before its notice or after it, and put each right."""
-    day, head = "12-13" if late else "12-06", _acting(stories[0].unit, Role.HEAD)
+    season, head = stories[0].season, _acting(stories[0].unit, Role.HEAD)
+    day = f"{season}-12-13" if late else f"{season}-12-06"
     for story, typo in ((s, typo) for s in stories for typo in s.typos if typo.late == late):
-        card = ledger.state(Scorecard, SEASON, story.unit)
+        card = ledger.state(Scorecard, season, story.unit)
         right = card.figures(Layer.REVIEW)[typo.criterion]
         for seen, points in [(right, right // 10), (right // 10, right)][: 1 if typo.voided else 2]:
             _put(
-                ledger, day, head, "scorecard.adjust", SEASON, story.unit, points=points, seen=seen,
+                ledger, day, head, "scorecard.adjust", season, story.unit, points=points, seen=seen,
                 criterion=typo.criterion, reason=_REASON, with_deputy=True,
                 documents=[{"printed": f"Biên bản rà soát mẫu của {story.cluster}"}],
             )  # fmt: skip
@@ -183,9 +208,9 @@ def determine(ledger: Ledger, unit: str, criterion: str, points: Decimal, seen: 
     """Record that the council moved an agreed figure."""
     by = Actor(person="hoi-dong", body=_COUNCIL, role=Role.COUNCIL)
     if not ledger.state(RoleBinding, by.person).version:
-        _grant(ledger, by)
+        _grant(ledger, by, SEASON)
     _put(
-        ledger, "12-20", by, "scorecard.determine", SEASON, unit,
+        ledger, f"{SEASON}-12-20", by, "scorecard.determine", SEASON, unit,
         lines=[{"criterion": criterion, "points": points, "seen": seen}],
         document={"printed": "Quyết định mẫu số 1/QĐ-HĐTĐKT"}, reason=_REASON,
     )  # fmt: skip
@@ -193,7 +218,7 @@ def determine(ledger: Ledger, unit: str, criterion: str, points: Decimal, seen: 
 
 def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: object) -> None:
     action = ACTIONS[act]
-    request = action.body.model_validate({"on": f"{SEASON}-{day}", **body})
+    request = action.body.model_validate({"on": day, **body})
     put(ledger, act, dict(zip(action.parameters, path, strict=True)), request, by=by)
 
 
@@ -201,21 +226,29 @@ def _acting(unit: str, role: Role = Role.MEMBER) -> Actor:
     return Actor(person=person(unit), body=unit, role=role)
 
 
-def _grant(ledger: Ledger, to: Actor) -> None:
-    role = {"body": to.body, "role": to.role, "from_day": _FIRST}
-    _put(ledger, "01-01", ADMIN, "role.grant", to.person, **role)
+def _grant(ledger: Ledger, to: Actor, season: str) -> None:
+    role = {"body": to.body, "role": to.role, "from_day": f"{season}-01-01"}
+    _put(ledger, f"{season}-01-01", ADMIN, "role.grant", to.person, **role)
 
 
-def _batch(month: int) -> str:
-    return f"{SEASON}-{month:02d}"
+def _batch(season: str, month: int) -> str:
+    return f"{season}-{month:02d}"
 
 
-def _write_files(into: Path, clusters: dict[str, list[str]]) -> None:
-    (into / "season.toml").write_text(
-        f'id = "{SEASON}"\nname = "Năm đo {SEASON} (dữ liệu mẫu)"\nkind = "CALENDAR"\n'
-        f"starts_on = {_FIRST}\nends_on = {_LAST}\n"
-        f'council = "{_COUNCIL}"\nregulation = "{REGULATION}"\n',
-        "utf-8",
+def _load(owner: Ledger, clusters: dict[str, list[str]], season: str, founded: str) -> None:
+    first, last = date(int(season), 1, 1), date(int(season), 12, 31)
+    rules = regulation(REGULATION)
+    if first < rules.valid_from:  # no act adopts it so early, but the years are to be alike
+        owner.journal.decide(
+            Season,
+            Season.stream_id(season),
+            lambda _: RegulationAdopted(regulation=rules.id, digest=rules.digest, from_day=first),
+            under=Mandate(by=STANDING, on=first),
+        )
+    toml = (
+        f'id = "{season}"\nname = "Năm đo {season} (dữ liệu mẫu)"\nkind = "CALENDAR"\n'
+        f"starts_on = {first}\nends_on = {last}\n"
+        f'council = "{_COUNCIL}"\nregulation = "{REGULATION}"\n'
     )
     decision = "Quyết định mẫu số 10/QĐ-UBND"
     tables: dict[tuple[str, str], Sequence[Sequence[object]]] = {
@@ -223,10 +256,12 @@ def _write_files(into: Path, clusters: dict[str, list[str]]) -> None:
             (c, "CUM", f"Cụm thi đua đo {c}", decision) for c in clusters
         ],
         ("units", "unit,name,cluster,from,to,kind"): [
-            (u, f"UBND phường đo {u}", c, _FIRST, "", "WARD") for c in clusters for u in clusters[c]
+            (u, f"UBND phường đo {u}", c, f"{founded}-01-01", "", "WARD")
+            for c in clusters
+            for u in clusters[c]
         ],
         ("leaders", "cluster,unit,role,from,to"): [
-            (c, u, role, _FIRST, _LAST)
+            (c, u, role, first, last)
             for c in clusters
             for u, role in zip(clusters[c], ("HEAD", "DEPUTY"), strict=False)
         ],
@@ -237,5 +272,8 @@ def _write_files(into: Path, clusters: dict[str, list[str]]) -> None:
         ],
         ("self_scores", "unit,code,points,evidence,note"): [],
     }
-    for (name, head), rows in tables.items():
-        write_table(into / f"{name}.csv", head, rows)
+    with TemporaryDirectory() as directory:
+        Path(directory, "season.toml").write_text(toml, "utf-8")
+        for (name, head), rows in tables.items():
+            write_table(Path(directory, f"{name}.csv"), head, rows)
+        season_load(owner, Path(directory), by=STANDING)
