@@ -52,11 +52,9 @@ class Gathering(Journal):
         found = self._journal.histories(streams, until, whole=whole)
         return {stream: (*history, *self._of(stream)) for stream, history in found.items()}
 
-    def below(
-        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
-    ) -> dict[str, tuple[AnyRecorded, ...]]:
+    def below(self, *prefixes: str, until: Cut | None = None) -> dict[str, tuple[AnyRecorded, ...]]:
         """Return the histories of all streams that begin with one of these."""
-        recorded = self._journal.below(*prefixes, until=until, without=without)
+        recorded = self._journal.below(*prefixes, until=until)
         found = {s: (*h, *self._of(s)) for s, h in recorded.items()}
         new = {e.stream for e in self._made if e.stream.startswith(prefixes)} - found.keys()
         return {**found, **{stream: self._of(stream) for stream in sorted(new)}}

@@ -51,11 +51,9 @@ class Rehearsing(Judging):
         """Return the events of several streams up to a point in time."""
         return super().histories(streams, until or self._until, whole=whole)
 
-    def below(
-        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
-    ) -> dict[str, tuple[AnyRecorded, ...]]:
+    def below(self, *prefixes: str, until: Cut | None = None) -> dict[str, tuple[AnyRecorded, ...]]:
         """Return the histories of all streams that begin with one of these."""
-        return super().below(*prefixes, until=until or self._until, without=without)
+        return super().below(*prefixes, until=until or self._until)
 
     def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
         """Return the ids of streams that begin with a prefix."""

@@ -402,20 +402,14 @@ class Journal:
                 found.setdefault(recorded.stream, []).append(recorded)
         return {stream: tuple(history) for stream, history in found.items()}
 
-    def below(
-        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
-    ) -> dict[str, tuple[AnyRecorded, ...]]:
+    def below(self, *prefixes: str, until: Cut | None = None) -> dict[str, tuple[AnyRecorded, ...]]:
         """Return the histories of all streams that begin with one of these, by stream, in order.
 
-        This is `streams` and `histories` in one round trip. Events of the topics in `without` are
-        not read, so a state must not be folded from a history that would have them.
+        This is `streams` and `histories` in one round trip.
         """
         begins = " or ".join(["originator_id >= %s and originator_id < %s"] * len(prefixes))
         where = f"where ({begins or 'false'})"
         params: list[Any] = [end for p in prefixes for end in (p, p + END)]
-        if without:
-            where += " and topic <> all(%s)"
-            params.append(list(without))
         return self._found({}, where, params, until)
 
     def each(self, streams: Sequence[str], until: Cut) -> Iterator[tuple[str, list[AnyRecorded]]]:

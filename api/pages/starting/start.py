@@ -132,7 +132,7 @@ def start(request: Request, ledger: Asked) -> Response:
         places=own,
         inspected=inspected,
         signals=signals,
-        open_signals=still_open(signals, concluded),
+        open_signals=[s for s in still_open(signals, concluded) if not s.changes_nothing],
         concluded=concluded,
         signals_said=signals_said(signals, concluded),
         agenda=agenda(tasks, ledger.today(), presented, bygone)._replace(

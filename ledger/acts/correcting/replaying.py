@@ -106,11 +106,9 @@ class Past(Judging):
             for stream in streams
         }
 
-    def below(
-        self, *prefixes: str, until: Cut | None = None, without: Sequence[str] = ()
-    ) -> Histories:
+    def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
         """Return the histories of all streams that begin with one of these."""
-        del until, without
+        del until
         for prefix in {*prefixes} - self._below.keys():
             self._below[prefix] = self._journal.streams(prefix)
         new = {stream for stream in self.rewritten if stream.startswith(prefixes)}

@@ -32,7 +32,7 @@ from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
-from ledger.kernel.events import STREAMS, AnyRecorded, Event, Recorded, standing, voided
+from ledger.kernel.events import AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.questions.awarding.cluster_result import (
@@ -87,36 +87,6 @@ class Upto(NamedTuple):
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
         """Return the events of streams by stream, without their erasable parts."""
         return self.journal.histories(streams, self.cut)
-
-
-class AtOnce:
-    """The journal up to a cut, with all that concerns a season read in one go.
-
-    For the dossiers of all its clusters: each alone would read the season's streams again.
-    """
-
-    def __init__(
-        self, journal: Journal, season: str, cut: Cut, without: Sequence[str] = ()
-    ) -> None:
-        """Read everything that any dossier of the season asks for, but for some topics."""
-        of_season = (*_OF_UNITS, *_OF_SEASON, "year", "criteria", "matter", "inquiry")
-        self._known = journal.below(
-            *(kind.stream_prefix() for kind in (Season, Cluster, Unit, ReprimandBatch, Council)),
-            *(STREAMS[kind].stream_prefix(season) for kind in of_season),
-            REGULATIONS, Guidance.stream_id(season), until=cut, without=without,
-        )  # fmt: skip
-        self._by_kind: dict[str, list[str]] = defaultdict(list)
-        for stream in self._known:
-            self._by_kind[stream.partition("/")[0]].append(stream)
-
-    def streams(self, prefix: str) -> Sequence[str]:
-        """Return the ids of streams that begin with a prefix, in order."""
-        of_kind = self._by_kind[prefix.partition("/")[0]]
-        return [stream for stream in of_kind if stream.startswith(prefix)]
-
-    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        """Return the events of streams by stream, without their erasable parts."""
-        return {stream: self._known.get(stream, ()) for stream in streams}
 
 
 @dataclass(frozen=True)
