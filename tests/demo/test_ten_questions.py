@@ -204,3 +204,25 @@ def test_each_page_answers_for_a_day_before_any_score_and_refuses_an_unknown_clu
     early = inspector.read(f"/seasons/2024/{leaf}?valid_on=2024-02-01&cluster=CUM-06")
     assert heading(early).startswith(("Không", "Chưa"))
     inspector.read(f"/seasons/2024/{leaf}?cluster=CUM-99", 404)
+
+
+def test_signals_that_change_nothing_are_counted_and_listed_only_under_their_kind(
+    inspector, ledger
+):
+    page = inspector.read("/seasons/2024/signals?row=1")
+    (fold,) = (d for d in page.main.all("details") if "10 dấu hiệu không làm đổi kết quả" in d.text)
+    assert "open" not in fold.attributes
+    assert len(said(page)) + 10 == len(signals(ledger, "2024").signals)
+    behind = [row for a in fold.all("a") for row in said(inspector.read(a.attributes["href"]))]
+    assert [sum("Không đổi mốc" in row for row in some) for some in (said(page), behind)] == [0, 10]
+
+
+def test_a_strong_signal_is_never_folded(inspector):
+    listed = said(inspector.read(f"{RUNNING}/signals?row=1"))
+    (twice,) = (row for row in listed if "Không đổi mốc" in row)
+    assert "2 lần trừ điểm" in twice
+
+
+def test_the_flag_after_a_failed_ballot_is_among_the_first_signals(inspector):
+    (row,) = (row for row in said(inspector.read("/seasons/2024/signals")) if "thiếu phiếu" in row)
+    assert all(words in row for words in ("mạnh", "Mẫu 02", "11/15 phiếu đồng ý, cần 12"))

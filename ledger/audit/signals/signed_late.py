@@ -1,7 +1,8 @@
 """SIGNED_LATE: a paper's first digital signature is over a week later than the day it bears."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
+from datetime import date
 
 from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.view import SignalKind, SignalView
@@ -18,27 +19,23 @@ _DAYS = 7
 _KEY_DIGITS = 16
 
 
-def signed_late(record: SeasonRecord, pdfs: Iterable[CitedPdf]) -> Iterator[SignalView]:
+def signed_late(record: SeasonRecord, pdfs: Sequence[CitedPdf]) -> Iterator[SignalView]:
     """Yield one signal for each such file in a cluster.
 
     It is strong if a timestamp proves the time, and the day was read from the file: scans, whose
     day is typed, are often signed later as copies.
     """
     citing: dict[tuple[str, str], list[CitedPdf]] = defaultdict(list)
-    for one in pdfs:
+    files = {one.document.file for one in pdfs if one.report.signatures and _lateness(one)}
+    for one in (one for one in pdfs if one.document.file in files):
         homes = {record.units[u].cluster for u in units_of(one.event) if u in record.units}
         for cluster in homes or {one.cluster} & record.clusters.keys() or [*record.clusters][:1]:
             citing[str(cluster), str(one.document.file)].append(one)
     for (cluster, file), cited in citing.items():
+        if (lateness := _lateness(cited[0])) is None:
+            continue
         paper, report = cited[0].document, cited[0].report
-        dated = report.head.day or paper.date or printed_day(paper.printed)
-        times = [(s.signed_at, s.timestamped) for s in report.signatures if s.signed_at]
-        if not dated or not times or report.verdict == "BROKEN":
-            continue
-        at, proven = min(times)
-        signed = at.astimezone(VIETNAM).date()
-        if (late := (signed - dated).days) <= _DAYS:
-            continue
+        signed, late, proven = lateness
         concerned = {unit for one in cited for unit in units_of(one.event)}
         source = "theo dấu thời gian" if proven else "ngày do người ký tự ghi"
         is_own = concerned & record.units.keys() or any(one.cluster == cluster for one in cited)
@@ -52,3 +49,15 @@ def signed_late(record: SeasonRecord, pdfs: Iterable[CitedPdf]) -> Iterator[Sign
             positions=(one.event.position for one in cited),
             strong=proven and report.head.day is not None,
         )
+
+
+def _lateness(cited: CitedPdf) -> tuple[date, int, bool] | None:
+    """Return a late signature's day, the days that it is late, and whether it has a timestamp."""
+    paper, report = cited.document, cited.report
+    dated = report.head.day or paper.date or printed_day(paper.printed)
+    times = [(s.signed_at, s.timestamped) for s in report.signatures if s.signed_at]
+    if not dated or not times or report.verdict == "BROKEN":
+        return None
+    at, proven = min(times)
+    signed = at.astimezone(VIETNAM).date()
+    return (signed, late, proven) if (late := (signed - dated).days) > _DAYS else None
