@@ -189,7 +189,11 @@ def test_the_pages_and_the_workbook_hold_every_signal_in_its_rank(inspector, led
     first = inspector.read("/seasons/2024/signals")
     onward = first.main.one("a", rel="next").attributes["href"]
     shown = [text for page in (first, *pages_from(inspector, onward)) for text in said(page)]
-    assert [int(text.split()[0]) for text in shown] == [*range(1, len(found) + 1)]
+    ranks = [int(text.split()[0]) for text in shown]
+    assert ranks == [n for n, signal in enumerate(found, start=1) if not signal.changes_nothing]
+    for link in first.main.all(class_="kinds")[0].all("a"):
+        ranks += (int(text.split()[0]) for text in said(inspector.read(link.attributes["href"])))
+    assert {*ranks} == {*range(1, len(found) + 1)}
     book = openpyxl.load_workbook(
         BytesIO(inspector.client.get("/seasons/2024/results.xlsx").content)
     )

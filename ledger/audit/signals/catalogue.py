@@ -4,7 +4,7 @@ A new kind is a module with a function of a cluster's record, and a line in `FIN
 compare clusters are called by name below.
 """
 
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Sequence
 from datetime import date
 
 from ledger.audit.signals.against_ballot import against_ballot
@@ -40,14 +40,22 @@ _STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}
 
 
 def signals_in(
-    read: Reckoning, record: SeasonRecord, pdfs: Iterable[CitedPdf] = ()
+    read: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
 ) -> tuple[SignalView, ...]:
     """Return the signals of some clusters and between them, the most important first."""
-    season, on, prices = record.season, record.on, usual_prices(record.units.values())
-    signals = [s for code in record.clusters for s in _of_cluster(read, season, code, on, prices)]
-    signals += _of_self_scores(read, season, (*record.clusters,), on)
-    signals += (*lenient(record), *signed_late(record, pdfs))
-    return by_importance(signals, {at for one in record.clusters.values() for at in one.late})
+    signals = _of_clusters(read, record.season, (*record.clusters,), record.on)
+    late = {position for cluster in record.clusters.values() for position in cluster.late}
+    return by_importance((*signals, *signed_late(record, pdfs)), late)
+
+
+@reckoned
+def _of_clusters(
+    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+) -> list[SignalView]:
+    record = SeasonRecord(season, on, {c: cluster_record(read, season, c, on) for c in clusters})
+    prices = usual_prices(record.units.values())
+    own = (signal for code in clusters for signal in _of_cluster(read, season, code, on, prices))
+    return [*own, *_of_self_scores(read, season, clusters, on), *lenient(record)]
 
 
 @reckoned

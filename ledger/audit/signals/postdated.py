@@ -11,7 +11,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.values import printed_day, viet_day
 from ledger.questions.answer import documents_of
 
@@ -20,13 +20,14 @@ POSTDATED = SignalKind(
     "Văn bản đề ngày sau việc dẫn nó",
     "Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày.",
 )
+_CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
 
 
 def postdated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
     of, cluster = record.dossier, record.code
     citing: dict[tuple[str, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
-    for unit, kind in product(record.units.values(), (Scorecard, Award, Conduct)):
+    for unit, kind in product(record.units.values(), _CITING):
         for r in of.streams.get(kind.stream_id(of.code, unit.code), ()):
             for paper in documents_of(r.facts):
                 if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
