@@ -48,6 +48,7 @@ def codes_in(says: str, given: Iterable[str] = ()) -> list[str]:
     A code beside its name is told so that it can be entered: `MODELS (đăng ký mô hình)`,
     `«Suy tôn» (award.nominate)`.
     """
+    given = (code.lstrip("0123456789_.-").rstrip(".-") for code in given)  # as words are found
     own = {*given, *_CHOICE.findall(says), *_AFTER_NAME.findall(says)}
     return [
         word
