@@ -86,8 +86,6 @@ FIGURE = 5
 
 Its last two are the event that the figures rest on and the one that moved the row: they differ when
 the latter declared something entered in error."""
-CARD_SCALE, ZERO = 10, 11
-"""Where in such a row the card's scale is, and whether a criterion is at zero."""
 _LAYERS = ("SELF", "REVIEW", "AGREED", "COUNCIL")
 _TO_REVIEW, _TO_AGREED, _TO_COUNCIL = 2, 3, 4
 _REACHED = {

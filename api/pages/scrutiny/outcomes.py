@@ -43,5 +43,6 @@ def outcomes_page(
         since=since,
         baselines=[(kind, BASELINES[kind], len(units)) for kind, units in moved.items()],
         shown=shown,
+        undone=outcomes.undone(),
         rows=outcomes.rows(shown.rows),
     )

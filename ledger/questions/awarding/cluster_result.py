@@ -191,13 +191,19 @@ def result_of(
     members: Sequence[MemberPlace],
     rules: Regulation,
     histories: Histories,
+    *,
+    cards: Mapping[str, CardDraft] | None = None,
 ) -> ClusterResult:
-    """Return a cluster's result from the streams that bear on it; others are passed over."""
+    """Return a cluster's result from the streams that bear on it; others are passed over.
+
+    `cards` are those among them that the caller has folded already.
+    """
     facts, units = facts_by_unit(histories, season), {}
     for unit, _ in members:
         card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
         events = histories.get(card, ())
-        row = in_memory(CardDraft, card, events)[SCORE.name].get((season, unit))
+        rows = cards[card].rows if cards and card in cards else in_memory(CardDraft, card, events)
+        row = rows[SCORE.name].get((season, unit))
         units[unit] = MemberResult(
             season=season, unit=unit, rules=rules, score=score_in(row) if row else NO_SCORE,
             known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,

@@ -11,7 +11,7 @@ from functools import lru_cache, partial
 from itertools import chain, combinations, islice
 from typing import NamedTuple
 
-from ledger.aggregates.scorecard import CriterionScored
+from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, CriterionScored
 from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
@@ -78,7 +78,10 @@ def deciding_acts(
 ) -> Mapping[tuple[str, int], Sequence[Cause]]:
     """Return the acts that decided each change, by unit and by the position of its baseline."""
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
-    without = lru_cache(maxsize=256)(partial(_without, year))
+    overwritten = {at for history in year.events.values() for at in _overwritten(history)}
+    without = lru_cache(maxsize=256)(
+        lambda gone: year.now if gone <= overwritten else _without(year, gone)
+    )
     return {
         (unit, baseline.position): [*_causes(year, without, history, baseline)]
         for unit, history in year.histories.items()
@@ -157,6 +160,17 @@ def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) 
                 needed = rest
     smaller = (some for n in range(2, size or len(among)) for some in combinations(among, n))
     return next(filter(suffice, islice(smaller, MOST_SETS)), needed)
+
+
+def _overwritten(history: Sequence[AnyRecorded]) -> Iterator[int]:
+    """Yield the positions of changes of points that have no effect now: all were set again."""
+    later: set[tuple[str, str]] = set()
+    for recorded in reversed(standing(history)):
+        if type(recorded.facts) in {CriterionAdjusted, CouncilScoreDetermined}:
+            lines = {(line.layer, line.criterion) for line in lines_set(recorded.facts)}
+            if lines and lines <= later:
+                yield recorded.position
+            later |= lines
 
 
 def _without(year: ReplayedYear, positions: frozenset[int]) -> KnownYear:

@@ -264,6 +264,10 @@ class SeasonOutcomes:
         every = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
         return sorted(moved for moved in every if moved.baseline.kind == since)
 
+    def undone(self) -> list[str]:
+        """Return the units whose outcome changed after their notice, and is as it was again."""
+        return [unit for c in self.clusters for unit in _undone(self.read, self.season, c, self.on)]
+
     def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
         """Return the rows of some of those."""
         deciding = [self.deciding(history, baseline) for _, history, baseline in units]
@@ -300,6 +304,17 @@ def _moved(read: Reckoning, season: str, cluster: str, on: date) -> list[MovedUn
         for unit, history in cluster_outcomes(read, season, cluster, on).items()
         for baseline in map(history.baseline, get_args(BaselineKind))
         if baseline and changed_traits(baseline.outcome, history.outcome)
+    ]
+
+
+@reckoned
+def _undone(read: Reckoning, season: str, cluster: str, on: date) -> list[str]:
+    return [
+        unit
+        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        if (notice := history.baseline("NOTICE"))
+        and not changed_traits(notice.outcome, history.outcome)
+        and any(changed_traits(notice.outcome, step.after) for step in history.since(notice))
     ]
 
 

@@ -159,7 +159,9 @@ class KnownYear:
     units: Mapping[str, MemberResult] = field(default_factory=dict)
     results: Sequence[ClusterResult] = ()
 
-    def after(self, changed: Histories) -> "KnownYear":
+    def after(
+        self, changed: Histories, cards: Mapping[str, CardDraft] | None = None
+    ) -> "KnownYear":
         """Return the same with other histories of some streams; untouched members are reused."""
         season, histories = self.season, {**self.histories, **changed}
         touched = [u for u, own in self.streams.items() if not changed.keys().isdisjoint(own)]
@@ -170,14 +172,17 @@ class KnownYear:
         if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
             clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
             results = [
-                result_of(season, c.code(1), places(c, year, self.on), rules, histories)
+                result_of(
+                    season, c.code(1), places(c, year, self.on), rules, histories, cards=cards
+                )
                 for c in clusters
                 if c.council == year.council
             ]
             units = {unit: member for result in results for unit, member in result.units.items()}
             touched = [unit for unit in self.streams if unit not in units]
         own = {s: histories.get(s, ()) for unit in touched for s in self.streams[unit]}
-        units |= result_of(season, "", [MemberPlace(u, None) for u in touched], rules, own).units
+        alone = [MemberPlace(unit, None) for unit in touched]
+        units |= result_of(season, "", alone, rules, own, cards=cards).units
         results = [replace(r, units={unit: units[unit] for unit in r.units}) for r in results]
         return replace(self, histories=histories, units=units, results=results)
 
@@ -323,7 +328,8 @@ class _Replay:
     def __init__(self, known: KnownYear) -> None:
         self.known = known
         self.seen: dict[str, ActEvents] = defaultdict(tuple)
-        self.cards: dict[str, tuple[CardDraft, dict[str, Decimal], object]] = {}
+        self.cards: dict[str, CardDraft] = {}
+        self.figures: dict[str, tuple[dict[str, Decimal], object]] = {}
         self.idle: set[int] = set()
         self.applied: dict[str, Regulation] = {}
         self.histories = {
@@ -341,7 +347,9 @@ class _Replay:
             if matters:
                 changed[stream] = self.seen[stream]
         if changed:
-            self.known = self.known.after(self.seen if any(map(Season.owns, changed)) else changed)
+            self.known = self.known.after(
+                self.seen if any(map(Season.owns, changed)) else changed, self.cards
+            )
         elif not lines:
             self.idle.add(act[0].position)
 
@@ -360,7 +368,8 @@ class _Replay:
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
     ) -> bool:
         """Note the points that a card gained; tell whether that may change the result."""
-        card, was, before = self.cards.get(stream) or (CardDraft(stream), {}, None)
+        was, before = self.figures.get(stream, ({}, None))
+        card = self.cards.get(stream) or CardDraft(stream)
         card = cast("CardDraft", carry_on(card, self.seen[stream], new))
         card.finish()
         now, row = card.latest(), card.rows[SCORE.name].get((card.season, card.unit))
@@ -368,7 +377,7 @@ class _Replay:
         by_lines = any(rules.tie_criteria for rules in self.applied.values())
         ties = (now, score["whole_layer"]) if score and by_lines else None
         figures = score and (_FIGURES(score), not score["layer"], ties)
-        self.cards[stream] = card, now, figures
+        self.cards[stream], self.figures[stream] = card, (now, figures)
         if now != was:
             gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
             lines[card.unit] = {criterion: points for criterion, points in gained if points}

@@ -68,6 +68,16 @@ def test_two_notices_are_told_apart_and_each_late_act_says_so(office, at_desk):
     assert late == [True, True]
 
 
+def test_a_change_that_was_undone_after_the_notice_is_named_but_not_counted(office, at_desk):
+    office.reviewed(A)
+    notify(office)
+    adjust(office, "380", "300")
+    adjust(office, "300", "380")
+    page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes")
+    assert page.main.one("h1").text.startswith("Không đơn vị nào")
+    assert f"/seasons/2024/units/{A}/history" in page.links
+
+
 def test_an_act_without_a_command_s_id_shows_no_outcome_between_its_events(office):
     office.submitted(A)
     sent = office.stand.journal.head()[0]
