@@ -16,6 +16,7 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextma
 from contextvars import ContextVar
 from functools import cache
 from threading import BoundedSemaphore
+from time import monotonic
 
 from anyio import Semaphore, from_thread, move_on_after, to_thread
 from anyio.lowlevel import RunVar
@@ -151,8 +152,11 @@ PASSWORDS = WorkQueue(at_once=2, waiting=100)
 """Hashing passwords. Anybody can ask for it, so it has a queue of its own; the next likewise."""
 LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
 """Checking the form of large JSON bodies, and giving back a form that came without a session."""
+WATCHING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
+"""The page of a season; see `api.pages.watching`."""
 
 _QUEUES = {
+    r"GET /seasons/\{season\}": WATCHING,
     r"GET .*\.(xlsx|csv|zip)": FILES,
     r"GET /v1/seasons/.*/clusters/.*/papers": FILES,
     r"GET (/v1)?/seasons/.*/papers/\{paper\}/.*": FILES,
@@ -188,6 +192,7 @@ async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> N
     if queue is None:
         await route.handle(scope, receive, send)
         return
+    scope.setdefault("state", {})["came"] = monotonic()
     async with AsyncExitStack() as held:
 
         async def wait() -> None:

@@ -29,12 +29,16 @@ MOST_EVENTS, MOST_RESULTS = 60_000, 6_000
 
 
 class _Result(NamedTuple):
-    """A value that holds at a position, with the streams, prefixes and calls that it came from."""
+    """A value that holds at a position, with the streams, prefixes and calls that it came from.
+
+    `mark` stands for the value in the `calls` of others, so that they keep no outdated one alive.
+    """
 
     at: int
     value: Any
     names: Collection[str]
-    calls: Sequence[tuple[_Call, Any]] = ()
+    calls: Sequence[tuple[_Call, object]] = ()
+    mark: object = None
 
 
 @dataclass
@@ -82,9 +86,9 @@ class Reckoning:
         self._without: dict[str, set[int]] = defaultdict(set)
         self._supposed: set[str] = set()
         self._changes: dict[int, set[str]] = {}
-        self._current: dict[_Call, Any] = {}
+        self._current: dict[_Call, _Result] = {}
         self._names: set[str] = set()
-        self._calls: dict[_Call, Any] = {}
+        self._calls: dict[_Call, object] = {}
 
     def supposing(
         self, coming: Iterable[AnyRecorded] = (), without: Iterable[AnyRecorded] = ()
@@ -179,22 +183,25 @@ class Reckoning:
 
     def value_of(self, call: _Call) -> Any:  # noqa: ANN401 — what the function returns
         """Return what a function gives for its arguments, and record that it was asked."""
-        self._calls[call] = _NOTHING  # if it raises, a caller that goes on is not reused
-        self._calls[call] = value = self._value(call)
-        return value
+        self._calls[call] = None  # if it raises, a caller that goes on is not reused
+        result = self._result(call)
+        self._calls[call] = result.mark
+        return result.value
 
-    def _value(self, call: _Call) -> Any:  # noqa: ANN401 — likewise
+    def _result(self, call: _Call) -> _Result:
         if call in self._current:
             return self._current[call]
-        at, known = self.cut.position, self._results.get(call, _NOTHING)
-        result = known if known is not _NOTHING and self._holds(known) else self._run(call)
-        value = result.value
-        if result is not known and type(value) is tuple and value == known.value:
-            value = known.value
-        if not self._supposed and known.at <= at:
-            self._results[call] = _Result(at, value, result.names, result.calls)
-        self._current[call] = value
-        return value
+        at, known = self.cut.position, self._results.get(call)
+        if known and self._holds(known):
+            result = _Result(at, known.value, known.names, known.calls, known.mark)
+        else:
+            result = self._run(call)
+            if known and type(result.value) is tuple and result.value == known.value:
+                result = result._replace(value=known.value, mark=known.mark)
+        if not self._supposed and (known is None or known.at <= at):
+            self._results[call] = result
+        self._current[call] = result
+        return result
 
     def _holds(self, known: _Result) -> bool:
         """Tell whether all that a result came from is the same; calls are asked in their order."""
@@ -203,7 +210,7 @@ class Reckoning:
         changed = self._changed_since(known.at), self._supposed
         try:
             return all(some.isdisjoint(known.names) for some in changed) and all(
-                self._value(call) is value for call, value in known.calls
+                self._result(call).mark is mark for call, mark in known.calls
             )
         except LedgerError:
             return False
@@ -214,7 +221,7 @@ class Reckoning:
         self._names, self._calls = set(), {}
         try:
             value = function(self, *arguments)
-            return _Result(self.cut.position, value, self._names, (*self._calls.items(),))
+            return _Result(self.cut.position, value, self._names, (*self._calls.items(),), object())
         finally:
             self._names, self._calls = outer
 

@@ -1,5 +1,6 @@
 """A reckoned function runs again when something that it read has changed, and only then."""
 
+import weakref
 from contextvars import copy_context
 
 import pytest
@@ -106,3 +107,12 @@ def test_a_full_memory_is_given_up(ask, change, monkeypatch, bound):
     change("PA"), ask(versions)
     monkeypatch.setattr(reckoning, bound, 1)
     assert ask(versions) == ([1], ["all", "PA"])
+
+
+def test_a_result_that_nobody_asks_for_again_keeps_no_outdated_value_alive(ask, change):
+    unit = reckoned(lambda read: read.state(Unit, "PA"))
+    assert ask(reckoned(lambda read: unit(read).version))[0] == 0
+    first = weakref.ref(ask(unit)[0])
+    assert first() is not None
+    change("PA"), ask(unit)
+    assert first() is None

@@ -1,67 +1,47 @@
 """Readers who wait together share an answer, and none gets one that was begun before it came."""
 
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextvars import copy_context
 from itertools import count
-from threading import Event, Semaphore
 
 import pytest
 
+from api.heavy_work import WATCHING, queue_of
 from api.pages import watching
 from ledger.aggregates.unit import Unit
 from tests.journal.putting import UNDER, rename
 
 
 @pytest.fixture
-def waiting(monkeypatch):
-    """Counts who begins to wait; these threads are not a server's."""
-    arrivals = Semaphore(0)
-
-    @contextmanager
-    def only_waiting():
-        arrivals.release()
-        yield True
-
-    monkeypatch.setattr(watching, "only_waiting", only_waiting)
-    return arrivals
+def slept(monkeypatch):
+    """The pauses made. The clock goes on by a second each time that it is read."""
+    pauses = []
+    monkeypatch.setattr(watching, "monotonic", count(1).__next__)
+    monkeypatch.setattr(watching, "sleep", pauses.append)
+    return pauses
 
 
 @pytest.fixture
 def watch(stand):
-    def request(ask):
+    def request(came, ask):
         stand.ledger.kept.look()
-        return watching.watched(stand.ledger, "2024", ask)
+        return watching.watched(stand.ledger, "2024", came, ask)
 
-    with ThreadPoolExecutor(4) as threads:
-        yield lambda ask: threads.submit(request, ask)
-
-
-def test_those_who_come_during_an_answer_share_the_next(watch, waiting):
-    answers, begun = count(), Event()
-
-    def slowly():
-        begun.set()
-        assert all(waiting.acquire(timeout=30) for _ in range(3))
-        return next(answers)
-
-    assert watch(answers.__next__).result() == 0
-    first = watch(slowly)
-    assert begun.wait(30)
-    later = [watch(answers.__next__) for _ in range(3)]
-    assert [one.result() for one in (first, *later)] == [1, 2, 2, 2]
+    return lambda *given: copy_context().run(request, *given)
 
 
-@pytest.mark.usefixtures("waiting")
-@pytest.mark.parametrize(("events", "pauses"), [(9, 0), (10, 1)])
-def test_only_a_busy_ledger_makes_readers_pause(stand, watch, monkeypatch, events, pauses):
-    ticks, slept = count(1), []
-    monkeypatch.setattr(watching, "monotonic", lambda: next(ticks) / 10)
-    monkeypatch.setattr(watching, "sleep", slept.append)
+@pytest.mark.usefixtures("slept")
+def test_those_who_come_during_an_answer_share_the_next(watch):
+    answers = count()
+    assert [watch(came, answers.__next__) for came in (0, 0.5, 1.2, 1.8)] == [0, 0, 1, 1]
+    assert queue_of("GET", "/seasons/{season}") is WATCHING
 
+
+@pytest.mark.parametrize(("events", "pause"), [(9, 0), (10, 1)])
+def test_only_a_busy_ledger_makes_readers_pause(stand, watch, slept, events, pause):
     def while_others_record():
         for _ in range(events):
             stand.journal.decide(Unit, "unit/PA", rename, under=UNDER)
 
-    watch(while_others_record).result()
-    assert watch(lambda: "fresh").result() == "fresh"
-    assert len(slept) == pauses
+    watch(0, while_others_record)
+    assert watch(2, lambda: "fresh") == "fresh"
+    assert slept == [pause]

@@ -61,14 +61,16 @@ from ledger.questions.reporting.feeds import FEEDS, whole_feed
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.season_overview import changes_after_notice, season_overview
 from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.board import boards
 from ledger.questions.working_year.calendar import calendar, findings_of_season
 from ledger.questions.working_year.dossier import Upto, cluster_dossier, dossier
 from ledger.questions.working_year.findings import findings, impossible
 from ledger.questions.working_year.findings.impossible import impossible_streams
+from ledger.questions.working_year.turns import turns
 from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
-from tests.season.clerk import Clerk
+from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.oracle import Put
@@ -309,7 +311,12 @@ def follows(feed: str, walk: Any) -> None:
     alike(f"a follower of {feed}, and a fresh reader", *both)
 
 
-_OF_A_SEASON = (season_overview, findings_of_season, award_register, signals, outcome_changes)
+def work(ledger: Any, season: str) -> Any:
+    roles = [*{by.role: by for by in roles_today(ledger)}.values()]
+    return boards(ledger, season, roles), [turns(ledger, season, by) for by in roles]
+
+
+_OF_A_SEASON = (work, season_overview, findings_of_season, award_register, signals, outcome_changes)
 
 
 def is_reckoned_anew(query: Callable, season: str, walk: Any) -> None:

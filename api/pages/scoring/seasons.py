@@ -77,7 +77,7 @@ def cut(
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a season at a glance."""
     ask = partial(_glance, ledger, season, cut)
-    glance = watched(ledger, season, ask) if cut == (None, None) else ask()
+    glance = watched(ledger, season, request.state.came, ask) if cut == (None, None) else ask()
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     return render(
@@ -100,7 +100,9 @@ def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Ca
     """Return what a template calls to draw a part again only when what it shows has changed."""
 
     def part(key: Hashable, shown: object, caller: Callable[[], str]) -> str:
-        return ledger.kept.made_from((shown, cut, names), ("drawn", page, key), caller)
+        if cut != (None, None):
+            return caller()
+        return ledger.kept.made_from((shown, names), ("drawn", page, key), caller)
 
     return part
 

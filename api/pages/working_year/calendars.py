@@ -94,7 +94,12 @@ def _findings(
     signalled = told_as_signals(ledger, answer, PageCut(page.as_of, page.valid_on))
     sorted_out = ledger.kept.made_from(
         (answer.findings, answer.on, signalled, names, asked),
-        ("findings shown", answer.season, answer.cluster),
+        (
+            "findings shown",
+            answer.season,
+            answer.cluster,
+            (page.as_of, page.valid_on) == (None, None),
+        ),
         partial(_sorted_out, answer, signalled, names, asked),
     )
     return render(

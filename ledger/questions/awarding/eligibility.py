@@ -269,14 +269,15 @@ class _Around:
     def __init__(self, ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> None:
         self._ledger, self._season = ledger, season
         self.at, self.cut = at, Cut(at.position, valid_on)
+        self._read: Reckoning | None = None
 
     @cached_property
     def bases(self) -> PartyBases:
         return PartyBases(self._ledger, self._season, self.cut)
 
-    @cached_property
     def read(self) -> Reckoning:
-        return self._ledger.reckoning(self.cut)
+        self._read = self._read or self._ledger.reckoning(self.cut)
+        return self._read
 
     @cached_property
     def successors(self) -> Mapping[str, Regulation]:
@@ -300,7 +301,7 @@ def _judged(
     confirmations: tuple[ConfirmationView, ...] = ()
     if not rules.is_shipped:
         if depends_on_cluster(rules) and (
-            result := result_around(around.read, season, unit, rules)
+            result := result_around(around.read(), season, unit, rules)
         ):
             placing = result.placing
         successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)

@@ -131,17 +131,15 @@ def dispute_rows(
     """Return their rows from a reckoning, which may suppose events."""
     if not read.state(Season, season).version:
         raise unknown_season(ledger, season)
-    rows = _rows(read, season, code, read.valid_on or ledger.today())
+    on = read.valid_on or ledger.today()
+    rows = _rows(read, season, code, on) if code else reckoned(_rows)(read, season, None, on)
     rows = sorted(rows, key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
     return [_with_changed_figure(read, season, row) for row in rows]
 
 
-@reckoned
 def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
-    clusters, prefix = (
-        _Clusters(read, read.state(Season, season), on),
-        Dispute.stream_prefix(season),
-    )
+    clusters = _Clusters(read, read.state(Season, season), on)
+    prefix = Dispute.stream_prefix(season)
     histories = read.histories([Dispute.stream_id(season, code)] if code else read.streams(prefix))
     return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
 

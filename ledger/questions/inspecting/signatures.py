@@ -121,7 +121,8 @@ def cited_pdfs(
         for event in ledger.journal.since(at, limit=cut.position - at, whole=False)
     ):
         cited = _cited(ledger, season, cut, streams)
-    last[None] = cut.position, cited
+    if cut.position >= at:
+        last[None] = cut.position, cited
     return cited
 
 

@@ -22,6 +22,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     head_alone,
 )
+from ledger.aggregates.scorecard.stages import scores_as
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, standing
@@ -317,24 +318,28 @@ def _cards(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
     for cluster in (
         [*rosters(read, season, None)] if anywhere else _of_role(ledger, read, season, by)
     ):
-        yield from _to_score(read, season, cluster, by, rules.id)
+        agreed, cards, scorers = _open_cards(read, season, cluster, rules.id)
+        if agreed and by.role is Role.STANDING_BODY:
+            says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
+            yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
+        if scorers & scores_as(by, rules) and (awaited := awaited_scores(cards, by, rules)):
+            units = tuple(dict.fromkeys(one.unit for one in awaited))
+            says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
+            yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
 
 
 @reckoned
-def _to_score(read: Reckoning, season: str, cluster: str, by: Actor, regulation: str) -> list[Turn]:
+def _open_cards(
+    read: Reckoning, season: str, cluster: str, regulation: str
+) -> tuple[tuple[str, ...], list[Scorecard], set[str]]:
+    """Return the units that wait for the council, the cards that take points, and their scorers."""
     rules, stages = read.regulations.by_id(regulation), stages_in(read, season, cluster)
-    members, waiting = cluster_result(read, season, cluster).units, []
+    members = cluster_result(read, season, cluster).units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
     ready = {unit for unit, card in cards.items() if card.waits_for_council(rules)}
     agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
-    if agreed and by.role is Role.STANDING_BODY:
-        says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
-        waiting.append(Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores"))
-    if awaited := awaited_scores(cards.values(), by, rules):
-        units = tuple(dict.fromkeys(one.unit for one in awaited))
-        says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
-        waiting.append(Turn(says=says, cluster=cluster, units=units, act="cluster.score"))
-    return waiting
+    scorers = {leaf.scored_by for card in cards.values() for leaf in card.leaves.values()}
+    return agreed, [*cards.values()], scorers
 
 
 def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
