@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from decimal import Decimal
+from typing import cast
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
@@ -10,12 +11,10 @@ from ledger.exports.season_reports.rows import CriterionLoss, UnitLoss
 from ledger.exports.season_reports.years import rounded, season_names
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
-from ledger.projections.projection import in_memory
-from ledger.projections.scores import SCORE_LINE, CardDraft
+from ledger.projections.projection import drafted
+from ledger.projections.scores import CardDraft
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.scale import SHIPPED_SCALE
-
-_LATEST_FIRST = ("council", "agreed", "review", "self")
 
 
 def lost_on(kind: str, most: Decimal, points: Decimal) -> Decimal | None:
@@ -50,15 +49,15 @@ def losses(read: Reckoning, season: str, cluster: str) -> tuple[CriterionLoss, .
             continue
         card = sent[-1]
         called = issued.get((card.criteria, card.criteria_version), {})
-        spared = {line.criterion for line in card.lines if line.full_marks}
         scale = (card.scale or SHIPPED_SCALE).total
-        for (_, unit, code), row in in_memory(CardDraft, stream, history)[SCORE_LINE.name].items():
-            line = SCORE_LINE.by_name(row)
-            points = next((line[layer] for layer in _LATEST_FIRST if line[layer] is not None), None)
-            if points is None or code in spared:
+        draft = cast("CardDraft", drafted(CardDraft, stream, history))
+        latest, unit = draft.latest(), draft.unit
+        for line in card.lines:
+            code, points = line.criterion, latest.get(line.criterion)
+            if points is None or line.full_marks:
                 continue
-            if (lost := lost_on(line["type"], line["max"], points)) is not None:
-                key = card.criteria, code, called.get(code, ""), line["max"], scale
+            if (lost := lost_on(line.type, line.max, points)) is not None:
+                key = card.criteria, code, called.get(code, ""), line.max, scale
                 found[key].append(UnitLoss(unit=unit, points=points, lost=lost))
     rows, names = [], season_names(read, season)
     for (criteria, code, name, most, scale), lines in found.items():
