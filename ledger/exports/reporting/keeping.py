@@ -62,7 +62,8 @@ class ReportKeeper:
         self.projection = ReportsProjection(
             self._view, ledger, self._extend, shares_at_first=shares_at_first
         )
-        self._runner = BatchRunner(application, self.projection, every=GATHER_SECONDS)
+        # The projection reads on to the last event by itself, and decodes none of them for that.
+        self._runner = BatchRunner(application, self.projection, size=1, every=GATHER_SECONDS)
 
     def catch_up(self, *, refill: bool = False) -> int:
         """Bring the tables up to the ledger's last event, and return its position.

@@ -11,6 +11,7 @@ from contextlib import closing
 from functools import cache
 from hashlib import sha256
 from itertools import islice
+from operator import itemgetter
 from typing import Any
 
 from psycopg import Connection, Cursor
@@ -162,26 +163,33 @@ def _feeds_of(kind: str) -> list[str]:
 
 
 def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable[FeedRow]) -> None:
-    feed, names, unread = FEEDS[table.name], table.names[1:], iter(rows)
+    feed, values, unread = FEEDS[table.name], itemgetter(*table.names[1:]), iter(rows)
     while some := [*islice(unread, _ROWS_AT_ONCE)]:
-        present = [{n: row[n] for n in names} for row in some if not feed.is_deleted(row)]
-        gone = [{n: row[n] for n in names[: feed.key]} for row in some if feed.is_deleted(row)]
+        present = [values(row) for row in some if not feed.is_deleted(row)]
+        gone = [values(row)[: feed.key] for row in some if feed.is_deleted(row)]
         for statement, given in zip(_statements(table), (present, gone), strict=True):
             if given:
                 cursor.execute(statement, {"log": log, "rows": to_json(given).decode()})
 
 
 @cache
-def _statements(table: ReportTable) -> tuple[Composed, Composed]:
-    """Return what writes the rows that differ, and what deletes rows by their keys."""
+def _statements(table: ReportTable) -> tuple[bytes, bytes]:
+    """Return what writes the rows that differ, and what deletes rows by their keys.
+
+    Rows are given as JSON arrays, which the server reads faster than objects.
+    """
 
     def listed(names: Iterable[str], *of: str) -> Composed:
         return SQL(", ").join(Identifier(*of, name) for name in names)
 
     key, rest = table.names[1 : table.key], table.names[table.key :]
+    typed = SQL(", ").join(
+        SQL("(r ->> {})::{} as {}").format(n, SQL(column.type), Identifier(column.name))
+        for n, column in enumerate(table.columns[1:])
+    )
     parts = {
         "table": table.identifier,
-        "given": SQL("json_populate_recordset(null::{}, %(rows)s)").format(table.identifier),
+        "given": SQL("(select {} from jsonb_array_elements(%(rows)s) r) given").format(typed),
         "key": listed(key),
         "rest": listed(rest),
         "old": listed(rest, "t"),
@@ -195,7 +203,7 @@ def _statements(table: ReportTable) -> tuple[Composed, Composed]:
     delete = SQL(
         "delete from {table} where log = %(log)s and ({key}) in (select {key} from {given})"
     )
-    return upsert.format(**parts), delete.format(**parts)
+    return upsert.format(**parts).as_bytes(), delete.format(**parts).as_bytes()
 
 
 def _definition(connection: Connection[Any], tables: Iterable[ReportTable]) -> str:

@@ -12,7 +12,8 @@ import json
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import closing, contextmanager
 from datetime import date
-from decimal import Decimal
+from functools import cache
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 from psycopg import Connection, Cursor
@@ -239,24 +240,19 @@ def _finished(
     namings = [(column.name, *column.names) for column in shape.declared if column.names]
     written = [column.name for column in shape.declared if column.type in {"decimal", "date"}]
     kept = (*shape.columns[: shape.key], "position")
-    finished = []
+    finished, values = [], itemgetter(*shape.columns)
+    named = cache(lambda naming, rules, code: naming(ledger.regulations.by_id(rules), code))
     for row in rows:
         if shape.is_deleted(row) or cluster not in {None, row["cluster"]}:
             finished.append(dict.fromkeys(shape.columns) | {name: row[name] for name in kept})
             continue
-        rules = ledger.regulations.by_id(row["rules"])
         for name, code, naming in namings:
-            row[name] = row[code] and naming(rules, row[code])
+            row[name] = row[code] and named(naming, row["rules"], row[code])
         for name in written:
-            row[name] = _plain(row[name])
-        finished.append({name: row[name] for name in shape.columns})
+            if (value := row[name]) is not None:
+                row[name] = value.isoformat() if isinstance(value, date) else f"{value:.2f}"
+        finished.append(dict(zip(shape.columns, values(row), strict=True)))
     return finished
-
-
-def _plain(value: date | Decimal | None) -> str | None:
-    if value is None:
-        return None
-    return value.isoformat() if isinstance(value, date) else f"{value:.2f}"
 
 
 def _written(shape: Feed, row: FeedRow) -> str:

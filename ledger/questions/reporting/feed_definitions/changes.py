@@ -104,13 +104,19 @@ def _add_changes(
             histories[recorded.stream].append(recorded)
     for stream, history in histories.items():
         changes += _changes(stream, history)
-    found = {(change[0].position, change[1].criterion): change for change in changes}
+    moves = {(recorded.position, move.criterion): move for recorded, move in changes}
+    events = {recorded.position: recorded for recorded, _ in changes}
+    of_events = {position: _columns(ledger, recorded) for position, recorded in events.items()}
     for row in rows:
-        change = found.get((row["event"], row["criterion"]))
-        row.update(_columns(ledger, *change) if change else {"to_points": None})
+        move = moves.get((row["event"], row["criterion"]))
+        row["to_points"] = move and move.after
+        if move:
+            row.update(of_events[row["event"]], from_points=move.before, layer=move.layer)
+            row["difference"] = None if move.before is None else move.after - move.before
 
 
-def _columns(ledger: Ledger, recorded: AnyRecorded, move: LineMovement) -> Selected:
+def _columns(ledger: Ledger, recorded: AnyRecorded) -> Selected:
+    """Return what all rows of an event share."""
     facts = vars(recorded.facts)
     papers = [facts["document"]] if facts.get("document") else facts.get("documents", ())
     papers = dict.fromkeys(filter(None, (*papers, recorded.source)))
@@ -119,10 +125,6 @@ def _columns(ledger: Ledger, recorded: AnyRecorded, move: LineMovement) -> Selec
     clause = rules.cite(recorded.clause)
     corrects = recorded.corrects
     return {
-        "from_points": move.before,
-        "to_points": move.after,
-        "difference": None if move.before is None else move.after - move.before,
-        "layer": move.layer,
         "topic_name": type(recorded.facts).viet_name,
         "clause": clause,
         "clause_name": clause and rules.cited(clause),
