@@ -44,9 +44,12 @@ class By:
     role_name: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class EventView:
-    """An event as people read it: what, who, when, in what role, on which document and clause."""
+    """An event as people read it: what, who, when, in what role, on which document and clause.
+
+    Nobody changes a view. It is not frozen only because that makes each of its many fields a call.
+    """
 
     position: int
     stream: str

@@ -160,7 +160,7 @@ class FigureChange:
     after: Points
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class ListedEvent(EventView):
     """An event of a list: which units it concerns, what it changed, how late it was recorded."""
 

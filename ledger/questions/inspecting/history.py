@@ -27,7 +27,7 @@ from ledger.questions.organising.persons import NOBODY, Seer, names_of, referenc
 PAGE_MAX = 1_000
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class HistoryEntry(EventView):
     """An event about a unit, with the figures before and after where it moved one."""
 

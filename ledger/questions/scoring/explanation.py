@@ -69,7 +69,7 @@ class StepCause:
     says: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class FigureStep(EventView):
     """One step of a line: what an event made of it."""
 
@@ -95,7 +95,7 @@ class LineExplained(LineView):
     """What other offices handed over on this criterion (C.3-1), in order."""
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class TotalStep:
     """A step of the total: which event moved it, by how much, to what."""
 

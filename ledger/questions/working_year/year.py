@@ -43,7 +43,7 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(unsafe_hash=True, kw_only=True)
 class YearEntry(EventView):
     """An event of the year; a document says which event took its place, once one did."""
 
