@@ -180,23 +180,24 @@ def outcomes_command(
     json: Json = False,
     *,
     since: Annotated[
-        BaselineKind,
+        BaselineKind | None,
         typer.Option(
             case_sensitive=False,
             metavar="MỐC",
             help="Bản rút gọn so với lúc có điểm lần đầu (FIRST_SCORE), thông báo kết quả (NOTICE)"
             " hay thống nhất điểm (AGREEMENT).",
         ),
-    ] = "FIRST_SCORE",
+    ] = None,
     whole: All = False,
 ) -> None:
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
-        if is_brief(whole=whole or json):
-            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+        if is_brief(whole=whole or json) or (since and not (whole or json)):
+            from ledger.cli import briefs  # noqa: PLC0415 — seldom needed without a terminal
 
-            briefs.show_outcomes(ledger, SeasonOutcomes(ledger, season, at, on, cluster), at, since)
+            asked = SeasonOutcomes(ledger, season, at, on, cluster)
+            briefs.show_outcomes(ledger, asked, at, since or "FIRST_SCORE")
             return
         answer = outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster)
     end_with_json(answer, wanted=json)

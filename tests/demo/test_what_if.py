@@ -35,6 +35,7 @@ def test_the_disagreement_upheld(demo):  # noqa: F811
     assert [u for u, case in units.items() if case.changed] == ["PA"]
     (cluster,) = told.clusters
     first = (cluster.before[0], cluster.after[0])
+    assert all(row.name.startswith("UBND phường") for row in first)
     assert [(row.unit, row.figure) for row in first] == [
         ("PA", Decimal("938.50")),
         ("PA", Decimal("940.50")),

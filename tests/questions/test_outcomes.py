@@ -1,13 +1,21 @@
 """Outcomes as they were known, and the acts that changed them, on seasons in memory."""
 
 from datetime import date
+from itertools import permutations
 
 from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.kernel.events import EnteredInError
 from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
-from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
+from ledger.questions.awarding.outcome_changes import before_and_now
+from ledger.questions.awarding.outcomes import (
+    AwardOutcome,
+    Baseline,
+    OutcomeHistory,
+    cluster_outcomes,
+)
+from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
 
 
@@ -178,3 +186,22 @@ def test_only_an_award_beyond_a_unit_s_place_is_a_change():
     then = AwardOutcome(open=("FLAG", "MERIT"), inside=("MERIT",), outside=("FLAG",))
     assert not changed_traits(then, then._replace(nominated=("MERIT",), granted=("MERIT",)))
     assert changed_traits(then, then._replace(granted=("FLAG",))) == {("granted", "FLAG")}
+
+
+def test_a_place_in_numbers_that_were_set_later_is_no_gain():
+    then = AwardOutcome(open=("FLAG", "MERIT"))
+    assert not changed_traits(then, then._replace(inside=("FLAG",)))
+    second = then._replace(inside=("MERIT",), outside=("FLAG",))
+    assert changed_traits(then, second) == {("outside", "FLAG")}
+
+
+def test_the_place_at_the_highest_award_tells_a_gain_from_a_loss():
+    both = flag, merit = "CITY_FLAG", "CITY_MERIT"
+    rising = [
+        AwardOutcome(open=both, inside=(merit,), outside=(flag,)),
+        AwardOutcome(open=both, tied=both),
+        AwardOutcome(open=both, inside=(flag,)),
+    ]
+    for (was, then), (place, now) in permutations(enumerate(rising), 2):
+        sides = Baseline("NOTICE", 1, LAST, then, None), OutcomeHistory("A", {}, outcome=now)
+        assert before_and_now(*sides, regulation())[0] == (place > was)

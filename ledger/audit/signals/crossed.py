@@ -192,7 +192,7 @@ def _caused(
 def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
     """Return in words the last step that matters, unless it simply changed the unit's points."""
     cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
-    last = _events_on(record, unit, cause)[-1]
+    last = max(reversed(_events_on(record, unit, cause)), key=lambda r: r.facts.nature != "DERIVED")
     if cause.corrector:
         return f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
     if type(last.facts) is EnteredInError:

@@ -58,7 +58,10 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
     to compete for an award.
     """
     competes = {*then.open} & {*now.open} if then.left == now.left else set()
+    unlimited = () if then.inside or then.tied or then.outside else then.open
     expected = {
+        "inside": unlimited,
+        "tied": unlimited,
         "nominated": now.nominated,
         "granted": [a for o in (then, now) for a in o.open if a not in o.outside],
         "graded": (then.grade, now.grade),
@@ -96,7 +99,7 @@ def _causes(
     history: OutcomeHistory,
     baseline: Baseline,
 ) -> Iterator[Cause]:
-    """Yield the fewest acts that decided a change; if no set does, those at which it showed."""
+    """Yield the fewest acts that decided a change; none if no such set is found."""
     change, had = changed_traits(baseline.outcome, history.outcome), traits_of(baseline.outcome)
     acts = {a[0].position: a for a in reversed(year.acts) if a[0].position > baseline.position}
 
@@ -119,7 +122,6 @@ def _causes(
     # An act that only set the same points again would uphold them without the first.
     repeating = [at for at in acts if at in year.idle and acts[at][0].topic in SETTING_TOPICS]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + repeating)
-    fewest = fewest or [at for at in acts for s in steps if s.moved and s.position == ends[at]]
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):

@@ -136,7 +136,7 @@ class OutcomeComparison(Value):
     """What was known at a baseline, and how the present differs.
 
     `deciding`: the fewest acts without which the unit would not have gained or lost since then;
-    none if it has only got what it stood to get.
+    none if it has only got what it stood to get, or if none were found.
     """
 
     baseline: BaselineKind
@@ -251,7 +251,7 @@ class SeasonOutcomes:
         year = self.read.state(Season, season)
         if year.ends_on is None:
             raise unknown_season(ledger, season)
-        if cluster is not None and not self.read.state(Cluster, cluster).version:
+        if cluster is not None and not self.read.state(Cluster, cluster, undated=True).version:
             raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
         every = self.read.streams(Cluster.stream_prefix())
         self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in every]
@@ -341,15 +341,18 @@ def before_and_now(
                 verbs[", ".join(names[c] for c in names if (part, c) in shown)].append(words)
             elif part == "open" and part in dict(change):
                 rest = ", ".join(awards[code] for code in side.outcome.open)
-                verbs[rest or "khen thưởng"].append(f"{'chỉ' if rest else 'không'} {words}")
+                verbs[f"{words} {rest or 'khen thưởng'}"].append("chỉ" if rest else "không")
         points = "Chưa có" if side.total is None else viet(side.total)
         parts = (f"{', '.join(words)} {what}".strip() for what, words in verbs.items())
         return "; ".join([f"{points} điểm", *parts])
 
     ranks = {**rules[0].rank, **rules[0].grade_rank}
     granted = {trait for trait in change if trait[0] == "granted"}
+    weight = {part: n for n, part in enumerate(_HAVING)}
+    places = dict.fromkeys(("outside", "tied"), weight["inside"])  # there the highest award counts
     first = min(
-        granted or change, key=lambda t: ([*_HAVING].index(t[0]), ranks.get(t[1], len(ranks)), t)
+        granted or change,
+        key=lambda t: ((weight | places)[t[0]], ranks.get(t[1], len(ranks)), weight[t[0]], t),
     )
     is_good = first[0] not in {"left", "outside", "waiting"}
     if first[0] == "graded" and not then.outcome.graded:

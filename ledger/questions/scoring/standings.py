@@ -105,7 +105,8 @@ def standings(
         scores, names, at = _now(ledger, season, members, day)
     else:
         then = Cut(cut.position, valid_on)
-        scores, names = _then(ledger, season, members, then), _names(ledger, members, then, day)
+        scores = _then(ledger, season, members, then)
+        names = member_names(ledger.reckoning(then), members, day)
     return _standings(ledger.reckoning(Cut(at.position, valid_on)), at, year, state, scores, names)
 
 
@@ -115,7 +116,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     state = read.state(Cluster, cluster, undated=True)
     _expect_known(ledger, year, state)
     result = cluster_result(read, season, cluster)
-    names = _names(ledger, result.members, read.cut, year.within(read.valid_on or date.max))
+    names = member_names(read, result.members, year.within(read.valid_on or date.max))
     return _standings(read, at, year, state, result.scores, names)
 
 
@@ -220,7 +221,8 @@ def _then(
     return scores_of(ledger.journal.each(streams, cut))
 
 
-def _names(ledger: Ledger, members: Sequence[MemberPlace], cut: Cut, day: date) -> dict[str, str]:
-    streams = [Unit.stream_id(unit) for unit, _ in members]
-    histories = ledger.journal.each(streams, cut)
-    return {s.partition("/")[2]: Unit.folded(s, events).names.on(day) for s, events in histories}
+def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
+    """Return what some units are called on a day."""
+    histories = read.histories([Unit.stream_id(unit) for unit, _ in members])
+    units = (Unit.folded(stream, events) for stream, events in histories.items() if events)
+    return {unit.code(1): unit.names.on(day) for unit in units}

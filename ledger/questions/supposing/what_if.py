@@ -35,7 +35,7 @@ from ledger.questions.awarding.place_views import (
     places_of_awards,
 )
 from ledger.questions.organising.rosters import MemberPlace, places
-from ledger.questions.scoring.standings import Standing, ranked
+from ledger.questions.scoring.standings import Standing, member_names, ranked
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
 from ledger.questions.supposing.scenario import (
@@ -347,7 +347,8 @@ def _outcomes(
             placing = result.placing_with(
                 {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
             )
-        rows = ranked(members, result.scores, {}, rules, placing)
+        day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
+        rows = ranked(members, result.scores, member_names(read, members, day), rules, placing)
         clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
         for row in (row for row in rows if not row.left_on):
             outcomes[row.unit] = outcome(result.units[row.unit], row, placing)
