@@ -329,13 +329,14 @@ def before_and_now(
 ) -> tuple[bool, str, str]:
     """Return whether the weightiest change is a gain, and both sides of all that changed."""
     change = changed_traits(then.outcome, now.outcome)
+    granted = {trait for trait in change if trait[0] == "granted"}
     awards, grades = _names(rules)
 
     def said(side: Baseline | OutcomeHistory) -> str:
         has, verbs = traits_of(side.outcome), defaultdict(list)
         shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
         shown |= has & {("outside", code) for part, code in change if part == "granted"}
-        for part, words in _HAVING.items():
+        for part, words in ({"granted": ""} | _HAVING if granted else _HAVING).items():
             names = grades if part in dict(_OF_GRADES) else awards
             if part in dict(shown):
                 verbs[", ".join(names[c] for c in names if (part, c) in shown)].append(words)
@@ -347,7 +348,6 @@ def before_and_now(
         return "; ".join([f"{points} điểm", *parts])
 
     ranks = {**rules[0].rank, **rules[0].grade_rank}
-    granted = {trait for trait in change if trait[0] == "granted"}
     weight = {part: n for n, part in enumerate(_HAVING)}
     places = dict.fromkeys(("outside", "tied"), weight["inside"])  # there the highest award counts
     first = min(
