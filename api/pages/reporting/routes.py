@@ -1,6 +1,11 @@
 """The page of a season's reports, their charts as files, and who lost what on a criterion."""
 
-from jinja2.runtime import Macro
+from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import groupby
+from operator import attrgetter
+
+from markupsafe import Markup
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -10,12 +15,10 @@ from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
 from api.pages.reporting.charts import Measure, ReportCharts, mean_days
 from api.routes.season_reports import ReportName
 from ledger.exports.season_reports.files import report_sheet
-from ledger.exports.season_reports.losses import losses
 from ledger.exports.season_reports.query import REPORTS, ReportBasis
-from ledger.exports.season_reports.rows import ClusterYears
-from ledger.exports.season_reports.years import means, years_of
+from ledger.exports.season_reports.rows import ClusterYears, ReportRow
+from ledger.exports.season_reports.years import means
 from ledger.exports.workbooks.sheet import XLSX, workbook
-from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import season_in_words
@@ -34,6 +37,7 @@ class _Reports:
         self.measure = Measure(self.whole.compared > 0, self.whole.out_of)
         self.before = season_in_words(ledger, basis.previous) if basis.previous else ""
         drawn = ReportCharts(season, basis.names, Page("", *cut).link)
+        self.loss_link = drawn.loss
         self.charts = {
             "clusters": drawn.clusters(self.clusters, self.units, self.measure, self.before),
             "years": drawn.units(self.units, self.measure, self.whole),
@@ -48,8 +52,16 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
     """Return the reports of a season."""
     reports, page = _Reports(ledger, season, cut), Page(f"Báo cáo, năm {season}", *cut)
     basis, measure = reports.basis, reports.measure
-    clusters = (row.cluster for row in reports.clusters if row.cluster)
-    losing = sorted({row.cluster for row in reports.losses if row.cluster})
+
+    def by_cluster(table: str, rows: Sequence[ReportRow], caller: Callable[..., str]) -> Markup:
+        """Draw the rows of a table; those of a cluster only if they have changed."""
+        parts = []
+        for cluster, grouped in groupby(rows, attrgetter("cluster")):
+            some, key = [*grouped], ("report", season, table, cluster)
+            source = some, page, measure, basis.previous
+            parts.append(ledger.kept.made_from(source, key, partial(caller, some)))
+        return Markup().join(parts)
+
     return render(
         request,
         "reporting/reports.html",
@@ -62,33 +74,10 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         unranked=basis.unranked(),
         provisional=sum(row.provisional for row in reports.units),
         rescaled={row.previous_out_of for row in reports.units} - {None, measure.scale},
-        year_rows=[
-            _year_rows(basis.read, season, c, basis.previous, measure, page) for c in clusters
-        ],
-        loss_rows=[_loss_rows(basis.read, season, cluster, page) for cluster in losing],
+        by_cluster=by_cluster,
         origin=service_address(request),
         mean_days=mean_days,
     )
-
-
-@reckoned
-def _year_rows(
-    read: Reckoning, season: str, cluster: str, previous: str | None, measure: Measure, page: Page
-) -> tuple[str, str]:
-    """Return as HTML a cluster's row of means, and the rows of its units."""
-    mean, units = years_of(read, season, cluster, previous)
-    of_units = _macro("units")(page, season, previous, measure, units) if units else ""
-    return _macro("means")(page, season, measure, mean), of_units
-
-
-@reckoned
-def _loss_rows(read: Reckoning, season: str, cluster: str, page: Page) -> str:
-    return _macro("losses")(losses(read, season, cluster), ReportCharts(season, {}, page.link).loss)
-
-
-def _macro(name: str) -> Macro:
-    macro: Macro = getattr(ENVIRONMENT.get_template("reporting/cluster_rows.html").module, name)
-    return macro
 
 
 @router.get("/seasons/{season}/reports.xlsx")
@@ -128,7 +117,7 @@ def losses_page(
     basis = ReportBasis(ledger, season, *cut)
     rows = [
         row
-        for row in losses(basis.read, season, cluster)
+        for row in basis.losses()
         if (row.criteria_set, row.criterion) == (f"{cluster}/{group}", criterion)
     ]
     trail = (("Báo cáo", f"/seasons/{season}/reports"),)

@@ -8,7 +8,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.exports.season_reports.rows import CriterionLoss, UnitLoss
-from ledger.exports.season_reports.years import rounded, season_names
+from ledger.exports.season_reports.years import rounded
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
 from ledger.projections.projection import drafted
@@ -29,7 +29,9 @@ def lost_on(kind: str, most: Decimal, points: Decimal) -> Decimal | None:
 
 
 @reckoned
-def losses(read: Reckoning, season: str, cluster: str) -> tuple[CriterionLoss, ...]:
+def losses(
+    read: Reckoning, season: str, cluster: str, cluster_name: str | None
+) -> tuple[CriterionLoss, ...]:
     """Return a cluster's criteria by set, the greatest mean loss of each set first.
 
     A line counts with its latest figure, unless its criterion does not apply to the unit. A code
@@ -59,13 +61,13 @@ def losses(read: Reckoning, season: str, cluster: str) -> tuple[CriterionLoss, .
             if (lost := lost_on(line.type, line.max, points)) is not None:
                 key = card.criteria, code, called.get(code, ""), line.max, scale
                 found[key].append(UnitLoss(unit=unit, points=points, lost=lost))
-    rows, names = [], season_names(read, season)
+    rows = []
     for (criteria, code, name, most, scale), lines in found.items():
         total = sum((line.lost for line in lines), NOTHING)
         rows.append(
             CriterionLoss(
                 cluster=cluster,
-                cluster_name=names.get(cluster, cluster),
+                cluster_name=cluster_name,
                 criteria_set=f"{cluster}/{CriteriaSet.part(criteria, 'group')}",
                 criterion=code,
                 criterion_name=name,

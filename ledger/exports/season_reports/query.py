@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from datetime import date
+from functools import cached_property, partial
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
@@ -17,7 +18,7 @@ from ledger.exports.season_reports.rows import (
     ReportRow,
     UnitYears,
 )
-from ledger.exports.season_reports.years import years_of
+from ledger.exports.season_reports.years import compared, means, ranked_units
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.disputes import DISPUTE, DisputeDraft
@@ -27,7 +28,7 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.rosters import rosters
-from ledger.questions.scoring.season_overview import cluster_overview
+from ledger.questions.scoring.season_overview import ClusterOverview, cluster_overview
 from ledger.questions.scoring.self_scoring import season_before
 
 ENDINGS = {
@@ -55,31 +56,52 @@ class ReportBasis:
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
         """Fix the point in time. Unknown: there was no such season by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        self.read = ledger.reckoning(cut)
-        seasons = self.read.states(Season, undated=True)
+        self._read = ledger.reckoning(cut)
+        seasons = self._read.states(Season, undated=True)
         if season not in seasons or seasons[season].starts_on is None:
             raise unknown_season(ledger, season)
         self.season, self.previous = season, season_before(seasons, season)
         self.answer, self.valid_on = Answer(as_of=cut_view(at), valid_on=valid_on), valid_on
         self.names = names_in_season(ledger, season, as_of, valid_on)
         self._ledger, self._cut = ledger, cut
-        self._clusters = rosters(self.read, season, valid_on)
+        self._asked = as_of
 
-    def _years(self) -> list[tuple[ClusterYears, Sequence[UnitYears]]]:
-        return [years_of(self.read, self.season, code, self.previous) for code in self._clusters]
+    def _overview(self, season: str) -> list[ClusterOverview]:
+        clusters = rosters(self._read, season, self.valid_on)
+        return [cluster_overview(self._read, season, code) for code in clusters]
+
+    @cached_property
+    def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
+        """Each cluster's means and units; they are made again when its standings have changed."""
+        made_from, earlier = self._ledger.kept.made_from, list[UnitYears]()
+        if self.previous:
+            names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
+            before = self._overview(self.previous), names
+            earlier = made_from(before, ("ranked", self.previous), lambda: ranked_units(*before))
+
+        def years(of: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
+            units = compared(ranked_units([of], self.names), earlier)
+            return means(units, of.cluster, self._name(of.cluster)), units
+
+        return [
+            made_from(
+                (of, self.names, earlier), ("years", self.season, of.cluster), partial(years, of)
+            )
+            for of in self._overview(self.season)
+        ]
 
     def units(self) -> list[UnitYears]:
         """Return each ranked unit beside itself in the season before."""
-        return [row for _, units in self._years() for row in units]
+        return [row for _, units in self._years for row in units]
 
     def unranked(self) -> int:
         """Return how many members have no complete figures, and so are in no comparison."""
-        clusters = (cluster_overview(self.read, self.season, code) for code in self._clusters)
+        clusters = self._overview(self.season)
         return sum(not (row.rank or row.left_on) for of in clusters for row in of.rows)
 
     def clusters(self) -> list[ClusterYears]:
         """Return the means of each cluster, also of one without points."""
-        return [mean for mean, _ in self._years()]
+        return [mean for mean, _ in self._years]
 
     def awards(self) -> list[ClusterAwards]:
         """Return the awards by cluster and level, in the regulation's order of levels."""
@@ -106,9 +128,9 @@ class ReportBasis:
 
     def losses(self) -> list[CriterionLoss]:
         """Return what was lost on each criterion."""
-        sets = self.read.streams(CriteriaSet.stream_prefix(self.season))
+        sets = self._read.streams(CriteriaSet.stream_prefix(self.season))
         clusters = sorted({CriteriaSet.part(stream, "cluster") for stream in sets})
-        return [row for cluster in clusters for row in losses(self.read, self.season, cluster)]
+        return [row for c in clusters for row in losses(self._read, self.season, c, self._name(c))]
 
     def disagreements(self) -> list[DisagreementCourse]:
         """Return the disagreements in the order in which they were raised."""
@@ -116,7 +138,7 @@ class ReportBasis:
         answer = disputes(ledger, self.season, as_of=cut.position, valid_on=self.valid_on)
         settled = {
             code: DISPUTE.by_name(row)["settled_on"]
-            for stream, history in self.read.below(Dispute.stream_prefix(self.season)).items()
+            for stream, history in self._read.below(Dispute.stream_prefix(self.season)).items()
             for (_, code), row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
         }
         rows = []

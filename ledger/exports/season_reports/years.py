@@ -2,17 +2,11 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 
-from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.season import Season
-from ledger.aggregates.unit import Unit
 from ledger.exports.season_reports.rows import ClusterYears, UnitYears
-from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import SCALE
-from ledger.questions.organising.rosters import rosters
-from ledger.questions.scoring.season_overview import ClusterOverview, cluster_overview, is_past
+from ledger.questions.scoring.season_overview import ClusterOverview, is_past
 from ledger.rulebook.eligibility import per_cent
 
 _HUNDRED = Decimal(100)
@@ -25,33 +19,6 @@ def rounded(figure: Decimal) -> Decimal:
     (Decimal('0.13'), Decimal('0.00'))
     """
     return figure.quantize(Decimal("0.01"), ROUND_HALF_UP) + 0
-
-
-@reckoned
-def season_names(read: Reckoning, season: str) -> Mapping[str, str]:
-    """Return the names of units and clusters at a season's end, or on an earlier `valid_on`."""
-    ends_on = read.state(Season, season, undated=True).ends_on
-    day = min(ends_on or date.max, read.valid_on or date.max)
-    named = read.states(Unit) | read.states(Cluster)
-    return {code: state.names.on(day) for code, state in named.items()}
-
-
-@reckoned
-def years_of(
-    read: Reckoning, season: str, cluster: str, previous: str | None
-) -> tuple[ClusterYears, Sequence[UnitYears]]:
-    """Return a cluster's means and its ranked units, beside those of an earlier season."""
-    names = season_names(read, season)
-    units = ranked_units([cluster_overview(read, season, cluster)], names)
-    if previous and units:
-        units = compared(units, _all_ranked(read, previous))
-    return means(units, cluster, names.get(cluster, cluster)), units
-
-
-@reckoned
-def _all_ranked(read: Reckoning, season: str) -> tuple[UnitYears, ...]:
-    clusters = (cluster_overview(read, season, c) for c in rosters(read, season, read.valid_on))
-    return tuple(ranked_units(clusters, season_names(read, season)))
 
 
 def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) -> list[UnitYears]:
