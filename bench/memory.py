@@ -41,7 +41,9 @@ def peak(on: Ground) -> Peak:
     environment = {name: value for name, value in os.environ.items() if "THIDUA_" not in name}
     environment |= {"DATABASE_URL": on.owner, "THIDUA_DATA": str(on.directory / "rebuilding")}
     command = [str(Path(sys.executable).with_name("thidua")), "rebuild"]
-    most, processes = _peak_of(subprocess.Popen(command, env=environment))  # noqa: S603 — our own
+    quiet = subprocess.DEVNULL  # it tells its progress hundreds of times
+    process = subprocess.Popen(command, env=environment, stderr=quiet)  # noqa: S603 — our own
+    most, processes = _peak_of(process)
     with psycopg.connect(on.owner) as owner:
         row = owner.execute("select count(*) from reading.score_line").fetchone()
     return Peak(most, processes, int(row[0]) if row else 0)

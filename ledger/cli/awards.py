@@ -3,17 +3,7 @@
 import typer
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    Season,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, end_with_json, moment, opened, say
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All, is_brief
 from ledger.kernel.values import viet, viet_day

@@ -24,13 +24,7 @@ from ledger.journal.entries import EntriesNotBegun
 from ledger.journal.inserting import Command, PositionSpan
 from ledger.journal.known_keys import KeysMoved
 from ledger.journal.mapper import Mandate, Stored
-from ledger.journal.recorder import (
-    Append,
-    CommandTaken,
-    LedgerRecorder,
-    Overtaken,
-    VersionTaken,
-)
+from ledger.journal.recorder import Append, CommandTaken, LedgerRecorder, Overtaken, VersionTaken
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, viet_stream

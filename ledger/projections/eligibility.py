@@ -42,12 +42,7 @@ from ledger.rulebook.case import (
     VerifiedMatter,
 )
 from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level
-from ledger.rulebook.regulation import (
-    DEFAULT,
-    Regulation,
-    RequestedAward,
-    regulation,
-)
+from ledger.rulebook.regulation import DEFAULT, Regulation, RequestedAward, regulation
 
 FACT = Table(
     "eligibility_fact",

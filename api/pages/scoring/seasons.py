@@ -39,11 +39,7 @@ from ledger.questions.scoring.season_overview import (
     season_overview,
 )
 from ledger.questions.scoring.standings import standings
-from ledger.questions.working_year.calendar import (
-    dossiers_in,
-    duty_views,
-    findings_in,
-)
+from ledger.questions.working_year.calendar import dossiers_in, duty_views, findings_in
 from ledger.questions.working_year.season_duties import not_in_time
 
 router = page_router()

@@ -11,12 +11,7 @@ from starlette.responses import Response
 from api.asking import Asked, caller_of, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny import comparisons
-from api.pages.scrutiny.overview import (
-    at_a_glance,
-    grouped,
-    other_seasons,
-    signals_said,
-)
+from api.pages.scrutiny.overview import at_a_glance, grouped, other_seasons, signals_said
 from api.pages.scrutiny.sketches import sketch_of
 from api.pages.working_year.narrowing import NarrowedTo, page_of
 from ledger.aggregates.reprimand import ReprimandKind

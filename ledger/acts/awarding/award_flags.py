@@ -23,12 +23,7 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Decided, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.events import AnyRecorded, Event
-from ledger.projections.eligibility import (
-    NOTHING_KNOWN,
-    UnitCase,
-    case,
-    known_in_memory,
-)
+from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
 from ledger.questions.awarding.award_grounds import relied
 from ledger.rulebook.regulation import Regulation
 

@@ -33,13 +33,7 @@ from ledger.aggregates.award.procedure_events import (
     FileReturned,
     ProposalReturned,
 )
-from ledger.aggregates.award.terms import (
-    Cancellation,
-    Level,
-    Outcome,
-    Requested,
-    ReviewCause,
-)
+from ledger.aggregates.award.terms import Cancellation, Level, Outcome, Requested, ReviewCause
 from ledger.aggregates.award.wording import Wording
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, Refused, resting_on

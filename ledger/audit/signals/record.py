@@ -29,10 +29,7 @@ from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
 from ledger.questions.supposing.foreseen import unit_of
-from ledger.questions.working_year.dossier import (
-    Dossier,
-    cluster_dossier,
-)
+from ledger.questions.working_year.dossier import Dossier, cluster_dossier
 from ledger.rulebook.regulation import Regulation
 
 _NOT_ASSESSED = frozenset({"NOT_ASSESSED", "CARRIED"})

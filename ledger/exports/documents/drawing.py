@@ -23,12 +23,7 @@ from ledger.exports.documents.period_facts import report_facts
 from ledger.exports.documents.periodic_report import periodic_report
 from ledger.exports.documents.review_notice import review_notice
 from ledger.exports.documents.score_sheet import score_sheet, self_score
-from ledger.exports.documents.scores import (
-    ClusterNames,
-    ClusterScores,
-    places,
-    scores_in,
-)
+from ledger.exports.documents.scores import ClusterNames, ClusterScores, places, scores_in
 from ledger.exports.documents.summary import summary
 from ledger.exports.documents.upward_proposal import granted_above, upward_proposal
 from ledger.exports.workbooks.results import Results, cluster_results

@@ -15,12 +15,7 @@ from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
-from ledger.questions.scoring.explanation import (
-    Explanation,
-    FigureStep,
-    LineExplained,
-    explained,
-)
+from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
 from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation

@@ -30,13 +30,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import (
-    Answer,
-    Moment,
-    cut_view,
-    documents_of,
-    unknown_season,
-)
+from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason
 from ledger.questions.awarding.cluster_result import (
     NO_CLUSTER,
@@ -49,13 +43,7 @@ from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.rosters import MemberPlace, places
-from ledger.rulebook.awarding import (
-    CONDITION,
-    AwardCase,
-    contradictions,
-    steps_asked,
-    void_grounds,
-)
+from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds
 from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.quota import TIES, over
 from ledger.rulebook.regulation import Regulation

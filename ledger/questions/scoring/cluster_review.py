@@ -14,13 +14,7 @@ from typing import NamedTuple
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
-from ledger.aggregates.scorecard import (
-    CardStage,
-    Layer,
-    Scorecard,
-    SelfScoreSubmitted,
-    head_alone,
-)
+from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSubmitted, head_alone
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown

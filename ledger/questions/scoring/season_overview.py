@@ -13,9 +13,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.awarding.cluster_result import (
-    cluster_result,
-)
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.inspecting.corrected import superseded
 from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.card_score import NO_SCORE

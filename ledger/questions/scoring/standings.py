@@ -25,9 +25,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger, head_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.awarding.cluster_result import (
-    cluster_result,
-)
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
     GradeOfUnit,

@@ -19,12 +19,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.working_year.dossier import (
-    Dossier,
-    Upto,
-    cluster_dossier,
-    dossier,
-)
+from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.duties import missed

@@ -35,10 +35,7 @@ from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
-from ledger.questions.awarding.cluster_result import (
-    ClusterResult,
-    result_of,
-)
+from ledger.questions.awarding.cluster_result import ClusterResult, result_of
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.organising.rosters import MemberPlace, bearing_on, places
 from ledger.rulebook.deadlines import Due, due_in_season

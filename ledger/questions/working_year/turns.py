@@ -31,9 +31,7 @@ from ledger.ledger import Ledger
 from ledger.questions.awarding.award_candidates import awaited_awards
 from ledger.questions.awarding.award_grounds import to_review
 from ledger.questions.awarding.award_register import AwardProgress, asks_for_files, award_register
-from ledger.questions.awarding.cluster_result import (
-    cluster_result,
-)
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand

@@ -13,11 +13,7 @@ from typing import Any
 
 from psycopg import Connection
 
-from ledger.aggregates.scorecard import (
-    ReprimandApplied,
-    ReprimandReversed,
-    SelfScoreSubmitted,
-)
+from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set, movements
 from ledger.journal.mapper import decode
 from ledger.kernel.actors import Role
