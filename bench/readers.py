@@ -1,12 +1,12 @@
 """Readers: what acts pay while others watch the season, as on the last day for self-scores.
 
 Fifty clients send the self-scores of all units in turn, as fast as they are answered. Each reader
-opens the season's page once a second, or at once if the last one took longer.
+opens the season's page once a second, also while the last one has not come yet.
 """
 
 import shutil
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from http import HTTPMethod
 from itertools import cycle, islice
 from math import inf
@@ -24,7 +24,7 @@ from bench.serving import MANY, expect, self_scores
 from ledger.office.desk import sessions
 
 NAMES = ("acts-beside-readers",)
-_UNITS, _READERS = 600, 5
+_UNITS, _READERS, _MOST_OPEN = 600, 5, 30
 
 
 def figures(on: Ground, rounds: int, seconds: float) -> Iterator[Figure]:
@@ -70,10 +70,11 @@ def _load(
         return answer.took
 
     def read(due: float) -> list[float]:
-        waits: list[float] = []
-        while not ended.wait(due + len(waits) - perf_counter()):
-            waits.append(view())
-        return waits
+        views: list[Future[float]] = []
+        with ThreadPoolExecutor(_MOST_OPEN) as tabs:
+            while not ended.wait(due + len(views) - perf_counter()):
+                views.append(tabs.submit(view))
+        return [one.result() for one in views]
 
     for _ in range(readers):  # steady readers would have seen the acts of the turn without them
         view()
