@@ -45,6 +45,7 @@ _SHAPES = re.compile(
 )
 """Readings, digests, names of fields, and days or months as programs write them."""
 _BORROWED = {
+    "ctrl",
     "excel", "word", "libreoffice", "email", "web", "outlook", "google", "zalo", "pdf", "docx",
     "xlsx", "csv", "zip", "png", "jpg", "ods", "odt", "xls", "enter", "tab", "internet",
 }  # fmt: skip
