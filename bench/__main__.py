@@ -28,6 +28,7 @@ from bench import (
     questions,
     readers,
     rebuilding,
+    regulation_check,
     reporting,
     serving,
     signals,
@@ -140,6 +141,11 @@ PARTS = (
     Part(
         verdicts.NAMES,
         lambda _on, plan, rng, _wanted: verdicts.figures(plan.rounds, rng),
+        on_history=False,
+    ),
+    Part(
+        regulation_check.NAMES,
+        lambda _on, plan, _rng, _wanted: regulation_check.figures(plan.rounds),
         on_history=False,
     ),
     Part(
