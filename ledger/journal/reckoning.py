@@ -85,6 +85,7 @@ class Reckoning:
         self._coming: Histories = defaultdict(tuple)
         self._without: dict[str, set[int]] = defaultdict(set)
         self._supposed: set[str] = set()
+        self._until: int | None = None
         self._changes: dict[int, set[str]] = {}
         self._current: dict[_Call, _Result] = {}
         self._names: set[str] = set()
@@ -105,6 +106,17 @@ class Reckoning:
         for event in without:
             other._without[event.stream].add(event.position)
         other._supposed.update(other._without)
+        return other
+
+    def at(self, position: int) -> "Reckoning":
+        """Return the events up to an earlier position; streams that began later are empty.
+
+        A reckoned function may call it: no later event changes what is read there.
+        """
+        if position > self.cut.position:  # that of a supposed event
+            return self
+        other = self.supposing()
+        other._until = position  # noqa: SLF001 — of this class
         return other
 
     # Reading
@@ -130,6 +142,9 @@ class Reckoning:
         )
         if self.valid_on and not undated:
             found = {s: tuple(filter(self.cut.keeps, history)) for s, history in found.items()}
+        if (until := self._until) is not None:
+            for stream in filter(self._goes_on, streams):
+                found[stream] = tuple(r for r in found[stream] if r.position <= until)
         for stream in self._supposed & found.keys():
             if gone := self._without.get(stream):
                 found[stream] = standing(found[stream], gone)
@@ -179,6 +194,13 @@ class Reckoning:
                 memory.stored[name, whole] = _Result(at, found[name], ())
         return found
 
+    def _goes_on(self, name: str) -> bool:
+        """Tell whether a stream that was read has events after the position that `at` was given."""
+        if self._until is None or name.endswith("/"):
+            return False
+        stored = (self._memory.stored.get((name, whole), _NOTHING) for whole in (False, True))
+        return any(one.value[-1].position > self._until for one in stored if one.value)
+
     # Working out
 
     def value_of(self, call: _Call) -> Any:  # noqa: ANN401 — what the function returns
@@ -198,14 +220,26 @@ class Reckoning:
             result = self._run(call)
             if known and type(result.value) is tuple and result.value == known.value:
                 result = result._replace(value=known.value, mark=known.mark)
-        if not self._supposed and (known is None or known.at <= at):
+        if self._is_of_the_cut(result) and (known is None or known.at <= at):
             self._results[call] = result
         self._current[call] = result
         return result
 
+    def _is_of_the_cut(self, result: _Result) -> bool:
+        """Tell whether a result is what the recorded events give, so that others may have it."""
+        if self._until is None:
+            return not self._supposed
+        shared = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)
+        return not any(map(self._goes_on, result.names)) and all(
+            one.at == result.at and one.mark is mark for one, mark in shared
+        )
+
     def _holds(self, known: _Result) -> bool:
         """Tell whether all that a result came from is the same; calls are asked in their order."""
-        if known.at == self.cut.position and not self._supposed:
+        if self._until is not None:
+            if any(map(self._goes_on, known.names)):
+                return False
+        elif known.at == self.cut.position and not self._supposed:
             return True
         changed = self._changed_since(known.at), self._supposed
         try:

@@ -72,6 +72,8 @@ class Event(Value):
     The DECISION of the council or an authority neither falls nor changes. What the ledger DERIVED
     by itself is worked out again, or stays. A DEED was done, whatever it was about.
     """
+    settles: ClassVar[bool] = False
+    """Whether it is a notice or a vote. To change its grounds afterwards is an override."""
     registers: ClassVar[bool] = False
     """Whether it registers its stream's code, so that events which name the code need it."""
     begins: ClassVar[bool] = False

@@ -104,6 +104,7 @@ class AwardNominated(
     `beside`: for a title that is held beside an award, so that no earlier nomination is replaced.
     """
 
+    settles = True
     identity = ("level",)
     rests_on = (AT_ITS_MEETING,)
     as_known = ("verdict", "contradicts", "wording")

@@ -45,6 +45,7 @@ class AwardBallotRecorded(
     `in_favour` is enough.
     """
 
+    settles = True
     identity = ("level", "voters")
     rests_on = (AT_ITS_MEETING,)
 
@@ -82,6 +83,7 @@ class NominationPublished(
 ):
     """The nominees for an award were made public (công khai), from a first to a last day."""
 
+    settles = True
     identity = ("level",)
     rests_on = ()
 

@@ -246,6 +246,7 @@ class DisagreementEscalated(
 ):
     """The council was asked to decide: by the head, or by the standing body in its stead."""
 
+    settles = True
     follows = (DisagreementRaised,)
     identity = ()
     rests_on = (IN_ITS_ROUND, *steps(*follows))
@@ -324,6 +325,7 @@ class CouncilDecisionNotified(
 ):
     """These units and bodies were notified of the decision; `told` is its position."""
 
+    settles = True
     follows = (CouncilDecisionIssued,)
     identity = ()
     rests_on = (IN_ITS_ROUND, *steps(*follows))

@@ -318,6 +318,7 @@ class CouncilBallotRecorded(
     share that the session fell short of, unless it is that of the shipped regulations.
     """
 
+    settles = True
     identity = ()
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND)
 

@@ -478,6 +478,7 @@ class ResultNotified(
     `told` is the position of the event whose figures they received.
     """
 
+    settles = True
     follows = (SelfScoreSubmitted, ReviewCompleted)
     identity = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
@@ -618,6 +619,7 @@ class ScoresAgreed(
     Lines in `unsettled` are reserved for the council.
     """
 
+    settles = True
     follows = (SelfScoreSubmitted, ReviewCompleted)
     identity = ()
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))

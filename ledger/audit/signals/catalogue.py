@@ -48,6 +48,13 @@ def signals_in(
     return by_importance((*signals, *signed_late(record, pdfs)), late)
 
 
+def signals_within(read: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
+    """Return the signals that a cluster has without a comparison with others, in no order."""
+    season, on = record.dossier.code, record.dossier.on
+    own = _of_cluster(read, season, record.code, on, usual_prices(record.units.values()))
+    return *own, *_of_self_scores(read, season, (record.code,), on)
+
+
 @reckoned
 def _of_clusters(
     read: Reckoning, season: str, clusters: tuple[str, ...], on: date

@@ -6,6 +6,7 @@ from decimal import Decimal
 
 from ledger.aggregates.season import Season
 from ledger.audit.signals.catalogue import signals_in
+from ledger.audit.signals.overriding import override_signals
 from ledger.audit.signals.record import SeasonRecord, season_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.journal import Cut
@@ -16,6 +17,7 @@ from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
+from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
@@ -56,6 +58,7 @@ def signals(
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
     ranked = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
+    ranked = *override_signals(read, overrides_in(read, season), record.on, ranked), *ranked
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,

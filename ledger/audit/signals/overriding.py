@@ -1,0 +1,224 @@
+"""OVERRIDE: an override that mattered, or to which somebody objects (ADR 57).
+
+What it changed is the difference between its clusters just before it and just after it. Later acts
+do not alter that, so what it removed can still be read.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date
+from difflib import SequenceMatcher
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.award import AwardBallotRecorded
+from ledger.aggregates.complaint import ComplaintReceived
+from ledger.aggregates.conduct import InspectionOpened
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    DisagreementEscalated,
+    DisagreementRaised,
+    DisagreementReopened,
+    DisagreementSettled,
+)
+from ledger.aggregates.inquiry import InquiryPut
+from ledger.aggregates.matter import MatterOpened
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.audit.signals.catalogue import signals_within
+from ledger.audit.signals.record import ClusterRecord, season_record
+from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
+from ledger.kernel.values import fold_marks, viet_day
+from ledger.projections.history import units_of
+from ledger.questions.awarding.deciding_acts import changed_traits
+from ledger.questions.awarding.outcome_changes import differences
+from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
+from ledger.questions.inspecting.overrides import ClusterSpan, Override
+from ledger.questions.organising.rosters import rosters
+from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.working_year.findings import findings
+from ledger.questions.working_year.findings.kinds import kind_by_code
+from ledger.rulebook.regulation import Regulation
+
+OVERRIDE = SignalKind(
+    "OVERRIDE", "Ghi đè việc đã ghi", "Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn."
+)
+EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER"]
+EFFECT_KINDS: dict[EffectKind, str] = {
+    "OUTCOME": "đổi kết quả xét",
+    "FINDING": "làm mất phát hiện về khen thưởng",
+    "SIGNAL": "làm mất dấu hiệu mạnh",
+    "MATTER": "rút vụ việc khỏi nơi xem xét",
+}
+name_codes(EffectKind, EFFECT_KINDS)
+
+_MATTERS = (
+    DisagreementRaised, DisagreementReopened, DisagreementEscalated, CouncilDecisionIssued,
+    InquiryPut, InspectionOpened, MatterOpened, ComplaintReceived,
+)  # fmt: skip
+_SAME_NAME = 0.8
+"""Two spellings of one name are at least so alike."""
+_GONE = AwardOutcome(left=True)
+
+
+class OverrideEffect(NamedTuple):
+    """A change of a unit's outcome, or something that was removed, in the words that it had."""
+
+    kind: EffectKind
+    unit: str | None
+    says: str
+
+
+class _Seen(NamedTuple):
+    """A cluster at a position: its outcomes, and by a lasting key what could be removed."""
+
+    outcomes: Mapping[str, AwardOutcome]
+    removable: Mapping[object, OverrideEffect]
+    rules: Regulation
+
+
+def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+    """Return what an override changed, the weightiest first, without what was mended as a slip."""
+    changed = (e for span in override.spans for e in _changed(read, override.season, span, on))
+    effects = dict.fromkeys((*_renamed(read, override), *changed))
+    return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
+
+
+def is_strong(read: Reckoning, override: Override, on: date) -> bool:
+    """Tell whether an override is a strong signal."""
+    return bool(
+        override.objections or (not override.is_clerical and effects_of(read, override, on))
+    )
+
+
+def override_signals(
+    read: Reckoning, overrides: Iterable[Override], on: date, others: Iterable[SignalView]
+) -> Iterator[SignalView]:
+    """Yield a signal for each strong override, unless one of the `others` tells all that it did."""
+    told = {at for signal in others if signal.strength == "STRONG" for at in signal.positions}
+    for one in (one for one in overrides if is_strong(read, one, on)):
+        effects, positions = effects_of(read, one, on), [link.event.position for link in one.links]
+        kinds = dict.fromkeys(effect.kind for effect in effects)
+        if [*kinds] == ["OUTCOME"] and not one.objections and told.intersection(positions):
+            continue
+        moved = [effect.unit for effect in effects if effect.unit]
+        units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
+        stake = [*map(EFFECT_KINDS.__getitem__, kinds), *["bị phản đối"][: len(one.objections)]]
+        clusters = rosters(read, one.season)
+        homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
+        yield OVERRIDE.seen(
+            _sentence(read, one, units),
+            cluster=next(homes, None) or next(iter(one.clusters or clusters), ""),
+            units=units,
+            about=[str(one.event.position)],
+            positions=(*positions, *(r.position for r in one.objections)),
+            strong=True,
+            stake=Stake(
+                "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE",
+                "; ".join(stake).capitalize(),
+            ),
+        )
+
+
+def override_said(override: Override) -> str:
+    """Return in Vietnamese what was done, as the end of a sentence about who did it."""
+    kind, event, earlier, rested = override.links[0]
+    what = f"«{(earlier or event).facts.viet_name}»"
+    if kind == "CONTESTED":
+        return f"ghi thay việc {what}"
+    if kind == "BACKDATED" and rested:
+        return f"ghi lùi ngày việc {what} khi đã có quyết định ngày {viet_day(rested.on)}"
+    if earlier and type(earlier.facts) is EnteredInError:
+        return "lấy lại một việc đã bỏ"
+    verb = "bỏ" if type(event.facts) is EnteredInError else "sửa"
+    if earlier and earlier.erased_by == event.position:
+        verb = "xóa nội dung"
+    if kind == "OTHERS":
+        return f"{verb} việc {what} của nơi khác"
+    is_later = rested and rested != earlier
+    return f"{verb} việc {what}" + (
+        f" sau «{rested.facts.viet_name}»" if rested and is_later else ""
+    )
+
+
+def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
+    year = read.state(Season, override.season)
+    day = year.within(override.event.on) if year.starts_on else override.event.on
+    who = override.by.role.called(read.regulations.of(year, day).names)
+    name = units and (read.state(Unit, units[0]).names.on(day) or units[0])
+    more = f" và {len(units) - 1} đơn vị khác" if units[1:] else ""
+    return f"{f'{name}{more}: ' if name else ''}{who} {override_said(override)}."
+
+
+@reckoned
+def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+    before, after, first, last = (
+        _seen(read, season, span.cluster, on, at) for at in (*span.own, *span.mended)
+    )
+    effects = []
+    for unit, was in before.outcomes.items():
+        now, at_last = (seen.outcomes.get(unit, _GONE) for seen in (after, last))
+        if changed_traits(was, now) & changed_traits(first.outcomes.get(unit, was), at_last):
+            said = differences(was, now, after.rules, before.rules)
+            effects.append(OverrideEffect("OUTCOME", unit, "; ".join(words for _, words in said)))
+    removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
+    return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
+
+
+@reckoned
+def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
+    then = read.at(position)
+    year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
+    removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
+    members = dict(rosters(then, season, on).get(cluster, ()))
+    if record := season_record(then, season, on, members).clusters.get(cluster):
+        removable |= _award_findings(record)
+        for signal in signals_within(then, record):
+            if signal.strength == "STRONG":
+                removable[signal.key] = OverrideEffect("SIGNAL", signal.units[0], signal.says)
+    scored = cluster_outcomes(then, season, cluster, on, reviews=False) if members else {}
+    outcomes = {unit: history.outcome for unit, history in scored.items()}
+    return _Seen(outcomes, removable, then.regulations.of(year, on))
+
+
+def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
+    """Yield a stream's matters for the council or an inspector, and its ballots that failed."""
+    settled = max((r.stands_at for r in events if type(r.facts) is DisagreementSettled), default=0)
+    ballots = {r.subject: r for r in events if type(r.facts) is AwardBallotRecorded}
+    for subject, r in ballots.items():
+        if not r.facts.met:
+            yield subject, OverrideEffect("FINDING", units_of(r)[0], r.facts.words())
+    for r in events:
+        if type(r.facts) in _MATTERS and r.stands_at > settled:
+            unit = next(iter(units_of(r)), None)
+            yield (r.stream, r.stands_at), OverrideEffect("MATTER", unit, r.facts.words())
+
+
+def _award_findings(record: ClusterRecord) -> dict[object, OverrideEffect]:
+    """Return the open findings on awards and grades, by code, unit and award."""
+    steps = record.dossier.of(Event, "award", "grade")
+    levels = {r.position: getattr(r.facts, "level", None) for r in steps}
+    return {
+        (f.code, f.unit, *map(levels.get, f.positions[:1])): OverrideEffect(
+            "FINDING", f.unit, f.says
+        )
+        for f in (findings(record.dossier, ()) if levels else ())
+        if f.cured_on is None and kind_by_code(f.code).code == "AWARDS"
+    }
+
+
+def _renamed(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+    """Yield the results that now stand under another unit's name, or a quite different one."""
+    for _, event, _, rested in override.links:
+        if not (rested and Unit.owns(event.stream)):
+            continue
+        unit = Unit.part(event.stream, "unit")
+        around = read.at(override.spans[0].own[0]), read.at(event.position)
+        was, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
+        if not (was and now) or was == now:
+            continue
+        others = (r for code, u in around[1].states(Unit).items() if code != unit for r in u.past)
+        is_taken = any(getattr(r.facts, "name", "").casefold() == now.casefold() for r in others)
+        if is_taken or SequenceMatcher(None, fold_marks(was), fold_marks(now)).ratio() < _SAME_NAME:
+            yield OverrideEffect("OUTCOME", unit, f"kết quả của «{was}» nay mang tên «{now}»")

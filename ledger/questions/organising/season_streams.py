@@ -1,0 +1,80 @@
+"""All streams of a season and of the registers, divided among its clusters; void ones too."""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import STREAMS, EnteredInError
+from ledger.projections.events import cluster_of
+from ledger.projections.history import units_of
+from ledger.projections.projection import kind_of
+from ledger.questions.organising.rosters import places
+
+ELSEWHERE = ""
+"""Stands for a cluster, and has the streams that no cluster has."""
+_NAMING_UNITS = ("complaint", "dispute", "meeting", "party-rating", "reprimand")
+
+
+def season_of(stream: str) -> str | None:
+    """Return the season of a stream; None for a register, which outlasts seasons."""
+    kind = STREAMS[kind_of(stream)]
+    return kind.part(stream, "season") if "season" in kind.stream_key else None
+
+
+def parts_of(read: Reckoning, season: str, streams: Collection[str] | None = None) -> list[str]:
+    """Return the season's clusters and `ELSEWHERE`, or those of them that have some streams."""
+    divided = _divided(read, season)
+    if streams is None:
+        return [*divided, ELSEWHERE]
+    having = [cluster for cluster, own in divided.items() if not own.isdisjoint(streams)]
+    return [*having, ELSEWHERE] if {*streams}.difference(*divided.values()) else having
+
+
+@reckoned
+def streams_of(read: Reckoning, season: str, cluster: str) -> tuple[str, ...]:
+    """Return the streams that bear on a cluster; some may have no events."""
+    divided = _divided(read, season)
+    if cluster != ELSEWHERE:
+        return tuple(sorted(divided.get(cluster, ())))
+    every: set[str] = set()
+    for kind in (kind for kind in STREAMS.values() if not kind.final):
+        if kind.stream_key == ("season",):
+            every.add(kind.stream_id(season))
+        else:
+            codes = [season] if "season" in kind.stream_key else []
+            every.update(read.streams(kind.stream_prefix(*codes)))
+    return tuple(sorted(every.difference(*divided.values())))
+
+
+@reckoned
+def _divided(read: Reckoning, season: str) -> Mapping[str, set[str]]:
+    naming: dict[str | None, set[str]] = defaultdict(set)
+    for kind in _NAMING_UNITS:
+        for stream, history in read.below(STREAMS[kind].stream_prefix(season)).items():
+            named: set[str | None] = {*filter(None, map(cluster_of, history))}
+            named.update(*(() if Meeting.owns(stream) else map(units_of, history)))
+            for code in named or [None]:
+                naming[code].add(stream)
+    for stream in read.streams(CriteriaSet.stream_prefix(season)):
+        naming[CriteriaSet.part(stream, "cluster")].add(stream)
+
+    year, divided = read.state(Season, season, undated=True), {}
+    kinds = [k for k in STREAMS.values() if {*k.stream_key} <= {"season", "cluster", "unit"}]
+    for stream, history in read.below(Cluster.stream_prefix(), undated=True).items():
+        cluster, state = Cluster.part(stream, "cluster"), Cluster.folded(stream, history)
+        units = {u for r in history if type(r.facts) is EnteredInError for u in r.facts.units}
+        units.update(unit for unit, _ in places(state, year))
+        if units and (not (state.council and year.council) or state.council == year.council):
+            own = {
+                kind.stream_template.format(season=season, cluster=cluster, unit=unit)
+                for kind in kinds
+                for unit in units
+            }
+            shared = (naming[code] for code in (None, cluster, *units))
+            divided[cluster] = own.union([Council.stream_id(year.council)], *shared)
+    return divided
