@@ -1,0 +1,184 @@
+"""Queries: the list of overrides (ghi đè), those that concern a body, and those of a rehearsal."""
+
+from collections.abc import Collection, Iterable, Sequence
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.audit.signals.overriding import EffectKind, effects_of, is_strong, override_said
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import Value
+from ledger.ledger import Ledger
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    season_at,
+    voiders,
+)
+from ledger.questions.inspecting.overrides import Override, OverrideKind, overrides_by, overrides_in
+from ledger.questions.organising.directory import directory
+from ledger.questions.supposing.foreseen import before_and_after
+
+_LATELY = timedelta(days=60)
+
+
+class OverrideStep(Value):
+    """An event, the `earlier` fact that it goes over, and what had `rested` on the matter."""
+
+    kind: OverrideKind
+    event: EventView
+    earlier: EventView | None = None
+    rested: EventView | None = None
+
+
+class OverrideChange(Value):
+    """A change of a unit's outcome, or what was removed, in the words that it had."""
+
+    kind: EffectKind
+    unit: str | None = None
+    says: str
+
+
+class OverrideView(Value):
+    """An act that overrides: who typed it, `over` which bodies' acts, and what it changed."""
+
+    season: str
+    position: int
+    strong: bool
+    by: Actor
+    says: str
+    over: tuple[str, ...]
+    units: tuple[str, ...]
+    clusters: tuple[str, ...]
+    steps: tuple[OverrideStep, ...]
+    effects: tuple[OverrideChange, ...]
+    objections: tuple[EventView, ...]
+
+
+class OverridesView(Answer):
+    """Overrides, the strong ones first, then the latest. An act is listed once a season."""
+
+    overrides: tuple[OverrideView, ...]
+
+
+class OverrideFilter(NamedTuple):
+    """Which overrides are asked for: `person` typed them, `body` is concerned. None: any."""
+
+    season: str | None = None
+    cluster: str | None = None
+    person: str | None = None
+    body: str | None = None
+
+
+def overrides(
+    ledger: Ledger, wanted: OverrideFilter, *, as_of: Moment = None, valid_on: date | None = None
+) -> OverridesView:
+    """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    read = ledger.reckoning(cut)
+    views = override_views(ledger, read, ranked_overrides(ledger, read, wanted))
+    return OverridesView(as_of=cut_view(at), valid_on=valid_on, overrides=views)
+
+
+def ranked_overrides(ledger: Ledger, read: Reckoning, wanted: OverrideFilter) -> list[Override]:
+    """Return overrides, the strong ones first, then the latest. Unknown: as for `overrides`."""
+    (season, cluster, person, body), on = wanted, read.valid_on or ledger.today()
+    if season:
+        season_at(ledger, season, read.cut)
+    if cluster and not read.state(Cluster, cluster, undated=True).version:
+        raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+    listed = (
+        one
+        for code in ([season] if season else read.states(Season))
+        for one in overrides_in(read, code)
+        if cluster in {None, *one.clusters} and person in {None, one.by.person}
+        if body is None or body in bodies_concerned(one)
+    )
+    return sorted(listed, key=lambda one: (not is_strong(read, one, on), -one.event.position))
+
+
+def override_views(
+    ledger: Ledger, read: Reckoning, listed: Sequence[Override]
+) -> tuple[OverrideView, ...]:
+    """Return overrides with what they changed, and their events with the texts that are left."""
+    on, links = read.valid_on or ledger.today(), [link for one in listed for link in one.links]
+    named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
+    named += [r for one in listed for r in one.objections]
+    histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
+    whole = {r.position: r for history in histories for r in history}
+    void = voiders([*whole.values()])
+
+    def view(r: AnyRecorded) -> EventView:
+        return event_view(whole[r.position], void.get(r.position))
+
+    def fact(r: AnyRecorded | None) -> EventView | None:
+        while r and type(r.facts) is EnteredInError:
+            r = whole[r.facts.position]
+        return view(r) if r else None
+
+    return tuple(
+        OverrideView(
+            season=one.season, position=one.event.position, strong=is_strong(read, one, on),
+            by=one.by, says=override_said(one), over=one.over, units=one.units,
+            clusters=one.clusters, objections=tuple(map(view, one.objections)),
+            steps=tuple(
+                OverrideStep(
+                    kind=n.kind, event=view(n.event), earlier=fact(n.earlier), rested=fact(n.rested)
+                )
+                for n in one.links
+            ),
+            effects=tuple(
+                OverrideChange(kind=e.kind, unit=e.unit, says=e.says)
+                for e in effects_of(read, one, on)
+            ),
+        )
+        for one in listed
+    )  # fmt: skip
+
+
+def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[OverrideView, ...]:
+    """Return how the events of a rehearsal would be listed."""
+    if not events:
+        return ()
+    _, read = before_and_after(ledger, events)
+    return override_views(ledger, read, overrides_by(read, events))
+
+
+def bodies_concerned(override: Override) -> set[str]:
+    """Return who is told of an override and may object: those it goes over, and is about."""
+    return {*override.over, *override.units} - {override.by.body}
+
+
+def overrides_of_body(
+    read: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
+) -> list[Override]:
+    """Return each act once that concerns a body, the latest first, but mere typing last."""
+    in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
+    acts = {
+        one.event.act: one
+        for season in seasons
+        for one in overrides_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
+        if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
+    }
+    return sorted(acts.values(), key=lambda one: (one.is_clerical, -one.event.position))
+
+
+def seasons_in_use(ledger: Ledger) -> list[str]:
+    """Return the two latest seasons, and those in which something was recorded lately."""
+    known = directory(ledger)
+    seasons = [one.season for one in known.seasons]
+    if not seasons[2:]:
+        return seasons
+    since, _ = ledger.cut(known.as_of.recorded_at - _LATELY)
+    query = "select distinct season from reading.event where at_position > %s"
+    with ledger.glancing() as connection:
+        used = {season for (season,) in connection.execute(query, (since.position,))}
+    return [*seasons[:2], *(season for season in seasons[2:] if season in used)]
