@@ -99,7 +99,8 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     install(app)
     remember_errors(app)
     for router in (
-        acts.routes(), units.router, calendars.router, reprimands.router, disputes.router,
+        acts.routes(), units.router, calendars.router,
+        calendars.overrides_router, reprimands.router, disputes.router,
         complaints.router, events.router, feeds.router, files.router, open_questions.router,
         years.router, organisation.router, calendars.feed_router, log.router, log.proofs,
         evidence.router, monitoring.router, lists.router, search.router, workbooks.router,

@@ -13,8 +13,8 @@ from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
 from api.sign_in.guard import OPEN, OPEN_BELOW
 from api.sign_in.programs import pass_opens
 from api.sign_in.sessions import COOKIE
+from ledger.exports.reporting.feed_descriptions import row_schemas
 from ledger.kernel.json_input import lists_in
-from ledger.questions.reporting.feed_descriptions import row_schemas
 
 Responses = dict[int | str, dict[str, Any]]
 

@@ -28,12 +28,15 @@ PAGES = {
     "start": ("đầu", "/"),
     "findings": ("phát hiện", f"/seasons/{SEASON}/findings"),
     "signals": ("dấu hiệu", f"/seasons/{SEASON}/signals"),
+    "overrides": ("ghi đè", f"/seasons/{SEASON}/overrides"),
     "outcomes": ("được, mất", f"/seasons/{SEASON}/outcomes"),
     "reports": ("báo cáo", f"/seasons/{SEASON}/reports"),
     "unit": ("đơn vị", f"/seasons/{SEASON}/units/{{}}/scorecard"),
 }
 LARGE, TENTH, SMALL, MEMORY = "first-view-of", "tenth-season", "small-season", "worker-memory"
 NAMES = (*(f"{kind}-{page}" for kind in (LARGE, TENTH, SMALL) for page in PAGES), MEMORY)
+_NEW = {PAGES["overrides"][1]}
+"""Pages that the other checkout may lack, so it is not asked for them."""
 _CRITERION, _EACH = "I.1", 3
 _MOVED = cycle(rosters(SIXTY)["CUM-01"])
 """The units take turns, so that no card grows much longer than a real one."""
@@ -70,7 +73,8 @@ def figures(
             workers[SMALL] = stack.enter_context(_worker(ledgers.small, other))
         for page, (title, path) in PAGES.items():
             names = {kind: name for kind in compared if (name := f"{kind}-{page}") in wanted}
-            times = _times(workers, path, rounds) if names else {}
+            having = {k: one for k, one in workers.items() if k != SMALL or path not in _NEW}
+            times = _times(having, path, rounds) if names else {}
             for kind, name in names.items():
                 says, (against, bound) = f"lần xem đầu trang {title}", compared[kind]
                 if kind not in times:
@@ -104,7 +108,8 @@ def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
     checkouts = {"ours": None, "theirs": other} if other else {"ours": None}
     with ExitStack() as stack:
         workers = {name: stack.enter_context(_worker(of, at)) for name, at in checkouts.items()}
-        passes = [[_views(workers, path) for _, path in PAGES.values()][-1] for _ in range(_EACH)]
+        paths = [path for _, path in PAGES.values() if not other or path not in _NEW]
+        passes = [[_views(workers, path) for path in paths][-1] for _ in range(_EACH)]
     ours = [views["ours"].megabytes for views in passes]
     if other is None:
         return Figure(name=MEMORY, says=says, rounds=ours, overall=ours[-1], unit="MB")

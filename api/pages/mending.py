@@ -3,7 +3,10 @@
 from itertools import chain
 from typing import Protocol
 
+from api.pages.menu import desk
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL
+from ledger.acts.correcting.objections import OBJECTING
+from ledger.acts.scope import is_author, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
 from ledger.kernel.actors import Role
@@ -11,6 +14,7 @@ from ledger.kernel.events import EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.organising.season_streams import season_of
 
 COMPUTED = frozenset(
     kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged)
@@ -85,3 +89,17 @@ def role_to_mend(
     own = (r for r in roles if by and (r.body, r.role) == (by.body, by.role))
     higher = (r for r in roles if r.role in above)
     return next(chain(own, higher) if in_place else chain(higher, own), None)
+
+
+def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRole | None:
+    """Return the role of a person whose own act a declaration of error has voided."""
+    if (own := taken_away(ledger, ledger.journal.at(declaration))) is None:
+        return None
+    places = (at_work(ledger, person, ledger.today(), s) for s in (None, season_of(own.stream)))
+    return next((r for at in places for r in at.roles if is_author(r.body, r.role, own)), None)
+
+
+def objecting_desks(ledger: Ledger, person: str) -> dict[str, str]:
+    """Return by body the desk at which a person objects for it."""
+    roles = at_work(ledger, person, ledger.today()).roles
+    return {role.body: desk(role) for role in roles if role.role in OBJECTING}

@@ -18,7 +18,15 @@ from ledger.questions.organising.present_roles import AtWork, PresentRole, seaso
 _OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
 _AWARDS = "Khen thưởng"
 _PLACES = {
-    "Dấu hiệu": ("/signals", "/outcomes", "/findings", "/changes", "/crossings", "/reprimands"),
+    "Dấu hiệu": (
+        "/signals",
+        "/overrides",
+        "/outcomes",
+        "/findings",
+        "/changes",
+        "/crossings",
+        "/reprimands",
+    ),
     "Đơn vị": ("/units", "/clusters"),
     "Phiên họp": ("/disputes", "/session"),
     _AWARDS: ("/awards",),

@@ -26,7 +26,15 @@ from starlette.responses import HTMLResponse
 
 from api.pages import words
 from api.pages.inspecting.facts import rows
-from api.pages.mending import COMPUTED, entry_of, meant_by, origin_of, role_to_mend, undone_by
+from api.pages.mending import (
+    COMPUTED,
+    entry_of,
+    meant_by,
+    origin_of,
+    role_to_mend,
+    role_to_restore,
+    undone_by,
+)
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, offers
 from api.pages.scoring.waterfall import signed
@@ -39,6 +47,7 @@ from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
+from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
 from ledger.kernel.actors import Role
@@ -503,6 +512,7 @@ def mend_link(
     if not event or drawing.caller is None or drawing.page.as_of is not None:
         return Markup()
     ledger, position = drawing.ledger, event if isinstance(event, int) else event.position
+    person, restorer = drawing.caller.person, None
     if isinstance(event, int):
         topic, stream, by = origin_of(ledger, position)
     else:
@@ -511,7 +521,9 @@ def mend_link(
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
         says += " lần sửa" if takes_back and not is_void and undone_by(ledger, position) else ""
-    if topic in COMPUTED or not role_to_mend(ledger, drawing.caller.person, stream, by):
+        if is_void != takes_back:
+            restorer = role_to_restore(ledger, person, event.voided_by or position)
+    if topic in COMPUTED or not (restorer or role_to_mend(ledger, person, stream, by)):
         return Markup()
     return _MEND.format(position, "?whole=1" if whole else "", says)
 
@@ -684,6 +696,7 @@ def _environment() -> Environment:
     environment.globals.update(
         words=words,
         AS_ISSUED=AS_ISSUED,
+        EFFECT_KINDS=EFFECT_KINDS,
         FAULTY=FAULTY,
         PAPER_VERDICTS=PAPER_VERDICTS,
         facts=rows,

@@ -4,7 +4,7 @@ from email.utils import format_datetime
 from hashlib import sha256
 from typing import Annotated
 
-from fastapi import APIRouter, Path, Query
+from fastapi import APIRouter, Depends, Path, Query
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router, marked
@@ -12,6 +12,7 @@ from api.contract import READ, errors, headers
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
 from ledger.aggregates.calendar_feed import SECRET_LENGTH, CalendarFeed
+from ledger.audit.signals.override_list import OverrideFilter, OverridesView, overrides
 from ledger.audit.signals.query import SignalsView, signals
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
@@ -21,7 +22,19 @@ from ledger.questions.working_year.calendar import Calendar, FindingsView
 from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark
 
 router = api_router("/v1/seasons/{season}", "questions")
+overrides_router = api_router("/v1", "questions")
 feed_router = APIRouter(tags=["feeds"])
+
+
+async def _override_filter(
+    cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
+    person: Annotated[Code | None, Query(description="Chỉ do người này ghi.")] = None,
+    body: Annotated[Code | None, Query(description="Chỉ liên quan đến nơi này.")] = None,
+) -> OverrideFilter:
+    return OverrideFilter(None, cluster, person, body)
+
+
+_Overriding = Annotated[OverrideFilter, Depends(_override_filter)]
 
 
 @router.get(
@@ -110,6 +123,26 @@ def outcomes_of_season(
 ) -> OutcomeChanges:
     """Return the units whose outcome differs from an earlier one, and the acts that did it."""
     return marked(response, outcome_changes(ledger, season, cluster=cluster, **cut._asdict()))
+
+
+@router.get(
+    "/overrides", operation_id="overrides", summary="Những lần ghi đè trong năm", responses=READ
+)
+def overrides_of_season(
+    ledger: Asked, response: Response, season: Season, cut: AskedFor, wanted: _Overriding
+) -> OverridesView:
+    """Return who went over whose act, from what to what, and what that changed."""
+    return marked(response, overrides(ledger, wanted._replace(season=season), **cut._asdict()))
+
+
+@overrides_router.get(
+    "/overrides", operation_id="all_overrides", summary="Những lần ghi đè mọi năm", responses=READ
+)
+def all_overrides(
+    ledger: Asked, response: Response, cut: AskedFor, wanted: _Overriding
+) -> OverridesView:
+    """Return the overrides of all seasons."""
+    return marked(response, overrides(ledger, wanted, **cut._asdict()))
 
 
 @feed_router.head("/calendars/{season}/{cluster}/{secret}.ics", include_in_schema=False)

@@ -17,13 +17,8 @@ from starlette.responses import Response, StreamingResponse
 from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
 from api.problems import FieldProblem, NotServed, pointer
-from ledger.kernel.refusals import together
-from ledger.kernel.values import LAST_POSITION, Code
-from ledger.ledger import Ledger
-from ledger.questions.cuts import IsoDay
-from ledger.questions.reporting.feed_descriptions import row_schema_name
-from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
-from ledger.questions.reporting.feed_requests import (
+from ledger.exports.reporting.feed_descriptions import row_schema_name
+from ledger.exports.reporting.feed_requests import (
     SERVED,
     FeedRequest,
     decimals_of,
@@ -31,6 +26,11 @@ from ledger.questions.reporting.feed_requests import (
     read_whole,
     resume_after,
 )
+from ledger.kernel.refusals import together
+from ledger.kernel.values import LAST_POSITION, Code
+from ledger.ledger import Ledger
+from ledger.questions.cuts import IsoDay
+from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
 from ledger.questions.reporting.feeds import LIMIT, LIMIT_MAX, FeedPage, feed
 
 router = api_router("/v1/feeds", "feeds")
@@ -46,7 +46,7 @@ RESUME, IGNORED = "Ledger-Resume", "Ledger-Ignored-Parameters"
 _NAME_SHOWN, _NAMES_SHOWN = 40, 10
 _HEADERS = {
     "Link": NEXT,
-    RESUME: "mã đọc tiếp, để gửi lại trong resume; luồng findings không có",
+    RESUME: "mã đọc tiếp, để gửi lại trong resume; luồng findings, overrides không có",
     IGNORED: f"các tham số lạ bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
 }
 
@@ -129,7 +129,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     ] = None,
     valid_on: Annotated[
         IsoDay | None,
-        Query(description="Riêng luồng findings: tính đến hết ngày này. Để trống: hôm nay."),
+        Query(description="Luồng findings, overrides: đến hết ngày này. Để trống: hôm nay."),
     ] = None,
     sent: Annotated[QueryParams | None, Depends(_sent)] = None,
 ) -> Response:
@@ -139,8 +139,8 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     What is gone comes with its key and nothing else. The pages of a cut that was asked for are all
     of it. 409 means that the ledger no longer has what was read: read again from the beginning.
 
-    `findings` is a whole snapshot for a day. The rows of `scores` have the schema `ScoresFeedRow`,
-    and so on; `x-rows` lists them.
+    `findings` and `overrides` are whole snapshots for a day. The rows of `scores` have the schema
+    `ScoresFeedRow`, and so on; `x-rows` lists them.
     """
     day = None if feed.value in LENIENT else valid_on
     asked = FeedRequest(

@@ -12,7 +12,7 @@ from typing import Literal, NamedTuple
 
 from ledger.acts.denials import why_not
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
-from ledger.acts.scope import Scope, cluster_of, resolve, stands
+from ledger.acts.scope import Scope, cluster_of, is_author, resolve, stands
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
@@ -170,7 +170,8 @@ def _fits(right: Right, by: Actor, on: date, scope: Scope, standing: Mapping[str
     """Tell whether a right is for the author's role and covers what the act concerns."""
     if right.of == "recorder":
         recorded = scope.recorded
-        return recorded is not None and (recorded.by.body, recorded.by.role) == (by.body, by.role)
+        typist = recorded and (recorded.by.body, recorded.by.role)
+        return typist == (by.body, by.role) or is_author(by.body, by.role, scope.voided)
     if right.role is not by.role:
         return False
     of_council = scope.council is not None and standing.get(scope.council) == by.body

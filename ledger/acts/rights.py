@@ -11,8 +11,8 @@ Of = Literal["council", "cluster", "unit", "ledger", "registry", "recorder", "ro
 """What the role must belong to.
 
 It is the act's council, cluster or unit; the whole ledger; the council of a register's entry, or
-any council if the entry has none; the recorder of the event that the act is about; or the
-administration of roles.
+any council if the entry has none; the recorder of the event that the act is about, and the author
+of the event that this one voids; or the administration of roles.
 """
 
 

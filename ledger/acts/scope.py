@@ -16,6 +16,7 @@ from ledger.aggregates.overruling import Overrulings
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.kernel.actors import Role
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -43,6 +44,8 @@ class Scope:
     """The regulation that `regulation` names, or else the default one."""
     of_commune: bool = False
     """Whether the council is a ward's or a commune's; known only outside seasons."""
+    voided: AnyRecorded | None = None
+    """The event that its author gets back by declaring `recorded` an error."""
 
     @property
     def founds_clusters(self) -> bool:
@@ -112,7 +115,29 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
     )
     if of_council and (council := _council_meant(ledger, recorded)):
         names["council"] = council
-    return replace(resolve(ledger, names, on, strict=False), recorded=recorded)
+    scope = resolve(ledger, names, on, strict=False)
+    return replace(scope, recorded=recorded, voided=taken_away(ledger, recorded))
+
+
+def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
+    """Return the event that a declaration voids, unless it is derived or another took its place."""
+    if not isinstance(declaration.facts, EnteredInError) or declaration.corrects:
+        return None
+    journal = ledger.journal
+    meant = journal.at(declaration.facts.position)
+    if meant.corrects:  # undoing a correction brings back what that replaced
+        act = (r for r in journal.with_its_act(declaration) if type(r.facts) is EnteredInError)
+        undone = journal.chosen([r.facts.position for r in act])
+        if any(r.corrects and type(r.facts) is EnteredInError for r in undone):
+            return None
+    return None if meant.facts.nature == "DERIVED" else meant
+
+
+def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
+    """Tell whether an event is a role's own act, whoever typed it; some entries name no role."""
+    if event and event.entered_for and not event.represented:
+        return body == event.entered_for and role not in {Role.ADMIN, Role.FEED_CONSUMER}
+    return event is not None and (event.author.body, event.author.role) == (body, role)
 
 
 def named_by_stream(stream: str) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""Objections (phản đối việc ghi thay): a body says that an entry made for it is not what it did.
+"""Objections (phản đối): a body contests an entry made for it, or an override that concerns it.
 
     EntryObjected*
 
@@ -15,23 +15,23 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.values import Position
 
 
-class EntryObjected(Event, topic="objection.raised.v1", called="phản đối việc ghi thay"):
-    """The body objected to an act that was entered for it; `entry` is its first such event."""
+class EntryObjected(Event, topic="objection.raised.v1", called="phản đối việc đã ghi"):
+    """The body objected to an entry for it, or to an override; `entry` is its first such event."""
 
     identity = ("entry",)
     rests_on = ()
     nature = "DEED"
 
-    entry: Annotated[Position, Called("Việc ghi thay"), Link("phản đối sự kiện số {}")]
+    entry: Annotated[Position, Called("Việc bị phản đối"), Link("phản đối sự kiện số {}")]
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Phản đối việc ghi thay tại sự kiện số {self.entry}"
+        return f"Phản đối việc đã ghi tại sự kiện số {self.entry}"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Objections(State, kind="objection", key=("body",), called="việc ghi thay bị {0} phản đối"):
+class Objections(State, kind="objection", key=("body",), called="việc bị {0} phản đối"):
     """The entries to which a body has objected."""
 
     entries: frozenset[int] = frozenset()
@@ -40,7 +40,7 @@ class Objections(State, kind="objection", key=("body",), called="việc ghi thay
         """Record an objection, once for each entry."""
         faults = Faults()
         faults.check(entry not in self.entries, "đã phản đối việc này", field="entry")
-        faults.reason(reason, "phản đối việc ghi thay")
+        faults.reason(reason, "phản đối")
         faults.refuse()
         return EntryObjected(entry=entry, reason=reason)
 

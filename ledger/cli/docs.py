@@ -13,9 +13,9 @@ from pathlib import Path
 from ledger.acts.matrix import policy_page
 from ledger.cli.help_page import help_page
 from ledger.command import HELP
+from ledger.exports.reporting.feed_descriptions import feeds_page
 from ledger.kernel.events import TOPICS
 from ledger.kernel.values import viet_day
-from ledger.questions.reporting.feed_descriptions import feeds_page
 from ledger.rulebook.construction import Construction, SourcePaper
 from ledger.rulebook.regulation import (
     DEFAULT,

@@ -25,6 +25,13 @@ from ledger.cli.opening import (
     say,
     say_json,
 )
+from ledger.exports.reporting.feed_requests import (
+    FeedRequest,
+    decimals_of,
+    read_page,
+    read_whole,
+    resume_after,
+)
 from ledger.kernel import durable
 from ledger.kernel.values import viet, viet_day
 from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
@@ -41,13 +48,6 @@ from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
-from ledger.questions.reporting.feed_requests import (
-    FeedRequest,
-    decimals_of,
-    read_page,
-    read_whole,
-    resume_after,
-)
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
 from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints, ScorecardView, scorecard

@@ -5,6 +5,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.name_register import ERASED, NameErased, NameRegister, PersonNamed
+from ledger.exports.reporting.feed_requests import FeedRequest, read_page
 from ledger.journal.names import StoredName
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef
@@ -12,7 +13,6 @@ from ledger.office.desk import forms
 from ledger.questions.inspecting.history import event, events, history
 from ledger.questions.organising.officials import official_called
 from ledger.questions.organising.persons import NOBODY, names_of, seer
-from ledger.questions.reporting.feed_requests import FeedRequest, read_page
 from ledger.questions.reporting.feeds import FEEDS, feed
 from tests.acts.conftest import (
     ADMIN,

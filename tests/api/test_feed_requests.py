@@ -9,8 +9,8 @@ import pytest
 from jsonschema import Draft202012Validator
 
 from api.routes.feeds import IGNORED, LENIENT, RESUME
+from ledger.exports.reporting.feed_requests import SERVED
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
-from ledger.questions.reporting.feed_requests import SERVED
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
 

@@ -18,6 +18,7 @@ QUESTIONS = [
     f"{YEAR}/clusters/C1/year", f"{YEAR}/clusters/C1/calendar", f"{YEAR}/clusters/C1/findings",
     f"{UNIT}/findings", f"{YEAR}/findings", f"{YEAR}/awards", *ORGANISATION,
     f"{YEAR}/reprimands", f"{YEAR}/signals", f"{YEAR}/outcomes", f"{YEAR}/inquiries", "/v1/units/PX03/years",
+    f"{YEAR}/overrides", "/v1/overrides",
 ]  # fmt: skip
 
 

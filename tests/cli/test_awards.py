@@ -7,9 +7,9 @@ from decimal import Decimal
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.year import DocumentAdopted
 from ledger.cli import awards, reading
+from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
 from ledger.questions.awarding.award_register import AwardProgress, QuotaView
-from ledger.questions.reporting.feed_requests import FeedRequest
 
 
 def test_a_quota_says_how_many_and_by_how_many_too_many():

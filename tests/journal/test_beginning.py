@@ -11,6 +11,7 @@ from ledger.acts.act import ACTIONS, put
 from ledger.acts.administering.log import begin_by_itself
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import SIGNED
+from ledger.exports.reporting.feed_requests import FeedRequest, read_page
 from ledger.journal.journal import NOT_BEGUN, Act
 from ledger.journal.migrations import migrate, shipped
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
@@ -28,7 +29,6 @@ from ledger.proofs.merkle.tree import root_of
 from ledger.proofs.signing.entry import Entry
 from ledger.proofs.signing.signatures import verify
 from ledger.questions.inspecting.proof import proof_view
-from ledger.questions.reporting.feed_requests import FeedRequest, read_page
 from tests import server
 from tests.journal.putting import UNDER, rename, under
 from tests.log.made import Made

@@ -39,7 +39,7 @@ PAGES = [
     "/seasons/2024/events", "/seasons/2024/events?change=ANY&since=xx",
     "/seasons/2024/duties", "/seasons/2024/awards", "/seasons/2024/awards/changed",
     "/seasons/2024/papers", "/seasons/2024/clusters/C1/papers",
-    "/seasons/2024/signals", "/seasons/2024/changes?cluster=C1", "/seasons/2024/reprimands",
+    "/seasons/2024/signals", "/seasons/2024/overrides?kind=late", "/seasons/2024/changes?cluster=C1", "/seasons/2024/reprimands",
     "/seasons/2024/disputes", "/seasons/2024/units/PA/compare?with=PB",
     "/regulations", "/regulations/ha-dong-2024", "/regulations/ha-dong-2024/compare",
     "/guide/unit",

@@ -21,6 +21,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.policy import may_read
 from ledger.acts.steps import present_scopes, rights_among
 from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.season_reports.query import REPORTS
 from ledger.journal.kept import Kept
@@ -30,7 +31,6 @@ from ledger.ledger import Ledger
 from ledger.office.desk import sessions
 from ledger.questions.answer import Answer
 from ledger.questions.organising.directory import people
-from ledger.questions.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
 from ledger.questions.reporting.feeds import FEEDS
 from tests.exports.reporting.reading import LOG
 from tests.pages.conftest import HTML, application

@@ -19,7 +19,7 @@ from api.desk.forms.recording import described, net_described
 from api.desk.forms.sent import SentForm
 from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
-from api.pages.mending import role_to_mend
+from api.pages.mending import role_to_mend, role_to_restore
 from api.pages.rendering import Page, render
 from api.pages.scrutiny.same_matters import not_among
 from ledger.acts.act import ACTIONS
@@ -32,6 +32,7 @@ from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.audit.signals.override_list import OverrideView, overrides_foreseen
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import (
@@ -76,7 +77,8 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
         recorded.facts, EnteredInError
     )
     role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by, in_place=in_place)
-    if role is None:
+    declared = voiders(ledger.journal.history(recorded.stream)).get(position, position)
+    if (role := role or role_to_restore(ledger, caller.person, declared)) is None:
         body = names_now(ledger).get(recorded.by.body, recorded.by.body)
         raise NotAllowed(f"việc này do {body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
     hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
@@ -154,6 +156,10 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
     if not (events := ledger.journal.of_command(hat.actor.person, command)):
         body, faults = read_as(ACTIONS[act].body, filled)
         seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
+        is_unwarned = act == RESPELL and sent.own.get("_warned") != filled.value("name")
+        if seen and is_unwarned and any(o.strong for o in overrides_foreseen(ledger, seen.events)):
+            again = Filled([*sent.typed, ("act", act)])
+            return _page(request, ledger, hat, named, "DEPENDENT", again)
         if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
             try:
                 by, marks = hat.actor, seen.marks
@@ -235,6 +241,13 @@ def _tried(
         return None, faults
 
 
+def _respelling(ledger: Ledger, hat: Hat, named: AnyRecorded, name: str) -> Sequence[OverrideView]:
+    """Return what another spelling of a name would override."""
+    body, _ = read_as(ACTIONS[RESPELL].body, Filled([("name", name), ("reason", "xem trước")]))
+    seen = _tried(ledger, hat, RESPELL, named.position, body)[0] if body else None
+    return overrides_foreseen(ledger, seen.events if seen else ())
+
+
 def _mark(seen: Rehearsal) -> str:
     """Return what identifies the events that a correction takes back, whatever its reason."""
     meant = [e.facts.position for e in seen.events if isinstance(e.facts, EnteredInError)]
@@ -283,7 +296,11 @@ def _page(
         flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),
         caused=(caused := findings_caused(ledger, events)),
         raised=not_among(signals_raised(ledger, events), caused),
-        spelling=name_given(ledger, named),
+        overriding=overrides_foreseen(ledger, events),
+        spelling=(spelling := name_given(ledger, named)),
+        respelling=_respelling(ledger, hat, named, filled.value("name") or f"{spelling}x")
+        if spelling
+        else (),
         has_form=_form(ledger, hat, named, whole=False) is not None,
         undone=described(ledger, [r for r in copies if r.corrects and r.corrects.changes], names),
         corrected_since=any(r.position in replaced for r in copies),

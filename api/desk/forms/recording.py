@@ -41,6 +41,7 @@ from ledger.acts.steps import is_asked
 from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.season import RegulationAdopted
+from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import LedgerError, Unknown
@@ -226,6 +227,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         awards=awards_moved(ledger, events),
         caused=(caused := findings_caused(ledger, events)),
         raised=(raised := signals_raised(ledger, events)),
+        overriding=overrides_foreseen(ledger, events),
         untold=not_among(raised, caused),
         why=why,
         why_fault=fault_of(why),

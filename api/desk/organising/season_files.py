@@ -31,6 +31,7 @@ from api.problems import NotServed
 from ledger.acts.judging import Rehearsing, rehearsing
 from ledger.acts.policy import SEASON_LOAD
 from ledger.acts.rehearsal import RecordingAsSeen
+from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
 from ledger.ledger import Ledger
@@ -236,6 +237,7 @@ def _page(
         and ShownPreview(
             seen.preview, seen.faults, file.answers, request.query_params.get("rows", "")
         ),
+        overriding=overrides_foreseen(ledger, coming),
         caused=findings_caused(ledger, coming),
         wanted=[SEASON, *(layout.file for layout in LAYOUTS)],
         templates={SEASON: "Năm thi đua", **TITLES},

@@ -14,7 +14,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
-from api.pages.menu import desk
+from api.pages.mending import objecting_desks
 from api.pages.rendering import Page, address, render
 from api.pages.scrutiny.overview import signals_said, still_open
 from api.pages.starting.places import places
@@ -26,10 +26,12 @@ from api.problems import NotServed
 from api.sign_in import entrance
 from api.sign_in.identity import Caller, Identity
 from ledger.acts.act import ACTIONS
-from ledger.acts.rights import LEADS
+from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import Scope
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.acts.steps import rights_in
+from ledger.audit.signals.override_list import overrides_of_body, seasons_in_use
+from ledger.audit.signals.overriding import override_said
 from ledger.audit.signals.query import signals as season_signals
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
@@ -143,9 +145,13 @@ def start(request: Request, ledger: Asked) -> Response:
             for body in dict.fromkeys(r.body for r in at.roles if r.role in REPRESENTABLE)
             if (acts := entered_for(ledger, body))
         },
-        objecting={
-            r.body: desk(r) for r in at.roles if r.role in REPRESENTABLE and r.role not in LEADS
+        objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
+        overridden={
+            body: overrides_of_body(ledger.reckoning(), seasons_in_use(ledger), body, roles)
+            for body in objecting
+            for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
         },
+        override_said=override_said,
         waiting=waiting,
         disagreements=[
             (place.season, place.role.body, one)

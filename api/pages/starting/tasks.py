@@ -141,8 +141,9 @@ def of_objections(ledger: Ledger, by: Actor, season: str) -> list[Task]:
     """Return for a standing body its entries that stand though their body has objected."""
     return [
         Task(
-            "Xem lại việc ghi thay bị phản đối", address(f"/events/{one.position}"), season,
-            units=(one.on_behalf_of or "",), lasting=True,
+            f"Xem lại việc {'ghi thay' if one.on_behalf_of else 'ghi đè'} bị phản đối",
+            address(f"/events/{one.position}"), season,
+            units=(one.on_behalf_of,) if one.on_behalf_of else (), lasting=True,
         )
         for one in (contested(ledger) if by.role is Role.STANDING_BODY else ())
         if one.by.body == by.body and named_by_stream(one.stream).get("season", season) == season

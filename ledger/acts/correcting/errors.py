@@ -22,7 +22,7 @@ from ledger.acts.correcting.replaying import (
 from ledger.acts.needed import Reason
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
-from ledger.acts.scope import scope_of
+from ledger.acts.scope import is_author, scope_of, taken_away
 from ledger.acts.scoring.recomputing import imagined, versions
 from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
 from ledger.aggregates.cluster import Cluster
@@ -61,6 +61,7 @@ from ledger.kernel.fields import Called
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Position
+from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.organising.directory import roles_of
 from ledger.rulebook.steps import stages_under
@@ -93,7 +94,14 @@ def declare_error(
     the record gets the events that it missed. An award that relied on a void event is flagged for
     review in the same act. Only the council and its standing body may declare such a flag an error,
     whoever caused it.
+
+    A body may restore its own event that another voided, with what fell along, but only with
+    `along`: nothing else checks that the event can stand again.
     """
+    by, named = desk.mandate.by, desk.ledger.journal.at(position)
+    is_recorder = (named.by.body, named.by.role) == (by.body, by.role)
+    if along == "NOTHING" and not (is_recorder or by.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
+        raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi (ACT)")
     of = falling(desk.ledger, position, along)
     rests = depending(desk, of.meant[0]) if along == "NOTHING" else ()
     receipt = _declare(desk, of, reason, alone=along == "NOTHING")
@@ -212,7 +220,7 @@ def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
         raise Refused(FINAL[kind], field="position")
     own = Objections.stream_id(desk.mandate.by.body)
     if Objections.owns(meant.stream) and meant.stream != own:
-        raise NotAllowed("chỉ nơi đã phản đối việc ghi thay mới rút được lời phản đối")
+        raise NotAllowed("chỉ nơi đã phản đối mới rút được lời phản đối")
     if isinstance(meant.facts, HearingFileFrozen):
         raise Refused(
             f"hồ sơ giải quyết do phần mềm chốt cùng báo cáo tại sự kiện số {meant.facts.escalated}"
@@ -250,8 +258,9 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
     held = roles_of(ledger, by.person).held(on)
     place = next((one.body for one in held if one.role is Role.ADMIN), None)
     admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
-    authors = {}
-    for recorded in {(r.stream, r.by.body, r.by.role): r for r in others}.values():
+    authors, fell_along = {}, _fell_with_own(ledger, by, of)
+    others = [r for r in others if r.position not in fell_along]
+    for recorded in {(r.stream, r.by, _voided_author(of, r)): r for r in others}.values():
         author = admin if RoleBinding.owns(recorded.stream) else by
         try:
             require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
@@ -261,6 +270,26 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
             raise NotAllowed(f"{says}hãy nhờ {who} sửa") from refusal
         authors[recorded.stream] = author
     return authors
+
+
+def _voided_author(of: Falling, recorded: AnyRecorded) -> object:
+    meant = of.events[recorded.facts.position] if type(recorded.facts) is EnteredInError else None
+    return meant and (meant.author, meant.entered_for)
+
+
+def _fell_with_own(ledger: Ledger, by: Actor, of: Falling) -> set[int]:
+    """Return the declarations on what only fell along when the author's own event was voided."""
+    first = min(of.meant, key=lambda r: r.position)
+    if first.causation or not (own := taken_away(ledger, first)):
+        return set()
+    declared = (r for r in of.meant if type(r.facts) is EnteredInError)
+    fallen = {r.position: of.events[r.facts.position] for r in declared}
+    return {
+        position
+        for position, r in fallen.items()
+        if is_author(by.body, by.role, own) and not RoleBinding.owns(r.stream)
+        if r.act != own.act or r.entered_for in {None, own.entered_for}
+    }
 
 
 def _said(recorded: AnyRecorded) -> str:

@@ -154,7 +154,8 @@ def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[O
 
 def bodies_concerned(override: Override) -> set[str]:
     """Return who is told of an override and may object: those it goes over, and is about."""
-    return {*override.over, *override.units} - {override.by.body}
+    about = () if override.kinds == ("CONTESTED",) else override.units
+    return {*override.over, *about} - {override.by.body}
 
 
 def overrides_of_body(

@@ -1,1 +1,1 @@
-"""Schema `reports`: the feeds as plain tables for SQL, kept by a projection (ADR 47)."""
+"""For reporting systems: requests for feeds, and the feeds as plain tables for SQL (ADR 47)."""

@@ -33,7 +33,10 @@ from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.season import Season
 from ledger.aggregates.year.terms import VIET_DUTY
+from ledger.audit.signals.override_list import overrides_of_body
+from ledger.audit.signals.overriding import override_said
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, standing
@@ -469,10 +472,15 @@ class Choices(KnownPlace):
         return found | (self._councils_named if with_council else {})
 
     def _entries(self) -> Names:
-        """Return the acts that were entered for the role's body, unless it has objected."""
+        """Return the acts that were entered for the body or override it, unless it has objected."""
         acts = entered_for(self._ledger, self._by.body)
         open_ = self._ledger.journal.chosen([a.event.position for a in acts if not a.objected])
-        return {str(r.position): self._numbered(r) for r in reversed(open_)}
+        read, by = self._ledger.reckoning(), self._by
+        return {
+            str(one.event.position): f"Ghi đè: {override_said(one)} (số {one.event.position})"
+            for one in overrides_of_body(read, read.states(Season), by.body, [by.role])
+            if all(r.by.body != by.body for r in one.objections)
+        } | {str(r.position): self._numbered(r) for r in reversed(open_)}
 
     @property
     def _councils_named(self) -> dict[str, str]:

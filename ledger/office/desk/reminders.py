@@ -1,4 +1,4 @@
-"""Reminders (thư nhắc việc): what people owe, once a week, and changed figures, once a day.
+"""Reminders (thư nhắc việc): what people owe, once a week, and what others changed, once a day.
 
 Letters are written from events that are recorded, and name nobody.
 """
@@ -7,12 +7,17 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import date, datetime, time, timedelta
 
+from ledger.aggregates.season import Season
+from ledger.audit.signals.override_list import bodies_concerned
+from ledger.audit.signals.overriding import override_said
+from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM, counted, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import letters
 from ledger.office.desk.letters import NewLetter, Round
-from ledger.questions.organising.directory import NamesView, names_in_season, people
+from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.organising.directory import NamesView, names_in_season, names_now, people
 from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
 from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
 from ledger.questions.working_year.board import WorkView, boards
@@ -129,25 +134,38 @@ def _duty(work: WorkView, role: PresentRole, names: NamesView) -> str:
 def _changed(
     ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, since: int, upto: int
 ) -> Iterator[NewLetter]:
-    """Yield a letter to each member of the units whose figures others changed."""
+    """Yield a letter to the people of each body whose figures others changed, or overrode."""
     cards: dict[str, list[ChangedCard]] = defaultdict(list)
     for card in changed_cards(ledger, since, upto):
         cards[card.unit].append(card)
-    if not cards:
-        return
-    for one in people(ledger):
-        units = {
-            role.body
-            for role in one.roles
-            if role.role is Role.MEMBER
-            and role.from_day <= day
-            and (role.to_day is None or day <= role.to_day)
-        }
-        own = [card for unit in sorted(units) for card in cards.get(unit, ())]
-        if one.person in to and own:
-            parts = [_card(ledger, card, address) for card in own]
+    overridden = _overridden(ledger, address, since, upto)
+    for one in (one for one in people(ledger) if one.person in to):
+        held = [role for role in one.roles if role.from_day <= day <= (role.to_day or day)]
+        units = {role.body for role in held if role.role is Role.MEMBER}
+        bodies = {role.body for role in held if role.role not in {Role.ADMIN, Role.FEED_CONSUMER}}
+        own = [_card(ledger, card, address) for unit in sorted(units) for card in cards[unit]]
+        if parts := [*own, *filter(None, map(overridden.get, sorted(bodies)))]:
             text = "\n\n".join((_GREETING, *parts, _WHY_FIGURES, ending))
-            yield NewLetter(one.person, "Điểm thi đua của đơn vị có thay đổi", text)
+            subject = "Điểm thi đua của đơn vị có thay đổi" if own else "Có việc bị ghi đè trong sổ"
+            yield NewLetter(one.person, subject, text)
+
+
+def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
+    """Return by body the paragraph on the overrides between two positions that concern it."""
+    read, names = ledger.reckoning(Cut(upto)), names_now(ledger)
+    seasons = read.states(Season) if since < upto else ()
+    lines: dict[str, dict[object, str]] = defaultdict(dict)
+    for one in (one for season in seasons for one in overrides_in(read, season)):
+        for body in bodies_concerned(one) if one.event.position > since else ():
+            says = override_said(one).replace(" của nơi khác", "")
+            lines[body][one.event.act] = f"{names.get(one.by.body, one.by.body)} {says}"
+    return {
+        body: "\n".join((
+            f"Ghi đè liên quan đến {names.get(body, body)}:", *_listed([*own.values()]),
+            f"Xem, phản đối hoặc khôi phục: {address}/overrides?body={body}",
+        ))
+        for body, own in lines.items()
+    }  # fmt: skip
 
 
 def _card(ledger: Ledger, card: ChangedCard, address: str) -> str:

@@ -63,7 +63,7 @@ KINDS: dict[str, str] = {
     "conduct": "kỷ luật, thanh tra, kiểm tra",
     "matter": "vụ việc đang xem xét",
     "inquiry": "giải trình với thanh tra",
-    "objection": "phản đối việc ghi thay",
+    "objection": "phản đối việc ghi thay, ghi đè",
     "overruling": "sửa cách đọc tệp",
     "evidence": "tài liệu phục vụ chấm điểm",
     "complaint": "khiếu nại",

@@ -2,8 +2,8 @@
 
 from typing import Any
 
+from ledger.exports.reporting.feed_requests import SERVED
 from ledger.questions.reporting.feed_definitions.declaration import ColumnType, Feed, FeedColumn
-from ledger.questions.reporting.feed_requests import SERVED
 
 _TYPES: dict[ColumnType, tuple[str, dict[str, str]]] = {
     "text": ("chữ", {"type": "string"}),

@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from datetime import date
 from typing import NamedTuple
 
+from ledger.exports.reporting.overrides_feed import OVERRIDES, override_rows
 from ledger.kernel.refusals import Faults, Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
@@ -14,8 +15,9 @@ from ledger.questions.reporting.feeds import FEEDS, LIMIT, FeedPage, WholeFeed, 
 from ledger.questions.reporting.findings_feed import FINDINGS, finding_rows
 
 SNAPSHOT = "findings"
-"""The feed that is always read whole."""
-SERVED: dict[str, Feed] = {**FEEDS, SNAPSHOT: FINDINGS}
+_SNAPSHOTS = {SNAPSHOT: finding_rows, "overrides": override_rows}
+"""The feeds that are always read whole."""
+SERVED: dict[str, Feed] = {**FEEDS, SNAPSHOT: FINDINGS, "overrides": OVERRIDES}
 
 
 class FeedRequest(NamedTuple):
@@ -41,7 +43,7 @@ class FeedRequest(NamedTuple):
     @property
     def accepted(self) -> tuple[str, ...]:
         """Return the names of the parameters that this feed takes."""
-        own = ("valid_on",) if self.name == SNAPSHOT else ("after", "resume", "cursor", "limit")
+        own = ("valid_on",) if self.name in _SNAPSHOTS else ("after", "resume", "cursor", "limit")
         return ("season", "cluster", "as_of", *own)
 
 
@@ -56,7 +58,7 @@ def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
     Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
     reader has read is not, or no longer, this ledger's history.
     """
-    if asked.name == SNAPSHOT:
+    if asked.name in _SNAPSHOTS:
         with read_whole(ledger, asked) as whole:
             rows, day = tuple(whole.rows), asked.valid_on or ledger.today()
         return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=asked.name, rows=rows)
@@ -79,10 +81,11 @@ def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
     After the token of a page that was not the last, the rows of its last position come again.
     """
     after, _ = _start(ledger, asked)
-    if asked.name == SNAPSHOT:
+    if asked.name in _SNAPSHOTS:
         _, at = ledger.cut(asked.as_of)
-        rows = [*finding_rows(ledger, at.position, asked.valid_on, asked.season, asked.cluster)]
-        yield WholeFeed(at, FINDINGS.columns, iter(rows))
+        rows_of = _SNAPSHOTS[asked.name]
+        rows = [*rows_of(ledger, at.position, asked.valid_on, asked.season, asked.cluster)]
+        yield WholeFeed(at, asked.shape.columns, iter(rows))
         return
     with whole_feed(
         ledger, asked.name, after=after, as_of=asked.as_of,
@@ -96,7 +99,7 @@ def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | Non
 
     It takes a connection, so call it when `read_whole` has given back its own.
     """
-    return None if asked.name == SNAPSHOT else str(_token(ledger, asked, position))
+    return None if asked.name in _SNAPSHOTS else str(_token(ledger, asked, position))
 
 
 def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:

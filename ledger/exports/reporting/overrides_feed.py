@@ -1,0 +1,75 @@
+"""Query: the feed `overrides`, a whole snapshot. It has no free texts and no names of persons."""
+
+from collections.abc import Iterable, Iterator
+from datetime import date
+
+from ledger.audit.signals.override_list import OverrideFilter, overrides
+from ledger.audit.signals.overriding import EFFECT_KINDS
+from ledger.kernel.values import VIETNAM
+from ledger.ledger import Ledger
+from ledger.questions.answer import EventView
+from ledger.questions.organising.directory import names_over_time
+from ledger.questions.plain_words import for_officials
+from ledger.questions.reporting.feed_definitions.declaration import (
+    SEASON,
+    FeedColumn,
+    day,
+    declare,
+    flag,
+    text,
+)
+from ledger.questions.reporting.feeds import FeedRow
+
+OVERRIDES = declare(
+    "Ghi đè",
+    "Một lần ghi đè lên việc của nơi khác hoặc việc đã thông báo, bỏ phiếu, quyết định. Mỗi lần "
+    "đọc là toàn bộ danh sách, thay cho lần đọc trước.",
+    SEASON,
+    FeedColumn("event", "integer", "Số của sự kiện ghi đè đầu tiên trong lần ghi", key=True),
+    day("recorded_on", "Ngày ghi vào sổ"),
+    text("person", "Mã người ghi"),
+    text("body", "Mã nơi ghi"),
+    text("body_name", "Tên nơi ghi"),
+    text("over", "Mã những nơi có việc bị ghi đè, cách nhau bằng dấu chấm phẩy"),
+    text("units", "Mã các đơn vị liên quan, viết như cột trên"),
+    text("kinds", "Mã các cách ghi đè, viết như cột trên"),
+    flag("strong", "Là dấu hiệu mạnh"),
+    flag("objected", "Bị phản đối"),
+    text("says", "Việc đã làm"),
+    text("before", "Việc bị ghi đè, hoặc quyết định đã có"),
+    text("after", "Việc mới ghi"),
+    text("documents", "Văn bản được dẫn"),
+    text("effects", "Điều đã đổi hoặc đã mất"),
+    present="kinds",
+)
+
+
+def override_rows(
+    ledger: Ledger, position: int, valid_on: date | None, season: str | None, cluster: str | None
+) -> Iterator[FeedRow]:
+    """Yield the overrides in the order of their page. Unknown: no such season or cluster."""
+    answer = overrides(ledger, OverrideFilter(season, cluster), as_of=position, valid_on=valid_on)
+    names = names_over_time(ledger, position, valid_on)
+
+    def said(events: Iterable[EventView | None]) -> str | None:
+        return _joined(for_officials(event.says, names) for event in events if event)
+
+    for one in answer.overrides:
+        events = [step.event for step in one.steps]
+        effects = ((names.get(e.unit or ""), EFFECT_KINDS[e.kind], e.says) for e in one.effects)
+        yield {
+            "season": one.season, "event": one.position,
+            "recorded_on": events[0].recorded_at.astimezone(VIETNAM).date().isoformat(),
+            "person": one.by.person, "body": one.by.body, "body_name": names.get(one.by.body),
+            "over": _joined(one.over), "units": _joined(one.units),
+            "kinds": _joined(step.kind for step in one.steps),
+            "strong": one.strong, "objected": bool(one.objections), "says": one.says,
+            "before": said(step.earlier or step.rested for step in one.steps),
+            "after": said(events),
+            "documents": _joined(paper.printed for event in events for paper in event.documents),
+            "effects": _joined(for_officials(": ".join(filter(None, e)), names) for e in effects),
+        }  # fmt: skip
+
+
+def _joined(parts: Iterable[str]) -> str | None:
+    return "; ".join(dict.fromkeys(parts)) or None
