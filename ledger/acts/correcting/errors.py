@@ -101,7 +101,7 @@ def declare_error(
     by, named = desk.mandate.by, desk.ledger.journal.at(position)
     is_recorder = (named.by.body, named.by.role) == (by.body, by.role)
     if along == "NOTHING" and not (is_recorder or by.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
-        raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi (ACT)")
+        raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi")
     of = falling(desk.ledger, position, along)
     rests = depending(desk, of.meant[0]) if along == "NOTHING" else ()
     receipt = _declare(desk, of, reason, alone=along == "NOTHING")

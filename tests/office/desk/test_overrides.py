@@ -110,10 +110,10 @@ def test_the_unit_sees_that_the_head_took_its_disagreement_from_the_council(offi
 
 
 def test_a_ballot_dated_before_the_decision_is_foretold_and_listed(office, at_desk):
-    office.agreed(A)
-    # AWARD
+    office.verified(A)
+    office.granted(A, "CITY_MERIT")
     clerk = at_desk(STANDING.person)
-    ballot = {"o.season": "2024", "level": "CITY_MERIT", "on": "25/12/2024"}
+    ballot = {"o.season": "2024", "level": "CITY_MERIT", "on": "01/12/2024"}
     ballot |= {"results.0.unit": A, "results.0.in_favour": "9", "document.printed": "Biên bản 5"}
     check = clerk.send(f"{CLERK}/acts/award.record-ballot", **ballot, members="9", present="9")
     assert "ghi lùi ngày" in check.main.text
