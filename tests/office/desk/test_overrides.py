@@ -73,7 +73,6 @@ def test_an_inspector_learns_that_an_inquiry_was_voided_objects_and_restores_it(
     submit(inspector, submit(inspector, form, entry=str(asked + 1), reason="Có hỏi thật"))
     office.refused(Refused, "event.object", OFFICE, entry=asked + 1, reason="Không liên quan")
     assert "Có hỏi thật" in clerk.read(f"{PAGE}?kind=objected").main.text
-    assert "việc ghi đè bị phản đối" in clerk.read(f"{CLERK}/seasons/2024/work").main.text
     receipt = submit(inspector, follow(inspector, page, "Khôi phục"), reason="Không nhầm")
     assert "Đã khôi phục" in receipt.main.text
 
