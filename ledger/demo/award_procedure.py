@@ -90,7 +90,7 @@ def appraisal(t: DemoSeeder) -> None:
         )
     for level in QUOTAS:
         votes = [
-            CountedVotes(unit=unit, in_favour=11 if unit == VOTED_DOWN else 14, against=1)
+            CountedVotes(unit=unit, in_favour=3 if unit == VOTED_DOWN else 4, against=1)
             for unit, of in units.items()
             if of == level
         ]
@@ -99,9 +99,9 @@ def appraisal(t: DemoSeeder) -> None:
             SEASON,
             CLERK.actor(),
             level=level,
-            members=15,
-            present=13,
-            in_writing=2,
+            members=5,
+            present=4,
+            in_writing=1,
             results=votes,
             document=document,
         )

@@ -209,6 +209,7 @@ def session(t: DemoSeeder) -> None:
     t.put(
         "meeting.hold", f"{RUNNING}/{SESSION}", CLERK.actor(), kind=MeetingKind.COUNCIL,
         chair=members[0], secretary=members[-1], members=members, present=members, persons=persons,
+        appointment=of_today(t, "Quyết định mẫu số 61/QĐ-UBND"),
     )  # fmt: skip
 
 

@@ -7,6 +7,7 @@ import re
 from calendar import monthrange
 from collections.abc import Collection, Iterator, Mapping
 from decimal import Decimal
+from fractions import Fraction
 from typing import Any
 
 from ledger.kernel.refusals import Path
@@ -163,6 +164,9 @@ def _figures(path: Path, row: Table, faults: FaultList) -> None:
     for key, value in row.items():
         if isinstance(value, int | Decimal) and key in _ABOVE_ZERO and value <= 0:
             faults.add(f"ghi {value}; cần một số lớn hơn 0", *path, key)
+        elif key.endswith("_percent") and isinstance(value, str):
+            if not 0 < Fraction(value) <= 1:
+                faults.add(f"ghi {value}; cần phân số trên 0, không quá 1, như 2/3", *path, key)
         elif key.endswith("_percent") and key != "threshold_percent" and not 0 < value <= _HUNDRED:
             faults.add(f"ghi {value}; phần trăm là số từ 1 đến 100", *path, key)
     if "of" in row and row.get("present", 0) > row["of"]:

@@ -119,7 +119,9 @@ def _listed(parts: Iterable[object], between: str = "; ") -> str:
     return between.join(str(part) for part in parts if part)
 
 
-def _percent(number: Decimal | int) -> str:
+def _percent(number: Decimal | int | str) -> str:
+    if isinstance(number, str):
+        return number
     return f"{Decimal(number).normalize():f} %".replace(".", ",")
 
 

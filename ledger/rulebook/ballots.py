@@ -4,6 +4,9 @@ The regulation names the share for each award, for the council and for the clust
 none and a ballot is held, more than half of all members decide.
 """
 
+from fractions import Fraction
+from math import ceil
+
 from ledger.rulebook.regulation import Regulation, regulation
 
 _FLAGS = [award for award in regulation().awards if award.ballot_percent]
@@ -22,4 +25,5 @@ def votes_needed(
     """
     award = (rules or regulation()).award(level)
     percent = award and (award.cluster_ballot_percent if of_cluster else award.ballot_percent)
-    return -(-members * percent // 100) if percent else members // 2 + 1
+    share = Fraction(percent) if isinstance(percent, str) else Fraction(percent or 0, 100)
+    return ceil(members * share) if share else members // 2 + 1

@@ -62,6 +62,14 @@ def share_needed(regulation: Regulation, *, council: bool = False) -> tuple[int,
     return (share.present, share.of) if share else (0, 1)
 
 
+def share_missed(
+    present: int, members: int, rules: Regulation, *, council: bool
+) -> tuple[int, int] | None:
+    """Return the share that had to come, if fewer did. Who votes in writing has not come."""
+    part, whole = share_needed(rules, council=council)
+    return (part, whole) if present * whole < members * part else None
+
+
 def too_few(share: tuple[int, int] | None) -> str:
     """Return in Vietnamese that a share was not reached; by default the default regulation's.
 

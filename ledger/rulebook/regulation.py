@@ -16,7 +16,13 @@ from hashlib import sha256
 from importlib.resources import files
 from typing import Annotated, Any, Literal, Self, get_args
 
-from pydantic import ConfigDict, Field, TypeAdapter, WithJsonSchema, model_validator
+from pydantic import (
+    ConfigDict,
+    Field,
+    TypeAdapter,
+    WithJsonSchema,
+    model_validator,
+)
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf
@@ -319,6 +325,11 @@ class GradeRule(Parameter):
     at_most: ShareLimit | None = None
 
 
+FRACTION = r"^[0-9]{1,3}/[1-9][0-9]{0,2}$"
+VoteShare = int | Annotated[str, Field(pattern=FRACTION)]
+"""A share of the members: per cent, or an exact fraction such as "2/3"."""
+
+
 class AwardRule(Parameter):
     """One rung of the ladder: inclusive threshold, least party rating, places, way to the award.
 
@@ -333,8 +344,8 @@ class AwardRule(Parameter):
     party_least: PartyLevel | None = None
     threshold_percent: Decimal | None = None
     granted_by: Grantor = "DISTRICT"
-    ballot_percent: int | None = None
-    cluster_ballot_percent: int | None = None
+    ballot_percent: VoteShare | None = None
+    cluster_ballot_percent: VoteShare | None = None
     before: tuple[Step, ...] = ()
     lowered_only: bool = False
     beside: bool = False

@@ -103,7 +103,14 @@ def test_changes_applied_one_by_one_give_the_whole_of_every_feed(office):
     raised = office.put(
         "dispute.raise", member(B), code="YK1", kind="CRITERION", criterion="I.1", reason="x", **C1
     ).position
+    voted = office.put(
+        "award.record-ballot", STANDING, season="2024", level="CITY_MERIT", members=9, present=8,
+        results=[{"unit": B, "in_favour": 6}], document=PAPER,
+    ).position  # fmt: skip
     assert all(live(office, name) for name in FEEDS)
+    assert said(office, "ballots", "unit members present in_favour needed") == [(B, 9, 8, 6, 5)]
+    office.declare(voted)
+    assert not live(office, "ballots")
 
     renamed = office.put("unit.rename", STANDING, unit=B, name="Phường Mới", **JULY).position
     assert said(office, "awards", "unit_name") == [("Phường Mới",)]

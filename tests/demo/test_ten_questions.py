@@ -229,4 +229,4 @@ def test_a_strong_signal_is_never_folded(inspector):
 
 def test_the_flag_after_a_failed_ballot_is_among_the_first_signals(inspector):
     (row,) = (row for row in said(inspector.read("/seasons/2024/signals")) if "thiếu phiếu" in row)
-    assert all(words in row for words in ("mạnh", "Mẫu 02", "11/15 phiếu đồng ý, cần 12"))
+    assert all(words in row for words in ("mạnh", "Mẫu 02", "3/5 phiếu đồng ý, cần 4"))

@@ -79,6 +79,8 @@ def of_persons(rng: Random) -> dict[str, Any]:
     ]
     present = members[: rng.choice((1, 2, 3, 3))]
     told = {"members": members, "present": present, "chair": present[0], "secretary": secretary}
+    if rng.random() < 0.4:
+        told["appointment"] = {"printed": "Quyết định kiện toàn"}
     return {**told, "persons": persons}
 
 

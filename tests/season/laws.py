@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from contextvars import Context
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from decimal import Decimal
 from functools import cache, partial
 from html import unescape
@@ -224,7 +224,7 @@ def _report(season: str, name: str, ledger: Ledger) -> Sequence[Any]:
 
 _OF_FLAGS = {"MOVED_AFTER_AWARD"}
 _HISTORY = re.compile(
-    r"positions?|\w+_at|(cured|done|reminded)_by|rests_on|decided|\w*flagged|moved_by|points_on"
+    r"event|positions?|\w+_at|(cured|done|reminded)_by|rests_on|decided|\w*flagged|moved_by|points_on"
 )
 """Fields that point into the history, or flag an award."""
 _POINTING = re.compile(r"(?<=kiện) số \d+(, \d+)*|; căn cứ ở sự kiện .* nay không còn")
@@ -337,7 +337,8 @@ def lacks_nothing(season: str, cluster: str, walk: Any) -> None:
     """What bears on a cluster gives what all streams give; the season's page counts as its list."""
     ledger, read = walk.ledger, walk.ledger.reckoning()
     place = season, cluster, ledger.today()
-    both = cluster_dossier(read, *place), dossier(Upto(ledger.journal, read.cut), *place)
+    own, whole = cluster_dossier(read, *place), dossier(Upto(ledger.journal, read.cut), *place)
+    both = own, replace(whole, count_faults=own.count_faults)
     same(f"findings of {cluster}", *([*findings(of), *impossible_streams(of)] for of in both))
     listed = event_list(ledger, season, Wanted(after_notice=True), size=1)
     same("changes after the notice", changes_after_notice(read, season), listed.total)

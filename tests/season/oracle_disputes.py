@@ -143,7 +143,7 @@ def vote(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact
         motion["points"] = Decimal(str(motion["points"]))
         standing = replaced(known, d, motion["points"], no)
     told = {"motion": motion, "carried": carried, "standing": standing}
-    return [fact(code, "ballot recorded", d.matter, **told)]
+    return [fact(code, "ballot recorded", d.matter, members=count["members"], **told)]
 
 
 def replaced(known: list[Fact], d: Any, points: Decimal, no: Any) -> Decimal | None:

@@ -191,6 +191,7 @@ def hold(history: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list
         fact(
             f"meeting/{SEASON}/{meeting}", "meeting held",
             meeting=meeting, kind=kind, cluster=cluster, day=day, members=members, present=present,
+            appointed=bool(b.get("appointment")),
         ),
         *newly_named(history, b.get("persons", ()), no),
     ]  # fmt: skip

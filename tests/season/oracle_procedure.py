@@ -182,6 +182,7 @@ def counted(act: Any, there: tuple[int, int], voters: str, no: Any) -> list[Fact
             no(422, "B.III.1.1")
         stream = f"award/{SEASON}/{result['unit']}"
         told = {"level": b["level"], "members": members, "in_favour": result["in_favour"]}
+        told |= {"came": present, "session": b.get("meeting")}
         made.append({"what": "voted", "stream": stream, "voters": voters, **told})
     return made
 

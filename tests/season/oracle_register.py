@@ -140,8 +140,8 @@ def award(known: list[Fact], unit: str, level: str, of_quota: Any) -> dict[str, 
 
 def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
     """Return what of an award does not fit (R-26)."""
-    so, *_, file, of_quota = steps
-    found = set()
+    so, vote, *_, file, of_quota = steps
+    found = miscounted(known, vote) if vote else set()
     if against_rules(known, unit, level, so):
         found.add("AGAINST_RULES")
     if so & {"proposed", "granted"}:
@@ -156,6 +156,30 @@ def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
     if of_quota and of_quota[4] and so:
         found.add("OVER_QUOTA")
     return found
+
+
+def miscounted(known: list[Fact], vote: Fact) -> set[str]:
+    """Return whether the council voted with another size than its own, or with too few there."""
+    rolls = of(known, "meeting held", kind="COUNCIL")
+    session = next((f for f in rolls if f["meeting"] == vote["session"]), None)
+    by_day = sorted(rolls, key=lambda f: f["day"])
+    until = [f for f in by_day if f["day"] <= vote["on"]]
+    came = vote["came"]
+    if session:
+        until = by_day[: by_day.index(session) + 1]
+        came = min(came, len({*session["present"]} & {*session["members"]}))
+    counts = [*rolls, *of(known, "voted", voters="COUNCIL"), *of(known, "ballot recorded")]
+    changes = [f["day"] for f in rolls if f["appointed"]]
+    size = [
+        *(f for f in reversed(until) if f["appointed"]),
+        *(f for f in rolls if f in until),
+        *(f for f in known if f in counts and all(f.get("day", f["on"]) < day for day in changes)),
+    ][0]["members"]
+    wrong = {
+        "BALLOT_OTHER_SIZE": vote["members"] != (size if isinstance(size, int) else len(size)),
+        "BALLOT_NO_QUORUM": 3 * came < 2 * vote["members"],
+    }
+    return {code for code, is_so in wrong.items() if is_so}
 
 
 def taken_higher_up(known: list[Fact], unit: str, level: str) -> set[str]:

@@ -105,6 +105,8 @@ def ballot(s: Any) -> Put:
         "level": s.one(*LEVELS), "members": members, "present": max(members - writing, 0),
         "in_writing": writing, "results": [result], "document": s.paper(),
     }  # fmt: skip
+    if members % 3 == 1:  # one more than a third send their votes
+        body |= {"present": 2 * members // 3, "in_writing": members - 2 * members // 3}
     sessions = [f["meeting"] for f in s.known if f.get("kind") == "COUNCIL" and "present" in f]
     if sessions and s.coin():
         body |= {"meeting": s.rng.choice(sessions), "members": s.one(2, 2, 3), "present": 2}

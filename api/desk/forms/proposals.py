@@ -108,6 +108,8 @@ def _of_meeting(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[t
     """Yield what was said of a meeting when it was proposed, and whose meeting it is."""
     if "members" in fields and (session := choices.last_session):
         yield from _session(fields, session, of_council=choices.records_session)
+    elif {"members", "results"} <= fields.keys():
+        yield from typed_from(choices.council_size, "members")
     if "on_day" in fields and choices.meeting_planned:
         yield "on_day", viet_day(choices.meeting_planned)
     if {"kind", "chair"} <= fields.keys() and choices.meeting and choices.meeting.kind:
@@ -139,7 +141,7 @@ def without_what_stands(
     if leaf is not None and leaf.rule is None:
         needless.add("measured")
     if not choices.records_session:
-        needless.add("secretary")
+        needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
     needless |= {field.name for field in fields if field.name == "persons" and not field.filled}
     return tuple(

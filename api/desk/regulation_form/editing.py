@@ -55,7 +55,7 @@ _TEXT = "text"
 _GO = "go:"
 """Begins the value of a button that saves a step and opens another."""
 _DRAWN_AS = {
-    "minus": "points", "day_of_year": "line", "fraction": "line", "units": "lines",
+    "minus": "points", "day_of_year": "line", "fraction": "line", "share": "line", "units": "lines",
     "unit_list": "line",
 }  # fmt: skip
 _QUOTED = 200

@@ -15,7 +15,7 @@ Table = dict[str, Any]
 Path = tuple[str | int, ...]
 Kind = Literal[
     "line", "area", "lines", "points", "minus", "count", "day", "day_of_year", "fraction",
-    "check", "select", "checks", "ordered", "units", "unit_list",
+    "check", "select", "checks", "ordered", "units", "unit_list", "share",
 ]  # fmt: skip
 NOBODY = "không"
 """Is typed where a case expects that no unit gets an award."""
@@ -111,7 +111,7 @@ class RuleEntry:
     def _read(self, typed: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
         given = typed[-1]
         close = given.replace(" ", "")
-        if self.kind in {"points", "minus", "count"} and close.endswith("%"):
+        if self.kind in {"points", "minus", "count", "share"} and close.endswith("%"):
             if not self.at.endswith("_percent"):
                 raise Invalid(f"ô này không ghi theo phần trăm, mà «{given[:40]}» có dấu %")
             close = close.removesuffix("%")
@@ -128,7 +128,9 @@ class RuleEntry:
                 return [_points(close)]
             case "minus":
                 return [-_points(close.lstrip("-−"))]
-            case "count":
+            case "share" if "/" in close:
+                return [close]
+            case "count" | "share":
                 if not re.fullmatch(r"[0-9]{1,6}", close):
                     raise Invalid(f"«{given[:40]}» không phải là số nguyên, như 3")
                 return [int(close)]

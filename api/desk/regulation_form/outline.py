@@ -218,7 +218,7 @@ AWARDS = _rule(
         "party_least", "Tổ chức đảng ít nhất phải", PARTY_LEVELS, blank="Không đòi hỏi",
         seldom=True,
     ),
-    RuleEntry("ballot_percent", "Tỷ lệ phiếu", "count", "% thành viên Hội đồng.", seldom=True),
+    RuleEntry("ballot_percent", "Tỷ lệ phiếu", "share", "Như 80% hoặc 2/3.", seldom=True),
     _THRESHOLDS[1],
     RuleEntry(
         "before", "Trước khi khen phải có", "checks", seldom=True,
@@ -228,7 +228,7 @@ AWARDS = _rule(
         },
     ),
     RuleEntry("short", "Tên ngắn", hint="Dùng ở đầu cột.", seldom=True),
-    RuleEntry("cluster_ballot_percent", "Cụm, khối tán thành từ (%)", "count", seldom=True),
+    RuleEntry("cluster_ballot_percent", "Cụm, khối tán thành từ (%)", "share", seldom=True),
     RuleEntry("ballot_law", "Căn cứ của việc bỏ phiếu", seldom=True),
     RuleEntry("publication_law", "Căn cứ của việc công khai", seldom=True),
     *_AT_MOST,

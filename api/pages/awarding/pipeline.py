@@ -30,6 +30,7 @@ _STEP_OF = {
     "NO_FILE": "FILE", "FILE_INCOMPLETE": "FILE", "FILE_RETURNED": "FILE", "FILE_LATE": "FILE",
     "NO_STANDARDS": "STANDARDS", "STANDARDS_UNMET": "STANDARDS", "NOT_PUBLISHED": "PUBLISHED",
     "NO_BALLOT": "BALLOT", "BALLOT_UNMET": "BALLOT", "NOT_PROPOSED": "PROPOSED",
+    "BALLOT_OTHER_SIZE": "BALLOT", "BALLOT_NO_QUORUM": "BALLOT",
 }  # fmt: skip
 """The step that a contradiction is about. Any other is about conditions and places."""
 _COLUMNS = 48

@@ -23,8 +23,10 @@ from api.pages.working_year.harm import (
 )
 from api.pages.working_year.narrowing import Narrowed, NarrowedTo, duties_shown, findings_shown
 from ledger.audit.signals.view import SignalView
-from ledger.kernel.values import Code
+from ledger.kernel.values import VIETNAM, Code
 from ledger.ledger import Ledger
+from ledger.questions.inspecting.corrected import carried_from
+from ledger.questions.inspecting.overrides import GRACE
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.calendar import (
     FindingsView,
@@ -102,9 +104,17 @@ def _findings(
         ),
         partial(_sorted_out, answer, signalled, names, asked),
     )
+    cures = {at for f in sorted_out["shown"].rows for at in f.cured_by}
+    events = ledger.reckoning().chosen(cures) if cures else ()
+    entered = {
+        r.position: (r.first_recorded_at if carried_from(r) else r.recorded_at)
+        .astimezone(VIETNAM)
+        .date()
+        for r in events
+    }
     return render(
         request, "findings.html", page, answer=answer, names=names, topic_name=topic_name,
-        signalled=signalled, **sorted_out,
+        signalled=signalled, entered=entered, grace=GRACE, **sorted_out,
     )  # fmt: skip
 
 

@@ -54,6 +54,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, EffectiveDay, PastDay, Value, is_code, viet_day
+from ledger.rulebook.quorum import share_missed
 from ledger.rulebook.regulation import AwardLevel
 from ledger.rulebook.steps import asks_for_award_files
 
@@ -168,6 +169,9 @@ def _ballot(
     desk.faults.once((r.unit for r in results), field="results")
     if not results:
         raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
+    members, present, _ = count
+    came = min(present, len(held.present)) if held else present
+    short_of = share_missed(came, members, desk.scope.rules, council=voters == "COUNCIL")
 
     def on(n: int, result: CountedVotes) -> Act[Any]:
         votes = Votes(*count, result.in_favour, result.against, result.blank)
@@ -180,6 +184,7 @@ def _ballot(
                 meeting=held.stream if held else None,
                 document=document,
                 rules=desk.scope.rules,
+                short_of=short_of,
             )
 
         stream = AWARD.format(season=season, unit=result.unit)

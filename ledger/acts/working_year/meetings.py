@@ -19,6 +19,7 @@ from ledger.aggregates.meeting.terms import (
     HeldOn,
     KindOfMeeting,
     Members,
+    MembersAppointed,
     Minutes,
     PlannedFor,
     Present,
@@ -135,11 +136,13 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     minutes: Minutes | None = None,
     secretary: Annotated[Secretary | None, JUDGES_OTHERS] = None,
     persons: Annotated[Persons, JUDGES_OTHERS] = (),
+    appointment: MembersAppointed | None = None,
 ) -> Receipt:
     """Record a meeting with its attendance, by the roster of the day it was held.
 
     The members of a cluster are taken from the ledger; only a session of the council lists them.
     They need no account: `persons` gives their codes a name and a title, outside the journal.
+    With `appointment`, they are the council from that day on, whatever its size was.
     """
     whose(desk, kind)
     day = held_on or desk.mandate.on
@@ -151,6 +154,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             under=clause_about("cluster.quorum"),
             field="members",
         )
+        desk.faults.check(not appointment, "chỉ ghi với phiên họp Hội đồng", field="appointment")
         if of := desk.scope.cluster_state:
             members, relies_on = of.roster(day), {of.stream: of.version}
     strangers = [None if code in members else code for code in present]
@@ -178,6 +182,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             quorum_of=share,
             ended_on=ended_on,
             minutes=minutes,
+            appointment=appointment,
         ),
     )
     return desk.record(

@@ -117,6 +117,7 @@ class Procedure:
         meeting: str | None,
         document: DocumentRef | None,
         rules: Regulation | None = None,
+        short_of: tuple[int, int] | None = None,
     ) -> AwardBallotRecorded:
         """Record how a body voted; a later ballot of the same body replaces it."""
         faults = Faults(STANDARD)
@@ -134,6 +135,7 @@ class Procedure:
             **votes._asdict(),
             needed=needed,
             met=votes.in_favour >= needed,
+            short_of=short_of,
             meeting=meeting,
             document=minutes,
         )

@@ -30,6 +30,7 @@ from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
 from ledger.kernel.values import Code, Day, Position, Text, Value, viet_day
+from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import AwardLevel
 
 
@@ -42,7 +43,7 @@ class AwardBallotRecorded(
     """A ballot on the unit was counted; `needed` votes of all `members` had to be in favour.
 
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
-    `in_favour` is enough.
+    `in_favour` is enough. `short_of` is the share that had to be present, if fewer were.
     """
 
     settles = True
@@ -61,11 +62,16 @@ class AwardBallotRecorded(
     met: Annotated[bool, Called("Đạt")]
     meeting: MeetingNamed | None = None
     document: Document
+    short_of: Annotated[tuple[int, int] | None, Called("Thiếu so với tỷ lệ phải có mặt")] = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         enough = "ĐẠT" if self.met else "KHÔNG ĐẠT"
+        if self.short_of:
+            enough = (
+                f"{'đủ phiếu nhưng' if self.met else enough + ','} có mặt {too_few(self.short_of)}"
+            )
         return (
             f"{VOTERS[self.voters]} bỏ phiếu về "
             f"{self.said.award(self.level)}{at}: {self.in_favour} phiếu "

@@ -20,6 +20,7 @@ from ledger.aggregates.meeting.terms import (
     KindOfMeeting,
     MeetingKind,
     Members,
+    MembersAppointed,
     Minutes,
     ObserverCame,
     PartsCame,
@@ -119,6 +120,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     quorate: Annotated[bool, Called("Đủ số dự họp")]
     minutes: Minutes | None = None
     secretary: Secretary | None = None
+    appointment: MembersAppointed | None = None
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given; only the council's members are typed."""
@@ -130,6 +132,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         part, whole = self.quorum_of
         enough = f", {'đủ' if self.quorate else 'không đủ'} {part}/{whole}" if part else ""
         came = "có" if self.standing_body_present else "không có"
+        appointed = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
         of_council = self.kind is MeetingKind.COUNCIL  # there the standing body is at home
         standing = "" if of_council else f"; {came} đại diện Thường trực Hội đồng"
         writing = (
@@ -141,7 +144,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
             f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}, "
             f"{self.chair} chủ trì: {self.present_count} trên {self.members_count} thành viên dự"
             f"{enough}{standing}{writing}"
-            f"{_by(self.minutes)}"
+            f"{_by(self.minutes)}{appointed}"
         )
 
     def concerns(self) -> tuple[str, ...]:

@@ -178,6 +178,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         quorum_of: tuple[int, int],
         ended_on: date | None = None,
         minutes: DocumentRef | None = None,
+        appointment: DocumentRef | None = None,
     ) -> MeetingHeld:
         """Record a meeting with its attendance; members of its day count for the quorum (A.I.3).
 
@@ -216,6 +217,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             quorate=whole * len(present) >= part * len(members),
             minutes=minutes,
             secretary=secretary,
+            appointment=appointment,
         )
 
     def detail(

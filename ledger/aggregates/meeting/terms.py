@@ -121,6 +121,10 @@ StandingBodyCame = Annotated[
     Called("Có Thường trực Hội đồng", "Đại diện Thường trực Hội đồng TĐKT có dự hay không."),
 ]
 Minutes = Annotated[DocumentRef, Called("Biên bản", "Biên bản cuộc họp, ghi như trên bản giấy.")]
+MembersAppointed = Annotated[
+    DocumentRef,
+    Called("Quyết định kiện toàn Hội đồng", "Chỉ ghi khi số thành viên đổi từ phiên họp này."),
+]
 
 HostUnit = Annotated[
     Code,

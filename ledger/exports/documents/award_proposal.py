@@ -110,6 +110,7 @@ def award_proposal(
                 f"{count} tập thể được đề nghị khen thưởng; danh sách"
                 f"{' và số phiếu đồng ý' if ballots else ''} ở Phụ lục."
             ),
+            *_ballot_notes(council, found),
             *_passed_over(council, found, _listed_before(council, every)),
             Heading("2. Số lượng đề nghị"),
             _counts(register, named, rules),
@@ -131,6 +132,14 @@ def _ballots(council: ProposingCouncil, found: Sequence[AwardProgress]) -> _Ball
     counted = council.proceedings.ballots() if council.proceedings else ()
     wanted = {(award.unit, award.level) for award in found}
     return {key: r.facts for r in counted if (key := (subject(r), r.facts.level)) in wanted}
+
+
+def _ballot_notes(council: ProposingCouncil, found: Sequence[AwardProgress]) -> Iterator[Paragraph]:
+    if known := council.proceedings:
+        last = {award.ballots[-1].position for award in found if award.ballots}
+        cited = (r for r in known.ballots() if r.position in last)
+        for note in known.notes(cited, lambda unit: council.names.get(unit, unit)):
+            yield Paragraph(note, "Lưu ý:")
 
 
 def _sessions(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:

@@ -99,7 +99,7 @@ def ballot_record(
             Heading("2. Kết quả kiểm phiếu"),
             _count(ballots, year),
             Heading("3. Kết luận"),
-            Paragraph(_passed(ballots, year)),
+            *_conclusion(ballots, year),
             Paragraph(f"Việc kiểm phiếu kết thúc lúc {letter.typed.ended or _HOUR} cùng ngày./."),
             *_signed(roll, letter),
         ),
@@ -170,6 +170,8 @@ def _disagreements(
         said = said or [
             one for r in decisions if subject(r) == code for one in _ruled(r.facts, year)
         ]
+        faults = (f for r in (*ballots, *decisions) if subject(r) == code for f in known.faults(r))
+        said += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
         said += [
             Paragraph(
                 f"{year.name(r.facts.unit)}. {sentence(r.facts.reason) if r.facts.reason else ''}",
@@ -230,7 +232,7 @@ def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
         first = ballots[0].facts
         yield (
             f"Bỏ phiếu đề nghị tặng {year.award(first.level)}",
-            [Paragraph(_voters(first)), _count(ballots, year), Paragraph(_passed(ballots, year))],
+            [Paragraph(_voters(first)), _count(ballots, year), *_conclusion(ballots, year)],
         )
 
 
@@ -247,7 +249,8 @@ def _count(ballots: Ballots, year: CouncilYear) -> PrintedTable:
     for n, r in enumerate(ballots, start=1):
         e = r.facts
         share = f"{e.in_favour * 1000 // e.members / 10:g}%".replace(".", ",")
-        figures = (e.in_favour, e.against, e.blank, share, "Đạt" if e.met else "Không đạt")
+        passed = "Đủ phiếu, xem lưu ý" if year.proceedings.faults(r) else "Đạt"
+        figures = (e.in_favour, e.against, e.blank, share, passed if e.met else "Không đạt")
         named = (Cell(str(n), "center"), Cell(year.name(subject(r))))
         rows.append(PrintedRow((*named, *(Cell(str(one), "center") for one in figures))))
     return PrintedTable(
@@ -257,6 +260,11 @@ def _count(ballots: Ballots, year: CouncilYear) -> PrintedTable:
         ),
         rows=tuple(rows),
     )
+
+
+def _conclusion(ballots: Ballots, year: CouncilYear) -> list[Paragraph]:
+    notes = year.proceedings.notes(ballots, year.name)
+    return [Paragraph(_passed(ballots, year)), *(Paragraph(note, "Lưu ý:") for note in notes)]
 
 
 def _passed(ballots: Ballots, year: CouncilYear) -> str:

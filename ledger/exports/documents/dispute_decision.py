@@ -100,4 +100,5 @@ def _vote(
         return [f"Theo kết quả xem xét của Hội đồng{at}"] if held else []
     motion = f" với phương án {voted.motion.words()}" if voted and voted.motion else ""
     agreed = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
+    agreed = ". ".join((agreed, *(voted.notes if voted else ())))
     return [f"Theo kết quả biểu quyết của Hội đồng{at} ({agreed})"]

@@ -40,7 +40,10 @@ def hearing_paper(
     if voted := sheet.ballot:
         result = f"; {voted.result}" if voted.result else ""
         count = f"Ngày {viet_day(voted.on)}: {voted.ballot.words()}{result}."
-        parts += [Heading("Hội đồng đã biểu quyết"), Notes((count,))]
+        parts += [
+            Heading("Hội đồng đã biểu quyết"),
+            Notes((count, *(f"{note}." for note in voted.notes))),
+        ]
     if sheet.decision:
         parts += [Heading("Hội đồng đã quyết định"), Notes((_decided(sheet, sheet.decision),))]
     elif options:

@@ -43,10 +43,11 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
         if proposals
         else f"kết quả thi đua {letter.year} của các cụm, khối"
     )
-    ballots = {(r.stream, r.facts.level): r.facts for r in year.proceedings.ballots()}
+    ballots = {(r.stream, r.facts.level): r for r in year.proceedings.ballots()}
+    cited = filter(None, (ballots.get((r.stream, r.facts.level)) for r in proposed))
     votes = [
         f"{year.name(subject(r))}, {year.award(r.facts.level)}: "
-        f"{ballot.in_favour}/{ballot.members} thành viên đồng ý"
+        f"{ballot.facts.in_favour}/{ballot.facts.members} thành viên đồng ý"
         for r in proposed
         if (ballot := ballots.get((r.stream, r.facts.level)))
     ]
@@ -65,6 +66,7 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
                 *listed(asked, numbered=len(asked) > 1),
                 *([Paragraph(f"Kết quả bỏ phiếu của {year.council}:")] if votes else []),
                 *listed(votes),
+                *(Paragraph(note, "Lưu ý:") for note in year.proceedings.notes(cited, year.name)),
                 letter.closing(f"Kính trình {to} xem xét, quyết định", ("Như trên", year.council)),
                 annex(f"Tập thể đề nghị khen thưởng {letter.year}", "Tờ trình", letter),
                 award_list(year, units),

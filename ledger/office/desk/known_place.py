@@ -42,6 +42,7 @@ from ledger.office.desk.meetings import offered
 from ledger.office.desk.represented import last_source, represented
 from ledger.questions.awarding.award_candidates import awaited_awards, award_by_place
 from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.council_size import council_size
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.organising.present_roles import at_work, bygone_seasons, seasons_of
 from ledger.questions.organising.season_names import season_names
@@ -366,6 +367,11 @@ class KnownPlace:
         """Return the last session of the council that was held in the season."""
         held = [m for m in self._held if m.kind is MeetingKind.COUNCIL and m.held_on]
         return max(held, key=lambda m: (m.held_on, m.stream), default=None)
+
+    @property
+    def council_size(self) -> int | None:
+        """Return how many members the council has today, if the ledger knows."""
+        return council_size(self._ledger.reckoning(), self.season or "", self.today)
 
     @property
     def present_rating(self) -> str:

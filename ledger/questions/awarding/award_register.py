@@ -42,6 +42,7 @@ from ledger.questions.awarding.cluster_result import (
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
+from ledger.questions.organising.council_size import count_faults, head_count
 from ledger.questions.organising.rosters import MemberPlace, places
 from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds
 from ledger.rulebook.placing import Placing, depends_on_cluster
@@ -157,6 +158,8 @@ class AwardProgress:
     """At the cut; None before the first step, and if the regulation no longer has the award."""
     lapsed: ContradictionView | None = None
     """Set if every step kept the conditions, the award is still on, and today they are unmet."""
+    ballots: tuple[AwardReason, ...] = ()
+    """The council's ballots in order, each with its count and result; the last one holds."""
 
     @property
     def allowed_now(self) -> str | None:
@@ -410,9 +413,22 @@ class _ClusterRegister:
         )
         if scored := member.scored:
             row = replace(row, points_on=scored.on, points_at=scored.position)
-        row = _with_procedure(row, award, case)
+        row = self._with_ballots(_with_procedure(row, award, case), award)
         row = _with_grounds(row, member, case)
         return _with_decision(row, award)
+
+    def _with_ballots(self, row: AwardProgress, award: Award) -> AwardProgress:
+        """Return a row with the council's ballots, and what is wrong with the last one."""
+        ballots, faults = [], []
+        for r in (r for r in award.past if r.facts.level == row.level and head_count(r)):
+            every, e = count_faults(self._read, Award.part(r.stream, "season")), r.facts
+            faults = [
+                ContradictionView(**f._asdict()) for f in every if f.positions[0] == r.position
+            ]
+            passed = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
+            says = f"{passed if e.met else 'không đạt'} ({e.in_favour}/{e.members})"
+            ballots.append(AwardReason(position=r.position, on=r.on, says=says))
+        return replace(row, ballots=(*ballots,), contradictions=(*row.contradictions, *faults))
 
     def _void(self, award: Award, level: Level) -> tuple[int, ...]:
         """Return which grounds of the steps against the rules are void by now."""

@@ -1,6 +1,6 @@
 """Query: what was voted, proposed and decided in a season, by document and by session."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
 from typing import Any, TypeVar
 
@@ -11,6 +11,7 @@ from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
+from ledger.questions.organising.council_size import ballot_notes, count_faults
 
 E = TypeVar("E", bound=Event)
 
@@ -54,6 +55,19 @@ class Proceedings:
     def ballots(self) -> list[Recorded[AwardBallotRecorded]]:
         """Return the council's ballots on awards."""
         return self.of(AwardBallotRecorded, lambda e: e.voters == "COUNCIL")
+
+    def faults(self, counted: AnyRecorded) -> list[str]:
+        """Return in Vietnamese what is wrong with the size or quorum of a ballot."""
+        every = count_faults(self._read, self._season)
+        return [f.says for f in every if f.positions[0] == counted.position]
+
+    def notes(self, ballots: Iterable[AnyRecorded], name: Callable[[str], str]) -> list[str]:
+        """Return what a paper must say beside ballots on awards, with the units' names."""
+        units: dict[str, list[str]] = {}
+        for r in ballots:
+            for note in ballot_notes(self._read, r):
+                units.setdefault(note, []).append(name(subject(r)))
+        return [f"{note} ({'; '.join(names)})." for note, names in units.items()]
 
     def last_acts(self) -> dict[str, int]:
         """Return by body the position of its last event, whoever entered that."""

@@ -39,6 +39,7 @@ from ledger.questions.disagreements.dispute_options import DisputeOptions, dispu
 from ledger.questions.disagreements.hearing import papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
+from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
 
@@ -93,6 +94,8 @@ class BallotView:
     motion: Motion | None = None
     result: str | None = None
     meeting: str | None = None
+    notes: tuple[str, ...] = ()
+    """What is wrong with its size or quorum, and the ballots that it repeats."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -136,6 +139,7 @@ class HearingSheet(Answer):
     decision: EventView | None = None
     session: SessionView | None = None
     sessions: tuple[SessionView, ...] = ()
+    council_size: int | None = None
     votable: bool = False
     decidable: bool = False
     waits_for: tuple[Hindrance, ...] = ()
@@ -193,10 +197,11 @@ def sheet_in(
         consequences=dispute_options(ledger, state, figure, tried, cut, beside=beside),
         award=_award(Award.folded(award, histories[award]), rules),
         like=like_cases(ledger, stream, cut),
-        ballot=_ballot(state, events),
+        ballot=_ballot(read, state, events),
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
         session=sessions[-1] if sessions else None,
         sessions=sessions,
+        council_size=council_size(read, season, valid_on or ledger.today()),
         votable=state.votable,
         decidable=state.stage is DisputeStage.ESCALATED,
         waits_for=hindrances(ledger, year, row, scored, cut),
@@ -295,7 +300,7 @@ def _last(events: Sequence[AnyRecorded], kind: type) -> EventView | None:
     return event_view(found) if found else None
 
 
-def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
+def _ballot(read: Reckoning, state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
     """Return the ballot of the present round; a decision without one may hold its count."""
     voted = state.ballot or state.decision
     if voted is None or voted.ballot is None:
@@ -305,6 +310,7 @@ def _ballot(state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
         position=recorded.position,
         on=recorded.on,
         ballot=voted.ballot,
+        notes=ballot_notes(read, recorded),
         votes=state.ballot.votes if state.ballot else (),
         dissent=voted.dissent,
         motion=state.ballot.motion if state.ballot else None,

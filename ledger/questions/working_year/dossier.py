@@ -7,7 +7,7 @@ they may bring documents of this one (R-28). Events declared entered in error ar
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache, cached_property, lru_cache
 from typing import Any, NamedTuple, Protocol, TypeVar, cast
@@ -37,6 +37,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.questions.awarding.cluster_result import ClusterResult, result_of
 from ledger.questions.inspecting.corrected import mistaken
+from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.questions.organising.rosters import MemberPlace, bearing_on, places
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
@@ -145,6 +146,8 @@ class Dossier:
     """The day from which the council keeps the ledger, if it has said so."""
     with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
     """The whole histories of the streams that have void events."""
+    count_faults: Sequence[CountFault] = ()
+    """Those of the council in the whole season; only `cluster_dossier` has them."""
 
     @property
     def starts_on(self) -> date:
@@ -401,7 +404,8 @@ def dossier(
 @reckoned
 def cluster_dossier(read: Reckoning, season: str, cluster: str, on: date) -> Dossier:
     """Return the same without the streams of other clusters alone. Unknown: like `dossier`."""
-    return dossier(_Narrowed(read, cluster), season, cluster, on, regulations=read.regulations)
+    of = dossier(_Narrowed(read, cluster), season, cluster, on, regulations=read.regulations)
+    return replace(of, count_faults=count_faults(read, season))
 
 
 @reckoned

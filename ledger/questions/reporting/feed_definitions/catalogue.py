@@ -1,6 +1,7 @@
 """The incremental feeds by name."""
 
 from ledger.questions.reporting.feed_definitions.awarding import AWARDS, ELIGIBILITY
+from ledger.questions.reporting.feed_definitions.ballots import BALLOTS
 from ledger.questions.reporting.feed_definitions.changes import CHANGES
 from ledger.questions.reporting.feed_definitions.declaration import Feed
 from ledger.questions.reporting.feed_definitions.lists import CLUSTERS, CRITERIA, UNITS
@@ -18,4 +19,5 @@ FEEDS: dict[str, Feed] = {
     "criteria": CRITERIA,
     "changes": CHANGES,
     "reprimands": REPRIMANDS,
+    "ballots": BALLOTS,
 }

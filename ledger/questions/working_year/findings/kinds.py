@@ -22,6 +22,8 @@ KINDS = (
         "MOVED_AFTER_AWARD": "Đã tặng, cần xem xét lại",
         "AGAINST_RULES": "Chưa đủ điều kiện khi xét",
         "BALLOT_UNMET": "Không đủ phiếu của Hội đồng",
+        "BALLOT_OTHER_SIZE": "Bỏ phiếu sai số thành viên",
+        "BALLOT_NO_QUORUM": "Bỏ phiếu khi thiếu người dự",
         "STANDARDS_UNMET": "Không đạt tiêu chuẩn",
         "GRADE_AGAINST_RULES": "Xếp loại trái quy định",
         "OUTSIDE_PLACES": "Không đúng thứ hạng",
@@ -62,6 +64,8 @@ KINDS = (
     }),
     FindingKind("OWN", "Tự quyết việc của mình", {"OWN_UNIT": "Tự quyết việc của đơn vị mình"}),
     FindingKind("MEETINGS", "Hội nghị chưa đúng, chưa đủ", {
+        "COUNCIL_OTHER_SIZE": "Sai số thành viên Hội đồng",
+        "COUNCIL_NO_QUORUM": "Hội đồng họp thiếu người",
         "NO_QUORUM": "Họp không đủ số đơn vị",
         "NO_SESSION": "Quyết định không qua cuộc họp",
         "FEW_SESSIONS": "Họp chưa đủ số lần",

@@ -7,9 +7,10 @@ where the regulation has the rule, or where the records contradict each other.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from itertools import pairwise
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import (
     ClusterDissolved,
     LeadershipAssigned,
@@ -46,9 +47,10 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.season import RegulationAdopted
 from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
+from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
@@ -84,9 +86,10 @@ _ONE_DAY = timedelta(days=1)
 
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings, without the flags that only bring an award's verdict back."""
+    found = *findings_to_seal(of, known), *(f for f in miscounted(of) if f.arose_on <= of.on)
     return tuple(
         one
-        for one in findings_to_seal(of, known)
+        for one in sorted(found, key=_order)
         if one.code != "MOVED_AFTER_AWARD" or {*one.cured_by}.isdisjoint(one.positions)
     )
 
@@ -102,7 +105,36 @@ def as_of_its_day(of: Dossier, found: Iterable[Finding]) -> tuple[Finding, ...]:
     seen = [f for f in found if f.arose_on <= of.on]
     if not of.rules.is_shipped:
         seen = [replace(f, clause=of.rules.cite(f.clause), rule="") for f in seen]
-    return tuple(sorted(seen, key=lambda f: (f.arose_on, f.code, f.unit or "", f.positions)))
+    return tuple(sorted(seen, key=_order))
+
+
+def _order(f: Finding) -> tuple[date, str, str, tuple[int, ...]]:
+    return f.arose_on, f.code, f.unit or "", f.positions
+
+
+def miscounted(of: Dossier) -> Iterator[Finding]:
+    """Sessions and ballots of the council with another size than its own, or without a quorum.
+
+    A later ballot without a fault cures an earlier one. Hearing files do not seal these findings,
+    which depend on other clusters and seasons.
+    """
+    events = of.of(Event, "meeting", "award", "dispute") if of.count_faults else ()
+    counts = {r.position: count for r in events if (count := head_count(r)) and _ours(of, r)}
+    faulty = {fault.positions[0] for fault in of.count_faults}
+    for fault in (fault for fault in of.count_faults if fault.positions[0] in counts):
+        r, on, *_ = counts[fault.positions[0]]
+        unit, what = None, f"Phiên họp ngày {viet_day(on)}"
+        if Award.owns(r.stream):
+            unit = Award.part(r.stream, "unit")
+            what = f"{unit}, {r.facts.said.award(r.facts.level)}"
+        elif Dispute.owns(r.stream):
+            unit, what = r.facts.matter.raised_by, f"Biểu quyết về {r.facts.matter.words()}"
+        later = (n for n in of.streams[r.stream] if n.subject == r.subject and n.order > r.order)
+        yield Finding(
+            **fault._replace(says=f"{what}: {fault.says}")._asdict(), unit=unit, arose_on=on,
+            rule="R-05" if of.rules.is_shipped else "",
+            **cured(n for n in later if n.position in counts.keys() - faulty),
+        )  # fmt: skip
 
 
 def own_unit(of: Dossier) -> Iterator[Finding]:

@@ -1,0 +1,160 @@
+"""The council's size (số thành viên Hội đồng), and the sessions and ballots that do not fit it.
+
+A roll call that cites the decision on the members enters them from its day. Before any such, the
+season's first roll call does; before that, the last one of another season. Where only numbers were
+typed, the season's first ballot gives the size.
+"""
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+from operator import attrgetter
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award, AwardBallotRecorded
+from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, Dispute
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import viet_day
+from ledger.questions.organising.season_streams import season_of
+from ledger.rulebook.quorum import COLLECTIVE, share_missed, too_few
+
+_in_time = attrgetter("on", "event.order")
+
+
+class HeadCount(NamedTuple):
+    """How many members a session or ballot says that the council has, and how many came."""
+
+    event: AnyRecorded
+    on: date
+    members: int
+    present: int
+
+    @property
+    def is_roll(self) -> bool:
+        """Whether it is a session's roll call."""
+        return type(self.event.facts) is MeetingHeld
+
+
+class CountFault(NamedTuple):
+    """What is wrong with a session or ballot. `positions` begin with its own."""
+
+    code: str
+    clause: str | None
+    says: str
+    positions: tuple[int, ...]
+
+
+def head_count(r: AnyRecorded) -> HeadCount | None:
+    """Return the count in a session or ballot of the council; None for any other event."""
+    e, kind = r.facts, type(r.facts)
+    if kind is MeetingHeld and e.kind is MeetingKind.COUNCIL:
+        return HeadCount(r, e.held_on, e.members_count, e.present_count)
+    if kind is AwardBallotRecorded and e.voters == "COUNCIL":
+        return HeadCount(r, r.on, e.members, e.present)
+    if kind in {CouncilBallotRecorded, CouncilDecisionIssued} and e.ballot:
+        # These count votes, not heads: a session knows better who came.
+        came = e.ballot.members if e.meeting else e.ballot.votes
+        return HeadCount(r, r.on, e.ballot.members, came - e.ballot.in_writing)
+    return None
+
+
+def council_size(read: Reckoning, season: str, on: date) -> int | None:
+    """Return how many members the council has on a day; None if nothing says so."""
+    own = _counts(read, season)
+    rolls = [one for one in own if one.is_roll and one.on <= on]
+    entered = _entered(rolls, _carried(read, season, own), _first(own), on)
+    return entered.members if entered else None
+
+
+@reckoned
+def count_faults(read: Reckoning, season: str) -> tuple[CountFault, ...]:
+    """Return what is wrong with the season's sessions and ballots, replaced ones too."""
+    return tuple(_faults(read, season, own)) if (own := _counts(read, season)) else ()
+
+
+def ballot_notes(read: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
+    """Return what must be said beside a ballot's result: its faults, and the ballots before it."""
+    season = season_of(ballot.stream) or ""
+    notes = [f.says for f in count_faults(read, season) if f.positions[0] == ballot.position]
+    for r in standing(read.histories([ballot.stream])[ballot.stream]):
+        if r.subject == ballot.subject and r.order < ballot.order and (count := head_count(r)):
+            votes = r.facts.in_favour if Award.owns(r.stream) else r.facts.ballot.votes_for
+            notes.append(
+                f"Lần bỏ phiếu trước, ngày {viet_day(r.on)}: {votes}/{count.members} đồng ý"
+            )
+    return tuple(notes)
+
+
+def _faults(read: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[CountFault]:
+    sessions, carried = {c.event.stream: c for c in own if c.is_roll}, _carried(read, season, own)
+    first = _first(own)
+    for count in own:
+        r, rules = count.event, read.regulations.by_id(count.event.regulation)
+        of = "BALLOT" if Award.owns(r.stream) else "COUNCIL"
+        clause = rules.council.clause if rules.council else rules.cite(COLLECTIVE)
+        at = sessions.get(vars(r.facts).get("meeting", ""), count)
+        rolls = [c for c in sessions.values() if c.on <= at.on]
+        if at.is_roll:
+            rolls = [c for c in rolls if _in_time(c) <= _in_time(at)]
+        entered = _entered(rolls, carried, first, at.on)
+        if entered is count and count.is_roll and not r.facts.appointment:
+            entered = _entered((), carried, first, at.on)
+        if entered and entered.members != count.members:
+            says = (
+                f"Hội đồng có {entered.members} thành viên theo "
+                f"{'điểm danh' if entered.is_roll else 'lần bỏ phiếu'} ngày "
+                f"{viet_day(entered.on)}, ở đây tính {count.members}"
+            )
+            yield CountFault(f"{of}_OTHER_SIZE", clause, says, (r.position, entered.event.position))
+        for one in (count, at):
+            if share := share_missed(one.present, one.members, rules, council=True):
+                says = f"Hội đồng có mặt {one.present} trên {one.members}, {too_few(share)}"
+                yield CountFault(f"{of}_NO_QUORUM", clause, says, (r.position,))
+                break
+
+
+def _entered(
+    rolls: Sequence[HeadCount], carried: Sequence[HeadCount], first: HeadCount | None, on: date
+) -> HeadCount | None:
+    """Return what gives the size on a day; `rolls` are the season's own until then."""
+    return (
+        max((c for c in rolls if c.event.facts.appointment), key=_in_time, default=None)
+        or next(iter(rolls), None)
+        or max((c for c in carried if c.on <= on), key=_in_time, default=None)
+        or first
+    )
+
+
+def _first(own: Sequence[HeadCount]) -> HeadCount | None:
+    """Return the first count of the days before any decision on the members."""
+    changed = min((c.on for c in own if c.is_roll and c.event.facts.appointment), default=date.max)
+    return next((c for c in own if c.on < changed), None)
+
+
+def _carried(read: Reckoning, season: str, own: Sequence[HeadCount]) -> list[HeadCount]:
+    """Return the roll calls that had entered members in other seasons when this one began to count.
+
+    Later ones are left out: they would remove findings from outside the season, unseen.
+    """
+    seasons, council = read.states(Season), read.state(Season, season).council
+    return [
+        roll
+        for code, other in seasons.items()
+        if code != season and other.council == council
+        for n, roll in enumerate(_below(read, Meeting.stream_prefix(code)))
+        if (n == 0 or roll.event.facts.appointment)
+        and (not own or roll.event.order < own[0].event.order)
+    ]
+
+
+def _counts(read: Reckoning, season: str) -> list[HeadCount]:
+    found = (c for k in (Meeting, Dispute, Award) for c in _below(read, k.stream_prefix(season)))
+    return sorted(found, key=attrgetter("event.order"))
+
+
+@reckoned
+def _below(read: Reckoning, prefix: str) -> tuple[HeadCount, ...]:
+    events = (r for history in read.below(prefix).values() for r in standing(history))
+    return tuple(sorted(filter(None, map(head_count, events)), key=attrgetter("event.order")))

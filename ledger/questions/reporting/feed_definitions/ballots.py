@@ -1,0 +1,109 @@
+"""The feed `ballots`: every count on an award or a disagreement, repeated ones too."""
+
+# ruff: noqa: S608 — our own text
+
+from collections import defaultdict
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.aggregates.award.procedure_events import AwardBallotRecorded, Voters
+from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued
+from ledger.aggregates.meeting import Meeting
+from ledger.journal.mapper import decode
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.ledger import Ledger
+from ledger.projections.past import Stood
+from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions.declaration import (
+    POSITION,
+    SEASON,
+    FeedColumn,
+    Selected,
+    day,
+    declare,
+    flag,
+    number,
+    text,
+)
+from ledger.questions.reporting.feed_definitions.shared_columns import (
+    DOCUMENT_NUMBER,
+    OF_UNIT,
+    document_number,
+    listed,
+    name_of,
+)
+from ledger.rulebook.regulation import Regulation
+
+_TOPICS = tuple(
+    e.topic for e in (AwardBallotRecorded, CouncilBallotRecorded, CouncilDecisionIssued)
+)
+_STORED = """select originator_id, topic, state from ledger.events
+  where originator_id = any(%s) and notification_id <= %s order by notification_id"""
+
+
+def _add_counts(
+    _ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+) -> None:
+    """Add what the events say; a void one, and a decision without a count, say nothing."""
+    histories: dict[str, list[AnyRecorded]] = defaultdict(list)
+    asked = [*{row["stream"] for row in rows}], among.params["head"]
+    for stream, topic, state in connection.execute(_STORED, asked, binary=True):
+        histories[stream].append(decode(topic, state))
+    valid = {r.position: r for history in histories.values() for r in standing(history)}
+    for row in rows:
+        row.update(members=None, level=None, present=None)
+        if not (recorded := valid.get(row["event"])):
+            continue
+        if isinstance(e := recorded.facts, AwardBallotRecorded):
+            row.update(vars(e))
+        elif count := e.ballot:
+            row.update(
+                voters="COUNCIL", members=count.members, in_writing=count.in_writing,
+                in_favour=count.votes_for, against=count.votes_against, blank=count.abstained,
+                needed=count.members // 2 + 1, met=count.carried,
+            )  # fmt: skip
+        row.update(day=recorded.on, meeting=e.meeting and Meeting.part(e.meeting, "meeting"))
+        row["document_number"] = e.document and document_number(e.document.printed)
+
+
+BALLOTS = declare(
+    "Bỏ phiếu",
+    "Một lần bỏ phiếu về khen thưởng của một đơn vị, hoặc về một ý kiến. Bỏ phiếu lại thì thêm "
+    "dòng. Thiếu người dự, sai số thành viên: xem luồng findings.",
+    SEASON,
+    FeedColumn("event", "integer", "Số thứ tự của sự kiện trong sổ", key=True),
+    text("unit", "Mã đơn vị được xét, hoặc đơn vị nêu ý kiến"),
+    text("level", "Mã hình thức khen thưởng; trống nếu biểu quyết về ý kiến"),
+    name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
+    text("dispute", "Mã ý kiến"),
+    text("voters", "Mã nơi bỏ phiếu"),
+    name_of("voters", "Tên nơi bỏ phiếu", listed(Voters)),
+    day("day", "Ngày có hiệu lực"),
+    text("meeting", "Mã cuộc họp"),
+    number("members", "Tổng số thành viên, như đã ghi"),
+    number("present", "Số có mặt; trống nếu biểu quyết về ý kiến"),
+    number("in_writing", "Số gửi ý kiến bằng văn bản"),
+    number("in_favour", "Số phiếu đồng ý"),
+    number("against", "Số phiếu không đồng ý"),
+    number("blank", "Số phiếu trắng"),
+    number("needed", "Số phiếu đồng ý cần có"),
+    flag("met", "Đủ số phiếu đồng ý, chưa xét số dự họp"),
+    DOCUMENT_NUMBER,
+    *OF_UNIT,
+    POSITION,
+    present="members",
+    select=f"""{sql.PLACED}
+      select s.*, v.notification_id as event, {sql.OF_UNIT},
+        greatest(v.notification_id, e.moved, p.moved) as position
+      from (
+        select season, unit, null as dispute, 'award/' || season || '/' || unit as stream
+        from {{at}}award
+        union select season, raised_by, code, 'dispute/' || season || '/' || code from {{at}}dispute
+      ) s join ledger.events v on v.originator_id = s.stream and v.topic in {_TOPICS}
+      left join placed p on p.season = s.season and p.unit = s.unit
+      left join errors e on e.stream = s.stream
+      where {sql.in_season("s")} and v.notification_id <= %(head)s
+        and ({sql.WANTED} or s.dispute is not null and e.moved is not null)""",
+    fill=_add_counts,
+)
