@@ -20,6 +20,7 @@ from ledger.kernel.refusals import Invalid, Path
 from ledger.kernel.values import TEXT_LENGTH, line, text, with_point
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
 from ledger.regulation_files.writing import written
+from ledger.rulebook.regulation import FRACTION, AwardRule
 from ledger.tables.damage import damage_typed
 
 SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
@@ -27,6 +28,7 @@ SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
 _PARAGRAPHS = frozenset({"text", "purpose", "subject"})
 _MAY_BE_EMPTY = frozenset({"text", "label", "author", "signer", "purpose", "award", "grade"})
 _NUMBER = re.compile(r"-?[0-9]{1,6}(\.[0-9]{1,2})?")
+_SHARE = AwardRule.model_fields["ballot_percent"].annotation
 _LARGEST = 9999
 _YEARS = range(2000, 2101)
 _KINDS: Mapping[Any, str] = {
@@ -94,7 +96,8 @@ def _sound(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: F
     """Return a value as far as it is sound; None if it is not."""
     kind, codes, own_marks = _bare(hint)
     origin = get_origin(kind)
-    if kind is Any or (isinstance(value, str) and value in codes):
+    is_fraction = isinstance(value, str) and re.fullmatch(FRACTION, value) and hint == _SHARE
+    if kind is Any or is_fraction or (isinstance(value, str) and value in codes):
         return value
     if origin is None and isinstance(kind, type) and issubclass(kind, BaseModel):
         return sound_part(kind, value, path, faults)
@@ -115,6 +118,7 @@ def _sound(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: F
         says = says and says + "".join(f', hoặc "{code}"' for code in codes)
     else:
         says = f"ghi {_shown(value)}; cần {_wanted(hint)}"
+        says += ', hoặc phân số như "2/3"' if hint == _SHARE else ""
     if says is None:
         return Decimal(value) if kind is Decimal else value
     faults.add(says, *path)

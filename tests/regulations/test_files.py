@@ -15,6 +15,7 @@ from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import PARTS, summary
 from ledger.regulation_files.writing import to_toml
+from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 
@@ -30,6 +31,12 @@ def test_the_examples_and_the_real_texts_are_sound_and_all_their_cases_come_out(
     assert [str(fault) for fault in checked.faults] == []
     assert checked.rules == from_text(SOUND[name])
     assert [case.passed for case in checked.cases] == [True] * SOUND[name].count("[[cases]]")
+
+
+def test_two_thirds_of_fifteen_are_ten():
+    rules = from_text(WARD.replace("ballot_percent = 80", 'ballot_percent = "2/3"'))
+    assert [votes_needed(rules.awards[0].code, n, rules) for n in (15, 16)] == [10, 11]
+    assert "bỏ phiếu từ 2/3 tổng số" in str(summary(rules))
 
 
 def test_a_byte_order_mark_and_windows_line_ends_are_fine_and_count_in_the_digest():
@@ -67,6 +74,8 @@ DAMAGED = [
     (WARD, 'name = "cách chức"', r'name = "cách\u001b[2J chức"', "ký tự điều khiển"),
     (WARD, 'DISTRICT = "UBND phường Mẫu"', 'DISTRICT = "UBND ph\u00adêng MÉu"', "TCVN3"),
     (WARD, "ballot_percent = 80", "ballot_percent = 80%", "không ghi dấu %"),
+    (WARD, "ballot_percent = 80", 'ballot_percent = "3/2"', "không quá 1"),
+    (WARD, "ballot_percent = 80", 'ballot_percent = "2/0"', "phân số như"),
     (WARD, "ballot_percent = 80", "ballot_percent = 180", "từ 1 đến 100"),
     (WARD, "with_signs_only = true", 'with_signs_only = "có"', "true (có) hoặc false (không)"),
     (WARD, "present = 2", "present = 4", "4/3"),

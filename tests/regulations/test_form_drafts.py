@@ -152,6 +152,8 @@ def test_a_share_is_not_taken_for_points_or_for_a_number_of_units():
     written = WrittenDraft(draft)
     assert all("dấu %" in written.faults[name][0] for name in typed)
     assert written.tables["awards"][0]["ballot_percent"] == 75
+    draft.set(f"{flag}.ballot_percent", "2 / 3")
+    assert WrittenDraft(draft).tables["awards"][0]["ballot_percent"] == "2/3"
 
 
 def test_a_draft_keeps_the_year_of_an_undated_paper_and_tells_like_citations_apart():
